@@ -406,6 +406,8 @@ def step(
     soft_timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
+    limit_key: str | None = None,
+    cost: int | Callable[..., int] = 1,
     undo: Step[..., Any] | None = None,
 ) -> Callable[[Callable[P, T]], Step[P, T]]: ...
 def step(
@@ -423,6 +425,8 @@ def step(
     soft_timeout: timedelta | float | None = None,
     isolated: bool = False,
     max_memory: int | None = None,
+    limit_key: str | None = None,
+    cost: int | Callable[..., int] = 1,
     undo: Step[..., Any] | None = None,
     **unknown: Any,
 ) -> Any:
@@ -434,6 +438,9 @@ def step(
 
     With `isolated=True`, the step runs in a separate process, which is killed if it exceeds `timeout` or
     `max_memory` (in MB). After `soft_timeout`, SoftTimeout is raised inside it, so that it can clean up.
+
+    With a `limit_key`, which may refer to the arguments, each attempt waits until the key's rate allows
+    `cost` more starts. `cost` can be a function that takes the step's arguments.
 
     `undo` is another step. If the run fails or is cancelled, it is called with this step's arguments.
     """
@@ -452,6 +459,8 @@ def step(
         "soft_timeout": soft_timeout,
         "isolated": isolated,
         "max_memory": max_memory,
+        "limit_key": limit_key,
+        "cost": cost,
         "undo": check_undo(undo),
     }
 

@@ -15,6 +15,7 @@ from django_durable.core.retry import RetryPolicy
 from django_durable.core.validators import (
     check_duration,
     check_identifier,
+    check_integer,
     check_template,
     fill_templates,
     is_template,
@@ -51,6 +52,14 @@ def _get_positional_names(function: Callable[..., Any]) -> tuple[str, ...]:
     return tuple(
         each.name for each in get_signature(function).parameters.values() if each.kind in BY_POSITION
     )
+
+
+def _bind_arguments(
+    function: Callable[..., Any], args: tuple[Any, ...], kwargs: Mapping[str, Any]
+) -> dict[str, Any]:
+    bound = get_signature(function).bind(*args, **kwargs)
+    bound.apply_defaults()
+    return bound.arguments
 
 
 KEY = "idempotency_key"
@@ -154,6 +163,8 @@ class StepDeclaration:
     isolated: bool = False
     max_memory: int | None = None
     undo: StepDeclaration | None = None
+    limit_key: str | None = None
+    cost: int | Callable[..., int] = 1
     title: str = field(init=False)  # how messages refer to the step
     async_call: str = field(init=False)  # the call that messages suggest for an async body
     is_async: bool = field(init=False)
@@ -176,6 +187,7 @@ class StepDeclaration:
                 f"{self.title} is atomic and cannot be async, because Django has no async transactions"
             )
         self._check_isolation()
+        self._check_limit_key()
         if self.isolated:
             isolated_steps.add(self.name)
 
@@ -185,6 +197,24 @@ class StepDeclaration:
             raise InvalidOption(f"{self.title} is isolated, so it cannot be async or atomic")
         if self.isolated and "<locals>" in self.function.__qualname__:
             raise InvalidOption(f"{self.title} is isolated, so it must be defined at module level")
+
+    def _check_limit_key(self) -> None:
+        if not callable(self.cost):
+            check_integer(f"the cost of {self.title}", self.cost)
+        if self.limit_key is None:
+            if self.cost != 1:
+                raise InvalidOption(f"{self.title} has a cost, so it needs a limit_key")
+        elif is_template(check_identifier("limit key", self.limit_key)):
+            check_template("limit_key", self.limit_key, get_signature(self.function).parameters, self.title)
+
+    def get_key_and_cost(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> tuple[str, int]:
+        """Return the limit key of a call, and how many starts each of its attempts counts as."""
+        key, cost = self.limit_key, self.cost
+        if is_template(key):
+            key = str(key).format_map(_bind_arguments(self.function, args, kwargs))
+        if callable(cost):
+            cost = cost(*args, **{name: value for name, value in kwargs.items() if name != KEY})
+        return check_identifier("limit key", key), check_integer(f"the cost of {self.title}", cost)
 
     @property
     def path(self) -> str:
@@ -298,9 +328,7 @@ class WorkflowDeclaration:
 
     def arguments(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> dict[str, Any]:
         """Map each parameter to its argument or default. Raise TypeError if the arguments don't match."""
-        bound = get_signature(self.function).bind(*args, **kwargs)
-        bound.apply_defaults()
-        return bound.arguments
+        return _bind_arguments(self.function, args, kwargs)
 
     def check_call(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> None:
         """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""

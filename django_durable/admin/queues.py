@@ -31,11 +31,12 @@ from django_durable.admin.display import (
 )
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import AbleWorkers, format_rate
+from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.reasons import AbleWorkers, format_rate, format_time
 from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
 from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
-from django_durable.models.limit import LimitQuerySet
+from django_durable.models.limit import LimitHold, LimitQuerySet
 from django_durable.planner.limits import COUNTS, PERIODS
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
@@ -268,11 +269,14 @@ class LimitAdmin(DurableAdmin):
         return () if obj is None else ("key",)
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `backlog` on each limit."""
+        """Set `backlog` and `hold` on each limit."""
         counts: dict[str, int] = dict(
             statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
         )
+        holds = LimitHold.objects.using(self.using).filter(until__gt=ClockTimestamp())
+        held = holds.in_bulk([limit.key for limit in rows])
         for limit in rows:
+            limit.hold = held.get(limit.key)
             limit.backlog = Tally(counts.get(limit.key, 0), sum(counts.values()) >= MOST_QUEUED)
 
     def _link_to_runs(self, limit: Limit, status: str) -> str:
@@ -285,6 +289,8 @@ class LimitAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("rate"), ordering="starts")
     def starts(self, limit: Any) -> SafeString | str:
+        if limit.hold is not None:
+            return chip(_("On hold until %(time)s") % {"time": format_time(limit.hold.until)}, "warn")
         rate = limit.as_limits.rate
         if rate is None:
             return NOTHING

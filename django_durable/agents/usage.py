@@ -22,11 +22,11 @@ from pydantic_ai.usage import RunUsage
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.replay.numbering import Numbering
-from django_durable.workflows.runtime.context import WorkflowContext, current, untimed
+from django_durable.workflows.runtime.context import WorkflowContext, current, step_context
 from django_durable.workflows.runtime.threads import in_thread
 
 PAUSE = 10.0  # seconds between writes while an agent is running
-REFRESH = 5.0  # the maximum seconds until a changed limit takes effect
+REFRESH = 1.0  # the maximum seconds until a provider's first limit or hold takes effect
 COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 
@@ -85,33 +85,8 @@ def _write(workflow: WorkflowContext, usage: str) -> None:
     )
 
 
-@dataclass(slots=True)
-class WaitingRequests:
-    """The requests in this process that are waiting for one provider. Only the first queries the database."""
-
-    front: asyncio.Lock = field(default_factory=asyncio.Lock)
-    unlimited_until: float = -math.inf
-
-    async def is_open(self, provider: str) -> bool:
-        """Return whether the first request may start. If it may not, sleep until it is worth trying again."""
-        if time.monotonic() < self.unlimited_until:
-            return True
-        seconds = await in_thread(lambda: _take_start(provider))
-        if seconds is None:
-            self.unlimited_until = time.monotonic() + REFRESH
-        await asyncio.sleep(min(seconds or 0, REFRESH))
-        return not seconds
-
-
-def _take_start(provider: str) -> float | None:
-    # These imports need the models, which may not be loaded yet when this module is imported.
-    from django_durable.claims.rates import take_start
-    from django_durable.database import routing
-
-    return take_start(provider, routing.current())
-
-
-_waiting: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, WaitingRequests]] = WeakKeyDictionary()
+# For each provider without a limit, the monotonic time until which its requests don't ask the database.
+_unlimited: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, float]] = WeakKeyDictionary()
 
 
 @dataclass(frozen=True, slots=True)
@@ -121,15 +96,14 @@ class ProviderLimit(AbstractConcurrencyLimiter):
     provider: str
 
     async def acquire(self, source: str) -> None:
-        waiting = _waiting.setdefault(asyncio.get_running_loop(), {}).setdefault(
-            self.provider, WaitingRequests()
-        )
-        if time.monotonic() < waiting.unlimited_until:
+        # This import needs the models, which may not be loaded yet when this module is imported.
+        from django_durable.workflows.steps.limits import await_in_place
+
+        unlimited = _unlimited.setdefault(asyncio.get_running_loop(), {})
+        if time.monotonic() < unlimited.get(self.provider, -math.inf):
             return
-        with untimed():
-            async with waiting.front:
-                while not await waiting.is_open(self.provider):
-                    pass
+        if not await await_in_place(self.provider, 1, step_context().name):
+            unlimited[self.provider] = time.monotonic() + REFRESH
 
     def release(self) -> None:
         """Do nothing, because a rate limit counts only starts."""

@@ -1,22 +1,58 @@
 """Computes when a rate limit allows the next start, and records or deletes starts outside of a claim.
 
 During a claim, `claims.usage` counts the starts together with the runs in flight.
+
+A step that may not start becomes a *waiter* of its key, and is told when to ask again. That time is only an
+estimate: a start is counted when it is granted, so runs that wake late cannot exceed the rate. Each request
+schedules the first waiters anew, and wakes those that can start sooner than they were told, for example
+because a run was cancelled. So a changed limit needs to wake only the first waiter.
 """
 
 from __future__ import annotations
 
 from collections.abc import Sequence
+from typing import NamedTuple
 
 from django_durable.core.run import Fence
 from django_durable.database import statements
-from django_durable.database.retry import transaction
-from django_durable.models import Limit
-from django_durable.planner.limits import SEPARATOR, QueueLimits, limit_bucket, rates_by_bucket
+from django_durable.database.notifications import notify_workers
+from django_durable.database.retry import bounded_transaction
+from django_durable.database.statements import Statement, text_array
+from django_durable.exceptions import InvalidLimit
+from django_durable.models.limit import KeyLimit
+from django_durable.planner.limits import (
+    SEPARATOR,
+    QueueLimits,
+    limit_bucket,
+    rates_by_bucket,
+    schedule_starts,
+)
 from django_durable.planner.ordering import StoppedBy
 
 # Only this many partitions and keys are checked, in queue order. The rest wait for the queue's polling
 # interval.
 MOST_CHECKED = 100
+MOST_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a request's cost is bounded.
+FAR_BACK_DELAY = 2.0  # the least seconds until such a waiter asks again, unless it is moved up
+TIE_BREAK = 0.00001
+LEAST_GAIN = 0.05  # A waiter is moved up only if it gains this many seconds.
+
+
+class StartRequest(NamedTuple):
+    """An attempt's request for `cost` starts of a limit key. `call` identifies it while it waits."""
+
+    key: str
+    cost: int
+    step: str
+    call: str
+    workflow_id: str | None
+
+
+class Answer(NamedTuple):
+    """When to ask again, or None if the start was granted. Times are Unix timestamps of the database."""
+
+    due: float | None
+    limit: KeyLimit
 
 
 def seconds_to_next_start(
@@ -41,21 +77,55 @@ def seconds_to_next_start(
     return None if seconds is None else float(seconds)
 
 
-def take_start(key: str, using: str) -> float | None:
-    """Count one start against the rate limit of a key, and return 0.
+def take_start(request: StartRequest, using: str) -> Answer:
+    """Count a step's start against its key, or else make the step a waiter.
 
-    If the limit is full, return the seconds until it allows a start. If the key has no rate limit, return
-    None.
+    Raise InvalidLimit if the rate could never allow its cost.
     """
-    with transaction(using):
-        limit = Limit.objects.using(using).with_rate().select_for_update(no_key=True).filter(pk=key).first()
-        if limit is None:
-            return None
-        params = {"buckets": [], "starts": [], "seconds": [], "keys": key, "ago": 0.0}
-        ((seconds,),) = statements.fetch("select_next_start_time", params, using)
-        if seconds is None:
-            statements.change("insert_starts", {"buckets": [limit_bucket(key)]}, using)
-        return float(seconds or 0)
+    params = {**request._asdict(), "keys": text_array([request.key]), "most": MOST_SCHEDULED}
+    reads = ("lock_limit_for_step", "select_limits_of_keys", "select_first_waiters")
+    with bounded_transaction(using):
+        _, (row,), waiters = statements.fetch_all([(name, params) for name in reads], using)
+        limit = KeyLimit(*row)
+        if limit.rate is not None and request.cost > limit.rate.limit:
+            reason = f"step {request.step!r} costs {request.cost}, but the rate is only {limit.rate}"
+            raise InvalidLimit(f"limit {request.key!r}", reason)
+        costs = {call: cost for call, cost, _ in waiters} | {request.call: request.cost}
+        times = dict(zip(costs, _schedule(list(costs.values()), limit, using), strict=True))
+        # Equal times are set slightly apart, so that their runs are claimed in order.
+        dues = {call: time + TIE_BREAK * index for index, (call, time) in enumerate(times.items())}
+        earlier = {call: dues[call] for call, _, due in waiters if dues[call] < due - LEAST_GAIN}
+        earlier.pop(request.call, None)
+        if earlier:
+            moved = {"calls": text_array(earlier), "dues": list(earlier.values())}
+            if statements.fetch("update_waiters_earlier", moved, using):
+                notify_workers(using)
+        due, is_far_back = dues[request.call], len(costs) > MOST_SCHEDULED
+        if times[request.call] > limit.now or (is_far_back and limit.rate is not None):
+            params |= {"due": due, "gap": None}
+            if is_far_back:
+                share = limit.rate and limit.rate.period.total_seconds() * request.cost / limit.rate.limit
+                params |= {"due": max(due, limit.now + FAR_BACK_DELAY), "gap": share or TIE_BREAK}
+            ((due,),) = statements.fetch("insert_waiter", params, using)
+            return Answer(due, limit)
+        writes: list[Statement] = [("delete_waiter", params)] if waiters else []
+        if limit.rate is not None:
+            writes.append(("insert_starts", {"buckets": [limit_bucket(request.key)] * request.cost}))
+        if writes:
+            statements.send(writes, using)
+        return Answer(None, limit)
+
+
+def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:
+    """Return when each of the calls with these costs may start."""
+    first, rate = limit.held_until or limit.now, limit.rate
+    if rate is None:
+        return [first] * len(costs)
+    costs = [min(cost, rate.limit) for cost in costs]  # The limit may have been lowered since they asked.
+    params = {"bucket": limit_bucket(limit.key), "now": limit.now, "seconds": rate.period.total_seconds()}
+    params |= {"most": rate.limit, "needed": min(sum(costs), rate.limit)}
+    expiries = [expiry for (expiry,) in statements.fetch("select_expiring_starts", params, using)]
+    return schedule_starts(costs, rate, expiries[::-1], first)
 
 
 def uncount_starts(fences: Sequence[Fence], using: str) -> None:

@@ -12,6 +12,7 @@ import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
+from contextvars import ContextVar
 from typing import TypeVar
 from weakref import WeakKeyDictionary
 
@@ -46,6 +47,9 @@ STATEMENT_TIMEOUT = 30_000  # milliseconds
 IDLE_TIMEOUT = 60_000  # After this many milliseconds without a statement, the process is frozen or dead.
 
 logger = logging.getLogger("django_durable.outages")
+
+# Writes that must survive the rollback of a step's transaction. They are made when the attempt has ended.
+after_attempt: ContextVar[list[Callable[[], None]] | None] = ContextVar("durable_after_attempt", default=None)
 
 _local = threading.local()
 _waiting: set[object] = set()  # threads and isolated steps that are waiting for a connection

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -14,8 +14,10 @@ from django.utils.translation import gettext as _
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.core.states import Status
-from django_durable.diagnostics.reasons import Cause, Reason, format_rate
-from django_durable.models import Executor, Limit, Queue, WorkflowStatus
+from django_durable.database.statements import aware
+from django_durable.diagnostics.reasons import Cause, Reason, format_rate, format_time
+from django_durable.models import Executor, Queue, WorkflowStatus
+from django_durable.models.limit import KeyLimit, RateWaiter, count_usage, read_limits
 from django_durable.planner.limits import ScopeLimits, ScopeUsage
 from django_durable.planner.ordering import StoppedBy
 
@@ -107,13 +109,16 @@ class FullLimits:
         return self._explain_scope(scope, self.counter.usage.partitions[partition], stopped, now)
 
     def _explain_key(self, key: str, now: datetime) -> Iterator[Reason]:
-        limit = self._limits_of_keys.get(key)
-        if limit is None:  # The limit was deleted after it was counted.
-            return
+        limit, use = self._limits_of_keys[key], self._usage_of_keys[key]
         runs = WorkflowStatus.objects.using(self.using).filter(limit_key=key)
         scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
-        use = ScopeUsage(limit.running, starts=limit.starts)
-        yield from self._explain_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now)
+        found = list(self._explain_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now))
+        if limit.held_until is not None:
+            yield _explain_hold(key, limit.held_until)
+        elif not found and RateWaiter.objects.using(self.using).filter(key=key).exists():
+            text = _("Steps of other runs are waiting for limit key '%(key)s', and go first.") % {"key": key}
+            yield Reason(cause=Cause.RATE_FULL, text=text, limit=limit.max_starts, limit_key=key)
+        yield from found
 
     def _explain_scope(
         self, scope: Scope, use: ScopeUsage, stopped: StoppedBy, now: datetime
@@ -125,9 +130,12 @@ class FullLimits:
             yield _rate(scope, use.starts, self._opens(stopped, now))
 
     @cached_property
-    def _limits_of_keys(self) -> dict[str, Any]:
-        full = [key for key, free in self.capacity.keys.items() if free <= 0]
-        return Limit.objects.using(self.using).with_usage().in_bulk(full)
+    def _limits_of_keys(self) -> dict[str, KeyLimit]:
+        return read_limits([key for key, free in self.capacity.keys.items() if free <= 0], self.using)
+
+    @cached_property
+    def _usage_of_keys(self) -> dict[str, ScopeUsage]:
+        return count_usage(self._limits_of_keys.values(), self.using)
 
     def _runs(self) -> QuerySet[Any]:
         runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using).filter(queue=self.queue.name)
@@ -160,6 +168,33 @@ class FullLimits:
             holders=_longest(scope.runs),
             **facts,
         )
+
+
+def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reason]]:
+    """Return why steps of these runs wait for their limit keys, with one reason per run and key."""
+    waiters = RateWaiter.objects.using(using).filter(workflow_id__in=ids)
+    first = list(waiters.order_by("workflow_id", "key", "id").distinct("workflow_id", "key"))
+    limits = read_limits({waiter.key for waiter in first}, using) if first else {}
+    found: dict[str, list[Reason]] = {}
+    for waiter in first:
+        limit, due = limits[waiter.key], aware(waiter.due_at)
+        if limit.held_until is not None:
+            reason = _explain_hold(limit.key, limit.held_until)
+        elif limit.rate is not None and due.timestamp() > limit.now:
+            words = {"step": waiter.step, "key": limit.key, "rate": format_rate(*limit.rate)}
+            text = _("Step %(step)s is waiting for the rate limit of key '%(key)s' (%(rate)s).") % words
+            facts: dict[str, Any] = {"until": due, "limit": limit.max_starts, "limit_key": limit.key}
+            reason = Reason(cause=Cause.RATE_FULL, text=text, **facts)
+        else:
+            continue
+        found.setdefault(str(waiter.workflow_id), []).append(reason)
+    return found
+
+
+def _explain_hold(key: str, held_until: float) -> Reason:
+    until = datetime.fromtimestamp(held_until, UTC)
+    text = _("Limit key '%(key)s' is on hold until %(time)s.") % {"key": key, "time": format_time(until)}
+    return Reason(cause=Cause.LIMIT_HELD, text=text, until=until, limit_key=key)
 
 
 def _in_partition(partition: str | None) -> Q:

@@ -38,6 +38,7 @@ class Cause(StrEnum):
     LIMIT_BLOCKS_ITSELF = "limit_blocks_itself"
     LIMIT_FULL = "limit_full"
     RATE_FULL = "rate_full"
+    LIMIT_HELD = "limit_held"
     WORKERS_FULL = "workers_full"
     IN_LINE = "in_line"
     NEXT = "next"

@@ -24,7 +24,7 @@ from django_durable.core.durations import in_words
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware
-from django_durable.diagnostics.limits import FullLimits
+from django_durable.diagnostics.limits import FullLimits, explain_waiting_steps
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.exceptions import WorkflowNotFound
 from django_durable.models import Queue, StepOutput, WorkflowStatus
@@ -278,13 +278,19 @@ class WhyWaiting:
         records = retrying_steps().using(self.using).filter(workflow_id__in=begun).order_by("completed_at")
         return dict(records.values_list("workflow_id", "output"))
 
+    @cached_property
+    def waiting_steps(self) -> dict[str, list[Reason]]:
+        """Why steps wait for their limit keys, by the id of the run."""
+        return explain_waiting_steps([run.pk for run in self.runs if run.status in BEGUN], self.using)
+
     def _reasons(self, run: Any) -> Iterator[Reason]:
-        retry = [why_retrying(run, self.retries[run.pk])] if run.pk in self.retries else []
+        of_steps = [why_retrying(run, self.retries[run.pk])] if run.pk in self.retries else []
+        of_steps += self.waiting_steps.get(run.pk, [])
         if run.status == Status.PENDING:
             silent = check_worker(run, self.workers)
             if silent is not None:
                 yield silent
-            yield from retry
+            yield from of_steps
             return
         obstacles = list(self._obstacles(run))
         yield from obstacles
@@ -295,11 +301,11 @@ class WhyWaiting:
         elif run.status == Status.DELAYED:
             yield why_delayed(run)
         else:
-            yield from retry
+            yield from of_steps
             wait = self._add_cause(why_suspended(run, self.using))
-            if wait.cause == Cause.SLEEPING and not (retry or self.in_brief):
+            if wait.cause == Cause.SLEEPING and not (of_steps or self.in_brief):
                 wait = _add_cursor(wait, run, self.using)
-            if not (retry and wait.cause == Cause.SLEEPING):  # A step's back-off is stored like a sleep.
+            if not (of_steps and wait.cause == Cause.SLEEPING):  # A step's wait is stored like a sleep.
                 yield wait
 
     def _obstacles(self, run: Any) -> Iterator[Reason]:

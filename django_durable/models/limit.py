@@ -3,19 +3,28 @@
 from __future__ import annotations
 
 from collections.abc import Iterable
-from datetime import timedelta
-from typing import Any, NamedTuple, Self
+from datetime import datetime, timedelta
+from functools import partial
+from typing import Any, NamedTuple
 
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
 from django.core.validators import MinValueValidator
-from django.db import models
+from django.db import connections, models
 from django.db.models import Count, OuterRef, Q, Value
 from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
-from django_durable.core.validators import check_identifier, mark_alters_data
-from django_durable.database.statements import Seconds
+from django_durable.core.validators import (
+    check_aware_datetime,
+    check_duration,
+    check_identifier,
+    mark_alters_data,
+)
+from django_durable.database import routing, statements
+from django_durable.database.notifications import notify_workers
+from django_durable.database.retry import after_attempt, retry_on_outage
+from django_durable.database.statements import ClockTimestamp, Seconds, text_array
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.exceptions.messages import quoted
 from django_durable.models.base import (
@@ -28,7 +37,7 @@ from django_durable.models.base import (
 )
 from django_durable.models.fields import KeyField
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.planner.limits import ScopeLimits, limit_bucket, validate_period
+from django_durable.planner.limits import Rate, ScopeLimits, ScopeUsage, limit_bucket, validate_period
 
 
 def validate_key(value: str) -> None:
@@ -48,6 +57,59 @@ class LimitInUse(NamedTuple):
     window: timedelta | None
     starts: int
     waiting: int
+
+
+class KeyLimit(NamedTuple):
+    """What limits a key. `source` is the key of the `Limit` row that applies. Times are Unix timestamps."""
+
+    key: str
+    source: str | None
+    max_running: int | None
+    max_starts: int | None
+    window: timedelta | None
+    held_until: float | None
+    now: float
+
+    @property
+    def as_limits(self) -> ScopeLimits:
+        return ScopeLimits(self.max_running, None, self.max_starts, self.window)
+
+    @property
+    def rate(self) -> Rate | None:
+        return self.as_limits.rate
+
+    @property
+    def is_limited(self) -> bool:
+        return self.source is not None or self.held_until is not None
+
+
+def read_limits(keys: Iterable[str], using: str) -> dict[str, KeyLimit]:
+    """Return the limit and the hold of each key, even if it has neither."""
+    rows = statements.fetch("select_limits_of_keys", {"keys": text_array(keys)}, using)
+    return {row[0]: KeyLimit(*row) for row in rows}
+
+
+def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]:
+    """Count the runs in flight of each key, and the starts in its window."""
+    windows = {limit.key: limit.window and limit.window.total_seconds() for limit in limits}
+    params = {"keys": text_array(windows), "seconds": statements.plain_array(windows.values())}
+    rows = statements.fetch("select_usage_of_keys", params, using)
+    return {key: ScopeUsage(running, starts=starts) for key, running, starts in rows}
+
+
+def _wake_waiters(keys: Iterable[str], using: str) -> None:
+    """Have the steps that wait for these keys ask again, because they may start sooner now."""
+    if statements.fetch("update_woken_by_limit", {"keys": text_array(keys)}, using):
+        notify_workers(using)
+
+
+def _write_hold(params: dict[str, Any], using: str) -> None:
+    if not connections[using].in_atomic_block:
+        retry_on_outage(partial(statements.change, "insert_hold", params, using), using)
+    elif (postponed := after_attempt.get()) is not None:
+        postponed.append(partial(_write_hold, params, using))
+    else:
+        statements.change("insert_hold", params, using)
 
 
 class LimitQuerySet(SettableQuerySet["Limit"]):
@@ -79,8 +141,50 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         """The async version of `clear()`."""
         return await sync_to_async(self.clear)(key)
 
-    def with_rate(self) -> Self:
-        return self.filter(max_starts__isnull=False)
+    def hold(self, key: str, until: datetime | timedelta | float) -> None:
+        """Start no step and no queued run with this key until a time, or for a timedelta or some seconds.
+
+        The key needs no limit. An existing hold is never shortened. Inside a step's transaction, the hold is
+        written when the attempt ends, so that it survives a rollback.
+        """
+        params: dict[str, Any] = {"key": check_identifier("limit key", key), "until": None, "seconds": None}
+        if isinstance(until, datetime):
+            params["until"] = check_aware_datetime("until", until)
+        else:
+            params["seconds"] = check_duration("until, unless it is a datetime,", until).total_seconds()
+        _write_hold(params, self.here.db)
+
+    async def ahold(self, key: str, until: datetime | timedelta | float) -> None:
+        """The async version of `hold()`."""
+        await sync_to_async(self.hold)(key, until)
+
+    def lift(self, key: str) -> bool:
+        """End the hold on a key, and return whether it was on hold."""
+        using = self.here.db
+        hold = LimitHold.objects.using(using).filter(pk=check_identifier("limit key", key))
+        if not hold.filter(until__gt=ClockTimestamp()).delete()[0]:
+            return False
+        _wake_waiters([key], using)
+        notify_workers(using)
+        return True
+
+    async def alift(self, key: str) -> bool:
+        """The async version of `lift()`."""
+        return await sync_to_async(self.lift)(key)
+
+    def update(self, **values: Any) -> int:
+        keys = list(self.values_list("pk", flat=True))
+        changed = super().update(**values)
+        _wake_waiters(keys, self.db)
+        return changed
+
+    def delete(self) -> tuple[int, dict[str, int]]:
+        keys = list(self.values_list("pk", flat=True))
+        deleted = super().delete()
+        _wake_waiters(keys, self.db)
+        return deleted
+
+    delete.queryset_only = True  # type: ignore[attr-defined]
 
     def with_usage(self) -> models.QuerySet[Any]:
         """Annotate each limit with its runs in flight (`running`) and the `starts` in its window."""
@@ -108,7 +212,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.in_use)(keys)
 
 
-mark_alters_data(LimitQuerySet, "set", "clear")
+mark_alters_data(LimitQuerySet, "set", "clear", "hold", "lift", "update", "delete")
 
 
 def _check_keys(keys: Iterable[str]) -> list[str]:
@@ -165,6 +269,16 @@ class Limit(Settable):
     def __str__(self) -> str:
         return self.key
 
+    def save(self, *, using: str | None = None, **options: Any) -> None:
+        super().save(using=using, **options)
+        _wake_waiters([self.key], str(self._state.db))
+
+    def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
+        key, using = self.key, using or self._state.db or routing.current()
+        deleted = super().delete(using, keep_parents)
+        _wake_waiters([key], using)
+        return deleted
+
     @property
     def as_limits(self) -> ScopeLimits:
         return ScopeLimits(self.max_running, None, self.max_starts, self.window)
@@ -193,3 +307,41 @@ class RateStart(models.Model):
 
     def __str__(self) -> str:
         return f"{self.bucket} {self.started_at}"
+
+
+class LimitHold(models.Model):
+    """A pause of a limit key. It has its own table, because a key without a limit can be on hold too."""
+
+    key = models.TextField(primary_key=True)
+    until = models.DateTimeField()
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_limit_hold"
+        default_permissions = ()
+
+    def __str__(self) -> str:
+        return self.key
+
+
+class RateWaiter(models.Model):
+    """A call of a step that waits for its limit key. The waiters of a key start in the order of their ids."""
+
+    id = models.BigAutoField(primary_key=True)
+    key = models.TextField()
+    call = models.TextField(db_comment="Identifies the call in every execution of its run")
+    workflow_id = models.TextField(null=True)
+    step = models.TextField()
+    cost = models.BigIntegerField()
+    due_at = models.DateTimeField(db_comment="When the call asks again")
+
+    class Meta(OnPostgreSQL):
+        db_table = "durable_rate_waiter"
+        default_permissions = ()
+        constraints = [models.UniqueConstraint(fields=["call"], name="durable_rate_waiter_call")]
+        indexes = [
+            models.Index(fields=["key", "id"], name="durable_rate_waiter_line"),
+            models.Index(fields=["workflow_id"], name="durable_rate_waiter_run"),
+        ]
+
+    def __str__(self) -> str:
+        return f"{self.key} {self.step}"

@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections import deque
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 from functools import lru_cache
@@ -237,6 +238,22 @@ class Rate(NamedTuple):
     def is_above(self, other: Rate) -> bool:
         """Return whether this rate is higher than the other. Integer arithmetic avoids rounding errors."""
         return self.limit * (other.period // MICROSECOND) > other.limit * (self.period // MICROSECOND)
+
+
+def schedule_starts(costs: Sequence[int], rate: Rate, expiries: Sequence[float], first: float) -> list[float]:
+    """Return the earliest time from `first` on at which each call may start, if they start in this order.
+
+    No cost may exceed the rate's limit. `expiries` are the times at which the starts that are in the way
+    leave the window, in ascending order.
+    """
+    # Each entry is one unit of the rate, as the time from which it is free.
+    free = deque([first] * (min(sum(costs), rate.limit) - len(expiries)) + list(expiries))
+    times = []
+    for cost in costs:
+        first = max(first, *(free.popleft() for _ in range(cost)))
+        free.extend([first + rate.period.total_seconds()] * cost)
+        times.append(first)
+    return times
 
 
 def validate_queue_limits(limits: QueueLimits) -> Errors:

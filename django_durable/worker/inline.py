@@ -28,7 +28,8 @@ from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.maintenance.recovery import BATCH, requeue_runs
 from django_durable.maintenance.timers import cancel_overdue
-from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
+from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
+from django_durable.models.limit import read_limits
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
@@ -87,7 +88,7 @@ def _is_restricted(name: str, using: str) -> bool:
 
 
 def _is_limited(key: str | None, using: str) -> bool:
-    return key is not None and Limit.objects.using(using).filter(pk=key).exists()
+    return key is not None and read_limits([key], using)[key].is_limited
 
 
 class LocalExecutor(Job):

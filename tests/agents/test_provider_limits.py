@@ -17,10 +17,10 @@ from pydantic_ai.messages import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
 
 from django_durable import workflow
-from django_durable.agents import DjangoDurability, StepOptions, usage
-from django_durable.claims import rates
+from django_durable.agents import DjangoDurability, StepOptions
 from django_durable.models import Limit, RateStart
 from django_durable.testing import drain
+from django_durable.workflows.steps import limits
 
 pytestmark = pytest.mark.django_db
 
@@ -31,13 +31,14 @@ HOUR = timedelta(hours=1)
 @pytest.fixture
 def waits(monkeypatch):
     """The seconds that the database told each request to wait; 0 where it granted the start."""
-    waits, take_start = [], rates.take_start
+    waits, take_start = [], limits.take_start
 
-    def noted(key, using):
-        waits.append(take_start(key, using))
-        return waits[-1]
+    def noted(request, using):
+        answer = take_start(request, using)
+        waits.append(0 if answer.due is None else answer.due - answer.limit.now)
+        return answer
 
-    monkeypatch.setattr(rates, "take_start", noted)
+    monkeypatch.setattr(limits, "take_start", noted)
     return waits
 
 
@@ -75,18 +76,18 @@ def test_requests_begin_as_the_limit_of_their_provider_allows(greeting, begun):
 
 
 def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(greeting, waits, monkeypatch):
-    take_start = rates.take_start
+    take_start = limits.take_start
 
-    def skip_the_wait(key, using):
-        if seconds := take_start(key, using):
+    def skip_the_wait(request, using):
+        if (answer := take_start(request, using)).due is not None:
             RateStart.objects.update(started_at=F("started_at") - HOUR)
-        return seconds
+        return answer
 
     clock = SimpleNamespace(monotonic=lambda: time.monotonic() + sum(waits))
     monkeypatch.setattr(asyncio.BaseEventLoop, "time", lambda loop: clock.monotonic())
     monkeypatch.setattr("django_durable.workflows.runtime.context.time", clock)
-    monkeypatch.setattr(rates, "take_start", skip_the_wait)
-    monkeypatch.setattr(usage, "REFRESH", 0.0)
+    monkeypatch.setattr(limits, "take_start", skip_the_wait)
+    monkeypatch.setattr(limits, "RECHECK", 0.0)
     Limit.objects.set("function", max_starts=1, per=HOUR)
     runs = [greeting.enqueue() for _ in range(2)]
     drain()
@@ -99,3 +100,19 @@ def test_a_concurrency_limit_does_not_delay_a_request(greeting):
     run = greeting.using(limit_key="function").enqueue()
     drain()
     assert run.result() == "Hello"
+
+
+def test_a_hold_on_a_provider_without_a_limit_delays_its_requests(greeting, waits, monkeypatch):
+    take_start = limits.take_start
+
+    def lift_afterwards(request, using):
+        answer = take_start(request, using)
+        Limit.objects.lift("function")
+        return answer
+
+    monkeypatch.setattr(limits, "take_start", lift_afterwards)
+    monkeypatch.setattr(limits, "RECHECK", 0.0)
+    Limit.objects.hold("function", HOUR)
+    run = greeting.enqueue()
+    drain()
+    assert (run.result(), [seconds > 3000 for seconds in waits]) == ("Hello", [True, False])

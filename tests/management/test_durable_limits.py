@@ -63,6 +63,17 @@ def test_only_the_keys_asked_for_are_shown_and_a_missing_one_is_named(in_use):
     assert "stripe" in out.getvalue()
 
 
+def test_a_key_is_put_on_hold_listed_and_lifted():
+    assert "on hold until" in durable_limits("hold", "stripe", "10m")
+    assert "on hold until" in durable_limits("list", "stripe")
+    (listed,) = json.loads(durable_limits("list", "--format", "json"))
+    assert (listed["key"], listed["max_starts"], "held_until" in listed) == ("stripe", None, True)
+    assert "lifted" in durable_limits("lift", "stripe")
+    assert "not on hold" in durable_limits("lift", "stripe")
+    with pytest.raises(CommandError, match="soon"):
+        durable_limits("hold", "stripe", "soon")
+
+
 def test_the_list_as_json_holds_numbers(in_use):
     assert json.loads(durable_limits("list", "--format", "json")) == [
         {"key": "mail", "max_running": 5, "running": 0, "max_starts": None, "window": None, "starts": 0}
@@ -143,6 +154,8 @@ import django
 from django.core.management import execute_from_command_line
 django.setup()
 from django_durable.models.limit import LimitInUse, LimitQuerySet
+from django_durable.management.commands import durable_limits
+durable_limits._read_notes = lambda keys, using: []
 limits = [LimitInUse(f"key{n}", 1, 0, None, None, 0, 0) for n in range(%d)]
 LimitQuerySet.in_use = lambda self, keys=None: limits
 execute_from_command_line(["manage.py", "durable_limits", "list", "--format", %r])

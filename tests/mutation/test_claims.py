@@ -120,7 +120,7 @@ MUTANTS = [
     ),
     Mutant(
         "the head may carry a limit",
-        in_sql("update_claimed_from_front", "durable_limit AS l ON", "(SELECT '' AS key) AS l ON"),
+        in_sql("update_claimed_from_front", "l.key = ", "l.key = '' AND l.key = "),
     ),
     Mutant("the fast path keeps the order", in_python(workflow, "attrgetter", lambda *_: lambda run: run.id)),
     Mutant("a claim leaves the line", in_sql("update_claimed_planned", "enqueued_xid = NULL, ", "")),

@@ -25,7 +25,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
     [
         ("what peers hold is told", "FROM seen\nLEFT JOIN taken", "FROM seen\nJOIN taken"),
         ("a paused queue rests", "q.paused_at IS NULL", "true"),
-        ("a limit of any key is a limit", "NOT EXISTS (SELECT FROM durable_limit)", "true"),
+        ("a limit of any key is a limit", "EXISTS (SELECT FROM durable_limit)", "false"),
     ],
 )
 def test_the_histories_notice_a_broken_rule_of_plain_claims(

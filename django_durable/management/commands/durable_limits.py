@@ -1,30 +1,42 @@
-"""List the limits of keys with their usage, and set or clear them."""
+"""List the limits of keys with their usage, set or clear them, and put keys on hold."""
 
 from __future__ import annotations
 
 import json
 from collections.abc import Sequence
-from typing import Any
+from datetime import datetime
+from typing import Any, NamedTuple
 
 from django.core.management.base import CommandError, CommandParser
+from django.db.models import Q
 
 from django_durable.core.durations import in_words, read
+from django_durable.database.statements import ClockTimestamp, aware
+from django_durable.diagnostics.reasons import format_time
 from django_durable.exceptions.messages import quoted
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import printable, table
 from django_durable.models import Limit
-from django_durable.models.limit import LimitInUse
+from django_durable.models.limit import LimitHold, LimitInUse
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")
 GIVEN = {"running": "max_running", "starts": "max_starts", "per": "per"}
 
 
+class Note(NamedTuple):
+    """What the table doesn't show about a key, as JSON fields and as a line of text."""
+
+    key: str
+    facts: dict[str, object]
+    text: str
+
+
 class Command(DurableCommand):
-    help = "List, set and clear the limits that runs with the same limit key share across queues."
+    help = "List, set and clear the limits that runs and steps with the same limit key share, or hold a key."
 
     def add_arguments(self, parser: CommandParser) -> None:
-        verbs = parser.add_subparsers(dest="verb", required=True, metavar="list | set | clear")
+        verbs = parser.add_subparsers(dest="verb", required=True, metavar="list | set | clear | hold | lift")
         listing = verbs.add_parser("list", help="list the limits with their running and queued runs")
         listing.add_argument("keys", nargs="*", metavar="KEY", help="list only these keys")
         add_format_option(listing)
@@ -41,20 +53,33 @@ class Command(DurableCommand):
         )
         clearing = verbs.add_parser("clear", help="remove the limit of a key")
         clearing.add_argument("key", metavar="KEY")
-        add_database_option(listing, setting, clearing)
+        holding = verbs.add_parser("hold", help="start no step or run with a key for some time")
+        holding.add_argument("key", metavar="KEY")
+        holding.add_argument("duration", metavar="DURATION", help="such as 30s, 1m or 1h30m")
+        lifting = verbs.add_parser("lift", help="end the hold on a key")
+        lifting.add_argument("key", metavar="KEY")
+        add_database_option(listing, setting, clearing, holding, lifting)
 
     def work(self, using: str, options: dict[str, Any]) -> None:
-        {"list": self._list, "set": self._set, "clear": self._clear}[options["verb"]](using, options)
+        verbs = {"list": self._list, "set": self._set, "clear": self._clear}
+        (verbs | {"hold": self._hold, "lift": self._lift})[options["verb"]](using, options)
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
         limits = Limit.objects.using(using).in_use(options["keys"] or None)
+        notes = _read_notes(options["keys"], using)
         if options["format"] == "json":
-            self.stdout.write(json.dumps([_summarize(limit) for limit in limits]))
-        elif limits:
-            self._write_table(limits)
-        if missing := set(options["keys"]) - {limit.key for limit in limits}:
+            rows = {limit.key: _summarize(limit) for limit in limits}
+            for key, facts, _ in notes:
+                rows.setdefault(key, dict.fromkeys(LimitInUse._fields) | {"key": key}).update(facts)
+            self.stdout.write(json.dumps(list(rows.values())))
+        else:
+            if limits:
+                self._write_table(limits)
+            for note in notes:
+                self.stdout.write(note.text)
+        if missing := set(options["keys"]) - {limit.key for limit in limits} - {note.key for note in notes}:
             raise CommandError(f"there is no limit for {', '.join(map(printable, sorted(missing)))}")
-        if not limits and options["format"] == "text":
+        if not (limits or notes) and options["format"] == "text":
             self.stdout.write("No key has a limit.")
 
     def _write_table(self, limits: Sequence[LimitInUse]) -> None:
@@ -78,6 +103,29 @@ class Command(DurableCommand):
         had_one = Limit.objects.using(using).clear(options["key"])
         key = printable(options["key"])
         self.stdout.write(f"{key}: unlimited from the next claim" if had_one else f"{key}: had no limit")
+
+    def _hold(self, using: str, options: dict[str, Any]) -> None:
+        Limit.objects.using(using).hold(options["key"], read(options["duration"]))
+        hold = LimitHold.objects.using(using).get(pk=options["key"])
+        self.stdout.write(_describe_hold(hold.key, hold.until))
+
+    def _lift(self, using: str, options: dict[str, Any]) -> None:
+        was_held = Limit.objects.using(using).lift(options["key"])
+        self.stdout.write(f"{printable(options['key'])}: {'hold lifted' if was_held else 'was not on hold'}")
+
+
+def _read_notes(keys: Sequence[str], using: str) -> list[Note]:
+    """Return the notes about these keys, or about all keys if there are none."""
+    chosen = Q(pk__in=keys) if keys else Q()
+    holds = LimitHold.objects.using(using).filter(chosen, until__gt=ClockTimestamp()).order_by("key")
+    return [
+        Note(hold.key, {"held_until": aware(hold.until).isoformat()}, _describe_hold(hold.key, hold.until))
+        for hold in holds
+    ]
+
+
+def _describe_hold(key: str, until: datetime) -> str:
+    return f"{printable(key)}: on hold until {format_time(until)}"
 
 
 def _parse_value(option: str, text: str) -> Any:

@@ -9,7 +9,7 @@
 WITH plain AS MATERIALIZED (
     SELECT {{claim_settings}}
     FROM durable_queue AS q
-    WHERE {{queue_without_limits}} AND {{read_committed}} AND NOT EXISTS (SELECT FROM durable_limit)
+    WHERE {{queue_without_limits}} AND {{read_committed}} AND NOT {{any_limits}}
         AND {{slots_left}} IS NOT NULL
 ), seen AS MATERIALIZED (
     SELECT w.id, w.rank, w.line, w.ctid AS tid

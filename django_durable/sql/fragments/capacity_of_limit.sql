@@ -1,8 +1,13 @@
 -- How many more runs the limit `l` lets start. Every claim applies this rule to limit keys.
+-- A key has no capacity while it is on hold, or while steps wait for its rate, which new runs would starve.
 -- The count of runs in flight begins at the claim number `l.oldest`.
 -- The window is converted to seconds, because the length of a day depends on the session's time zone.
 SELECT
-    least(l.max_running - running.count, l.max_starts - starts.count) AS free,
+    least(l.max_running - running.count, l.max_starts - starts.count, CASE
+        WHEN {{is_on_hold l.key}} OR l.max_starts IS NOT NULL AND (
+            SELECT true FROM durable_rate_waiter AS t WHERE t.key = l.key AND {{waiter_is_live}} LIMIT 1
+        ) THEN 0
+    END) AS free,
     l.max_starts IS NOT NULL AS counts_starts, l.max_running IS NOT NULL AS counts_runs, running.first
 FROM (
     SELECT count(*) AS count, min(w.claim_seq) AS first

@@ -1,2 +1,2 @@
 -- The limits of a queue, in the field order of planner.limits.QueueLimits.
-{{queue_limits}}, q.fair, q.paused_at IS NOT NULL, EXISTS (SELECT FROM durable_limit)
+{{queue_limits}}, q.fair, q.paused_at IS NOT NULL, {{any_limits}}

@@ -1,4 +1,5 @@
 -- Delete the starts that have left their rate limit's window, for the next `buckets` buckets after `after`.
+-- With the first buckets, also delete the holds that have ended, and the waiters that are a day overdue.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_rate_window, to skip from bucket to bucket and read the old starts; then durable_rate_start_pkey
 --   locks      FOR UPDATE SKIP LOCKED
@@ -46,5 +47,19 @@ WITH RECURSIVE walk AS (
     LIMIT %(batch)s
 ), gone AS (
     DELETE FROM durable_rate_start AS s WHERE s.id = ANY(ARRAY(SELECT outdated.id FROM outdated)) RETURNING s.id
+), holds AS (
+    DELETE FROM durable_limit_hold AS h
+    WHERE h.ctid = ANY(ARRAY(
+        SELECT old.ctid FROM durable_limit_hold AS old
+        WHERE %(after)s = '' AND old.until < statement_timestamp()
+        FOR UPDATE SKIP LOCKED
+    ))
+), waiters AS (
+    DELETE FROM durable_rate_waiter AS t
+    WHERE t.ctid = ANY(ARRAY(
+        SELECT old.ctid FROM durable_rate_waiter AS old
+        WHERE %(after)s = '' AND old.due_at < statement_timestamp() - interval '24 hours'
+        FOR UPDATE SKIP LOCKED
+    ))
 )
 SELECT (SELECT count(*) FROM gone), count(*), max(scanned.bucket) FROM scanned

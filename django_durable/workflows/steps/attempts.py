@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import time
+from collections.abc import Callable
 from functools import partial
 from typing import Any
 from uuid import uuid4
@@ -11,6 +12,7 @@ from uuid import uuid4
 from django.db.transaction import atomic
 
 from django_durable.database import routing
+from django_durable.database.retry import after_attempt
 from django_durable.exceptions import ControlFlow, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
 from django_durable.registry import StepDeclaration
@@ -30,6 +32,7 @@ class StepCall:
 
     def __init__(self, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self.step = step
+        self.arguments = args, kwargs
         self.function = (
             partial(call_isolated, step, args, kwargs)
             if step.isolated
@@ -52,6 +55,10 @@ class StepCall:
         while True:
             if first is not None:
                 (value, error), first = first, None
+            elif self.step.limit_key is not None and (error := (yield from self._take_start())):
+                self.failures += 1
+                self._report(error, None)
+                return self.finish(None, error)
             elif self.step.is_async or self.step.isolated:
                 value, error = yield AwaitAttempt(self.attempt_async())
             else:
@@ -72,13 +79,41 @@ class StepCall:
             self._report(error, delay)
             yield from self.back_off(delay)
 
+    def _take_start(self) -> Operation:
+        """Wait until the limit key allows an attempt. Return the error if the key or the cost is invalid."""
+        try:
+            yield from self.wait_for_limit(*self.step.get_key_and_cost(*self.arguments))
+        except Exception as error:
+            return error
+        if not self.failures:
+            self.restart_clock()
+        return None
+
+    def wait_for_limit(self, key: str, cost: int) -> Operation:
+        # This import needs the models, and steps can be declared before Django has loaded them.
+        from django_durable.workflows.steps import limits
+
+        async def wait_on_loop() -> Result:
+            return await limits.await_in_place(key, cost, self.step.name), None
+
+        if self.step.is_async:
+            yield AwaitAttempt(wait_on_loop())
+        else:
+            yield from limits.wait_in_place(key, cost, self.step.name)
+
     def attempt(self) -> Result:
+        postponed: list[Callable[[], None]] = []
+        token = after_attempt.set(postponed)
         try:
             return self.invoke(), None
         except ControlFlow:
             raise
         except BaseException as error:  # Even SystemExit fails the step instead of ending the worker.
             return None, error
+        finally:
+            after_attempt.reset(token)
+            for write in postponed:
+                write()
 
     async def attempt_async(self) -> Result:
         step = self.step
@@ -158,7 +193,7 @@ def call_unrecorded(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[s
 
 
 async def _drive_on_loop(call: StepCall) -> Any:
-    """Run an unrecorded async step. It sends no queries of its own, so it needs no thread."""
+    """Run an unrecorded async step. Its operation sends no queries, so it needs no thread."""
     call.restart_clock()
     operation, answer, result = call.run(), None, None
     try:

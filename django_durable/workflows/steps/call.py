@@ -16,14 +16,14 @@ from typing import Any
 
 from django.db.transaction import atomic
 
+from django_durable.claims.rates import StartRequest
 from django_durable.conf import settings
 from django_durable.database.retry import UserCodeRetryState, is_outage, retry_on_outage
-from django_durable.exceptions import DeadlinePassed, NotSerializable, PayloadTooLarge, Superseded
+from django_durable.exceptions import NotSerializable, PayloadTooLarge
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
 from django_durable.registry import StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
-from django_durable.runs.ownership import still_owned
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt
 from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
@@ -52,13 +52,21 @@ from django_durable.workflows.runtime.context import (
 from django_durable.workflows.runtime.driver import LOST, adrive, drive, perform, record_loss, wants_coroutine
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
+from django_durable.workflows.steps.limits import check_run, wait_in_body
 
 
 def call_step(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
     """Return the step's recorded result, or run the step and record its result."""
-    if context.is_async or step.is_async or step.isolated or step.undo or wants_coroutine.get():
+    if (
+        context.is_async
+        or step.is_async
+        or step.isolated
+        or step.limit_key
+        or step.undo
+        or wants_coroutine.get()
+    ):
         begin = partial(_begin, context, step, args, kwargs)
         return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
     number, recorded = context.begin_call(step.name, step.title)
@@ -78,7 +86,7 @@ def _begin(
             check_not_copied(context, recorded)
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
     call = (AtomicStepCall if step.atomic else RecordedStepCall)(context, number, step, args, kwargs)
-    if context.is_async and step.is_async and not step.undo and -number not in context.history:
+    if context.is_async and step.is_async and not (step.undo or step.limit_key or -number in context.history):
         return OnLoop(call.execute_on_loop)
     return call.execute()
 
@@ -156,6 +164,11 @@ class RecordedStepCall(StepCall):
     def get_position(self) -> tuple[str, int]:
         return self.context.run.id, int(self.number)
 
+    def wait_for_limit(self, key: str, cost: int) -> Operation:
+        run, name = self.context.run, self.step.name
+        call = idempotency_key(run, self.number, name)
+        return wait_in_body(self.context, StartRequest(key, cost, name, call, run.id))
+
     def recover(self, error: BaseException) -> Operation:
         """Wait out an outage, or a conflict of an atomic step. Neither counts as an attempt."""
         context = self.context
@@ -165,7 +178,7 @@ class RecordedStepCall(StepCall):
         if is_outage(error, context.using):
             if delay := retries.after_outage(error):
                 yield Pause(delay)
-            self._check_run()
+            check_run(context)
             return self.has_committed() or delay is not None
         if (delay := retries.after_conflict(error)) is None:
             retries.conflicts = 0
@@ -200,7 +213,7 @@ class RecordedStepCall(StepCall):
         context.commit(Change(context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT))
         if is_short:
             yield Pause(seconds)
-            self._check_run()
+            check_run(context)
         else:
             yield from sleep_until(context, until)
 
@@ -210,17 +223,6 @@ class RecordedStepCall(StepCall):
         self._recorded_errors = tuple(state["errors"][-KEPT_ERRORS:])
         self.errors = [restore(record) for record in self._recorded_errors]
         yield from sleep_until(self.context, state["until"])
-
-    def _check_run(self) -> None:
-        """Raise if the run is past its deadline or no longer owned.
-
-        Retries can continue for hours without making a write that would detect this.
-        """
-        context = self.context
-        if context.is_due:
-            raise DeadlinePassed(context.run.id)
-        if not retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using):
-            raise Superseded(context.fence)
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         """Hand the checkpoint to the writer, and return the result as a replay would."""

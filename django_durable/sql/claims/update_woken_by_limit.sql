@@ -1,0 +1,14 @@
+-- Wake the runs of the first waiters of keys whose limit has changed. When they ask again, they move up the others.
+--   rides on   durable_workflow_status_pkey; it reads all waiters, because limits rarely change
+--   locks      the runs FOR NO KEY UPDATE SKIP LOCKED
+--   returns    the ids of the woken runs
+WITH moved AS (
+    SELECT line.workflow_id, statement_timestamp() + line.position * interval '1 microsecond' AS due_at
+    FROM (
+        SELECT t.workflow_id, row_number() OVER (PARTITION BY t.key ORDER BY t.id) AS position
+        FROM durable_rate_waiter AS t
+        WHERE t.key = ANY(%(keys)s::text[]) AND {{waiter_is_live}}
+    ) AS line
+    -- One is enough, unless its run is locked or its queue is paused.
+    WHERE line.position <= 3
+), {{wake_waiting_steps}}

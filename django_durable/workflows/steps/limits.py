@@ -1,0 +1,141 @@
+"""Makes an attempt of a step wait until its limit key allows a start. `claims.rates` decides when that is.
+
+The wait leaves no checkpoint. A replay reaches the same call again, and finds its position among the waiters.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import math
+import time
+from collections.abc import Callable
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from functools import partial
+from uuid import uuid4
+from weakref import WeakKeyDictionary, WeakValueDictionary
+
+from django.db import connections, transaction
+
+from django_durable.claims.rates import Answer, StartRequest, take_start
+from django_durable.conf import settings
+from django_durable.core.run import Wait
+from django_durable.database import routing
+from django_durable.database.retry import retry_on_outage
+from django_durable.database.statements import aware
+from django_durable.exceptions import DeadlinePassed, InsideTransaction, Superseded
+from django_durable.models.limit import RateWaiter
+from django_durable.runs.ownership import still_owned
+from django_durable.runs.writes import Change
+from django_durable.workflows.calls.sleep import database_time
+from django_durable.workflows.replay.records import Operation, Pause
+from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, untimed, workflow_id
+from django_durable.workflows.runtime.threads import in_thread
+
+FORMAT_HEADER = '{"min_format": 3}'  # An older worker would make the attempt without waiting.
+RECHECK = 1.0  # seconds after which a call that isn't suspended notices a changed limit or a cancellation
+
+
+@dataclass(slots=True)
+class WaitingCalls:
+    """When a run's waiters for one key are due, so that its branches needn't all ask at each replay."""
+
+    dues: dict[str, float] = field(default_factory=dict)
+    expires: float = -math.inf
+
+    def get_due(self, call: str) -> float:
+        return self.dues.get(call, 0.0) if time.monotonic() < self.expires else 0.0
+
+
+_waiting: WeakKeyDictionary[WorkflowContext, dict[str, WaitingCalls]] = WeakKeyDictionary()
+_fronts: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock] = WeakValueDictionary()
+
+
+def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
+    """Wait for the start of a recorded step. A long wait suspends the run."""
+    known, using = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls()), context.using
+    is_gated = "min_format" in context.run.headers
+    # Pauses are limited in total, because an earlier waiter may need this run's slot to take its start.
+    suspends_at = time.monotonic() + settings().suspend_after
+    while True:
+        due: float | None = known.get_due(request.call)
+        if not due or due <= database_time(context):
+            if (due := _ask(request, using).due) is None:
+                known.expires = -math.inf  # The request may have moved the other waiters up.
+                return
+            if not is_gated:
+                context.commit(Change(context.fence, "update_added_headers", {"headers": FORMAT_HEADER}))
+                is_gated = True
+            if context.is_async:
+                known.dues[request.call] = due
+                if time.monotonic() >= known.expires:
+                    known.dues = retry_on_outage(partial(_read_dues, request, using), using)
+                    known.expires = time.monotonic() + RECHECK
+        left = due - database_time(context)
+        if time.monotonic() + left > suspends_at:
+            yield Wait(datetime.fromtimestamp(due, UTC))
+        else:
+            yield Pause(min(max(left, 0.0), RECHECK))
+            check_run(context)
+
+
+def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
+    waiters = RateWaiter.objects.using(using).filter(workflow_id=request.workflow_id, key=request.key)
+    return {call: aware(due).timestamp() for call, due in waiters.values_list("call", "due_at")}
+
+
+def wait_in_place(key: str, cost: int, step: str) -> Operation:
+    """Wait for a start outside a body, where nothing can be suspended."""
+    ask = _prepare(key, cost, step)
+    while (answer := ask()).due is not None:
+        yield Pause(min(answer.due - answer.limit.now, RECHECK))
+
+
+async def await_in_place(key: str, cost: int, step: str) -> bool:
+    """The async version of `wait_in_place`. Return whether the key has a limit.
+
+    Only the first call of an event loop asks. The timeout of an enclosing async step is paused.
+    """
+    ask = _prepare(key, cost, step)
+    with untimed():
+        async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):
+            while (answer := await in_thread(ask)).due is not None:
+                await asyncio.sleep(min(answer.due - answer.limit.now, RECHECK))
+    return answer.limit.is_limited
+
+
+def _prepare(key: str, cost: int, step: str) -> Callable[[], Answer]:
+    """Return a function that asks for the start of an unrecorded call, unless its run has ended."""
+    request, context = StartRequest(key, cost, step, uuid4().hex, workflow_id()), enclosing_workflow()
+    has_asked = False
+
+    def ask() -> Answer:
+        nonlocal has_asked
+        if has_asked and context is not None:
+            check_run(context)
+        has_asked = True
+        return _ask(request, routing.current())
+
+    return ask
+
+
+def _ask(request: StartRequest, using: str) -> Answer:
+    if connections[using].in_atomic_block:
+        try:
+            with transaction.atomic(using, durable=True):  # This allows the transaction of a TestCase.
+                pass
+        except RuntimeError:
+            why = f"it would keep the limit of {request.key!r} locked. Call it before the transaction"
+            raise InsideTransaction(f"step {request.step!r}", why) from None
+    return retry_on_outage(partial(take_start, request, using), using)
+
+
+def check_run(context: WorkflowContext) -> None:
+    """Raise if the run is past its deadline or no longer owned.
+
+    Waits and retries can continue for hours without making a write that would detect this.
+    """
+    if context.is_due:
+        raise DeadlinePassed(context.run.id)
+    if not retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using):
+        raise Superseded(context.fence)

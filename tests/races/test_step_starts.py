@@ -1,0 +1,48 @@
+"""Steps and claims on connections of their own share the rate of a key without exceeding it."""
+
+from __future__ import annotations
+
+from contextlib import closing
+
+import pytest
+
+from django_durable.claims.rates import StartRequest, take_start
+from django_durable.models import Limit, RateStart
+from tests.factories import QueueFactory
+from tests.queue_world import HERE
+from tests.race import LONGEST, Side
+from tests.races.test_claim_meetings import claim, ids, line
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+def ask(call):
+    return take_start(StartRequest("k:1", 1, "step", call, None), "default").due
+
+
+@pytest.fixture
+def sides():
+    Limit.objects.set("k:1", max_starts=1, per=3600)
+    QueueFactory(name=HERE)
+    line("k:1")
+    with closing(Side()) as first, closing(Side()) as second:
+        yield first, second
+
+
+def test_a_step_waits_for_the_commit_of_another_and_then_counts_its_start(sides):
+    first, second = sides
+    first.begin()
+    assert first.do(ask, "first") is None
+    due = second.blocked(ask, "second")
+    first.commit()
+    assert due.result(LONGEST) is not None
+    assert RateStart.objects.count() == 1
+
+
+def test_a_claim_leaves_the_key_to_a_step_that_is_taking_a_start(sides):
+    first, _ = sides
+    first.begin()
+    assert first.do(ask, "first") is None
+    claims = claim()
+    first.commit()
+    assert (ids(claims), claims.peer_at_work, ids(claim())) == ([], True, [])

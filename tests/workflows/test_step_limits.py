@@ -1,0 +1,381 @@
+"""A step with a limit key waits for the key's rate or hold, in order and without using an attempt."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from asgiref.sync import async_to_sync
+from django.db import transaction
+
+from django_durable import Status, control, step, step_context, workflow
+from django_durable.claims import rates
+from django_durable.exceptions import (
+    InsideTransaction,
+    InvalidIdentifier,
+    InvalidLimit,
+    InvalidOption,
+)
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import Limit, RateStart
+from django_durable.models.limit import LimitHold, RateWaiter
+from django_durable.runs import commands
+from django_durable.testing import drain, shift
+from django_durable.workflows.steps import limits
+from tests.factories import QueueFactory
+from tests.testapp.models import Ledger
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db
+
+HOUR = 3600
+
+
+@pytest.fixture
+def calls():
+    return []
+
+
+@pytest.fixture(params=["sync", "atomic", "async step", "async body", "sync step of an async body"])
+def any_charge(request, calls):
+    def record(order):
+        calls.append(order)
+        return step_context().attempt
+
+    async def arecord(order):
+        return record(order)
+
+    is_async = request.param in ("async step", "async body")
+    options = {"timeout": 5} if is_async else {"atomic": request.param == "atomic"}
+    call = step(limit_key="stripe", **options)(arecord if is_async else record)
+
+    async def async_body(order):
+        return await call.acall(order)
+
+    def sync_body(order):
+        return call(order)
+
+    return workflow(name="charge")(async_body if "async body" in request.param else sync_body)
+
+
+@pytest.fixture
+def charge(calls):
+    @step(limit_key="stripe", cost=lambda order, cost: cost)
+    def call(order, cost):
+        calls.append(order)
+
+    @workflow(name="charge")
+    def charge(order, cost=1):
+        call(order, cost)
+
+    return charge
+
+
+@async_to_sync
+async def wait(coroutine):
+    return await coroutine
+
+
+def get_causes(run):
+    return [reason.cause for reason in control.why_waiting(run.id) if reason.cause != "no_worker"]
+
+
+def test_waiting_runs_are_suspended_and_only_those_that_may_start_are_woken(any_charge, calls):
+    Limit.objects.set("stripe", max_starts=2, per=HOUR)
+    runs = [any_charge.enqueue(order) for order in range(5)]
+    drain()
+    assert [run.status for run in runs] == [Status.SUCCESS] * 2 + [Status.WAITING] * 3
+    shift(HOUR + 1)
+    assert (drain(), sorted(calls)) == (2, [0, 1, 2, 3])
+    shift(HOUR + 1)
+    assert (drain(), sorted(calls)) == (1, [0, 1, 2, 3, 4])
+    assert [run.result() for run in runs] == [1] * 5
+    assert not RateWaiter.objects.exists()
+
+
+def test_a_key_without_a_rate_delays_no_step(charge, calls):
+    charge.enqueue(1)
+    drain()
+    Limit.objects.set("stripe", max_running=1)
+    charge.using(limit_key="stripe").enqueue(2)
+    drain()
+    assert (calls, RateStart.objects.count()) == ([1, 2], 0)
+
+
+def test_each_attempt_counts_and_the_wait_is_no_attempt():
+    attempts = []
+
+    @step(limit_key="stripe", max_attempts=3, interval=0.001)
+    def call():
+        attempts.append(step_context().attempt)
+        if len(attempts) < 3:
+            raise ConnectionError
+
+    Limit.objects.set("stripe", max_starts=2, per=HOUR)
+    run = workflow(name="retries")(lambda: call()).enqueue()
+    drain()
+    assert (attempts, run.status) == ([1, 2], Status.WAITING)
+    shift(HOUR + 1)
+    drain()
+    assert (attempts, run.status) == ([1, 2, 3], Status.SUCCESS)
+
+
+def test_runs_that_wake_late_do_not_exceed_the_rate_and_keep_their_order(charge, calls):
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    for order in range(4):
+        charge.enqueue(order)
+    drain()
+    shift(10 * HOUR)
+    drain()
+    charge.enqueue(4)
+    for done in range(2, 6):
+        drain()
+        assert calls == list(range(done))
+        shift(HOUR + 1)
+
+
+def test_a_short_wait_keeps_the_execution(charge, calls):
+    Limit.objects.set("stripe", max_starts=1, per=0.1)
+    charge.enqueue_many([((order,), {}) for order in range(3)])
+    assert (drain(), calls) == (3, [0, 1, 2])
+    first, second, third = sorted(RateStart.objects.values_list("started_at", flat=True))
+    assert min(second - first, third - second) >= timedelta(seconds=0.1)
+
+
+def test_waiters_far_back_start_in_order_and_follow_a_cleared_limit(charge, calls, monkeypatch):
+    monkeypatch.setattr(rates, "MOST_SCHEDULED", 2)
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    charge.enqueue_many([((order,), {}) for order in range(12)])
+    drain()
+    for done in range(2, 6):
+        shift(HOUR + 1)
+        assert (drain(), calls) == (1, list(range(done)))
+    Limit.objects.clear("stripe")
+    drain()
+    assert sorted(calls) == list(range(12))
+
+
+@pytest.mark.parametrize("change", ["set", "update"])
+def test_a_raised_limit_moves_the_waiters_up(charge, calls, change):
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    charge.enqueue_many([((order,), {}) for order in range(12)])
+    drain()
+    Limit.objects.set("stripe", max_starts=6) if change == "set" else Limit.objects.update(max_starts=6)
+    drain()
+    assert sorted(calls) == list(range(6))
+    shift(HOUR + 1)
+    drain()
+    assert sorted(calls) == list(range(12))
+
+
+def test_a_cancelled_run_leaves_its_turn_to_the_next(charge, calls):
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    runs = [charge.enqueue(order) for order in range(4)]
+    drain()
+    control.cancel(runs[2].id)
+    for _ in range(2):
+        shift(HOUR + 1)
+        drain()
+    assert (calls, runs[2].status) == ([0, 1, 3], Status.CANCELLED)
+    assert not RateWaiter.objects.exists()
+
+
+@pytest.mark.parametrize("is_nested", [False, True])
+def test_a_cancel_ends_a_wait_that_does_not_suspend(calls, settings, monkeypatch, is_nested):
+    settings.DURABLE = {"SUSPEND_AFTER": 2 * HOUR}
+    monkeypatch.setattr(limits, "RECHECK", 0.01)
+    take_start = rates.take_start
+
+    def cancel_afterwards(request, using):
+        answer = take_start(request, using)
+        commands.cancel([run.id], using=using)
+        return answer
+
+    monkeypatch.setattr(limits, "take_start", cancel_afterwards)
+    call = step(name="call", limit_key="stripe")(lambda: calls.append(1))
+    outer = step(name="outer")(lambda: call())
+    Limit.objects.hold("stripe", HOUR)
+    run = workflow(name="cancelled")(lambda: (outer if is_nested else call)()).enqueue()
+    drain()
+    assert (run.status, calls) == (Status.CANCELLED, [])
+
+
+def test_a_waiter_in_a_paused_queue_blocks_others_only_briefly(charge, calls):
+    QueueFactory(name="other")
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    charge.enqueue(0)
+    drain()
+    charge.using(queue="other").enqueue(1)
+    drain()
+    control.pause("other")
+    shift(HOUR + 10)
+    charge.enqueue(2)
+    drain()
+    assert calls == [0, 2]
+
+
+def test_new_runs_with_the_key_do_not_starve_its_steps(charge):
+    Limit.objects.set("stripe", max_starts=3, per=HOUR)
+    charge.enqueue(0), charge.enqueue(1, cost=3)
+    drain()
+    queued = echo.using(limit_key="stripe").enqueue(1)
+    assert (drain(), get_causes(queued)) == (0, ["rate_full"])
+
+
+def test_a_cheap_step_does_not_overtake_an_expensive_one(charge, calls):
+    Limit.objects.set("stripe", max_starts=5, per=HOUR)
+    for order, cost in enumerate([3, 4, 1, 1]):
+        charge.enqueue(order, cost)
+    drain()
+    assert calls == [0]
+    shift(HOUR + 1)
+    drain()
+    assert (sorted(calls), Limit.objects.in_use()[0].starts) == ([0, 1, 2], 5)
+
+
+@pytest.mark.parametrize(("cost", "error"), [(6, InvalidLimit), (0, InvalidOption), ("1", InvalidOption)])
+def test_an_impossible_cost_fails_the_step(charge, calls, cost, error):
+    Limit.objects.set("stripe", max_starts=5, per=HOUR)
+    run = charge.enqueue(1, cost)
+    drain()
+    with pytest.raises(error, match="cost"):
+        run.result()
+    assert calls == []
+
+
+def test_branches_wait_for_their_own_keys(calls):
+    @step(limit_key="account:{account}")
+    async def call(account, number):
+        calls.append((account, number))
+        return number
+
+    @workflow(name="branches")
+    async def branches():
+        return await asyncio.gather(*(call(account, n) for account in "ab" for n in range(3)))
+
+    Limit.objects.set("account:a", max_starts=1, per=HOUR)
+    run = branches.enqueue()
+    for done in (4, 5, 6):
+        drain()
+        assert len(calls) == len(set(calls)) == done
+        assert control.replay(run.id).fits
+        shift(HOUR + 1)
+    assert run.result() == [0, 1, 2] * 2
+
+
+@step(limit_key="stripe", isolated=True, timeout=60)
+def get_pid():
+    return os.getpid()
+
+
+def test_an_isolated_step_waits_before_it_gets_a_process():
+    Limit.objects.hold("stripe", HOUR)
+    run = workflow(name="isolated")(lambda: get_pid()).enqueue()
+    drain()
+    assert run.status == Status.WAITING
+    Limit.objects.lift("stripe")
+    drain()
+    assert run.result() != os.getpid()
+
+
+def test_a_step_outside_a_body_waits_in_place():
+    async def answer():
+        return 2
+
+    Limit.objects.set("stripe", max_starts=1, per=0.05)
+    call, acall = step(name="call", limit_key="stripe")(lambda: 1), step(limit_key="stripe")(answer)
+    assert (call(), async_to_sync(acall)(), call()) == (1, 2, 1)
+    first, _, last = sorted(RateStart.objects.values_list("started_at", flat=True))
+    assert last - first >= timedelta(seconds=0.1)
+    with transaction.atomic(), pytest.raises(InsideTransaction, match="stripe"):
+        call()
+
+
+def test_the_wait_is_explained_and_keeps_older_workers_away(charge, admin_client):
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    first, second = charge.enqueue(1), charge.enqueue(2)
+    drain()
+    (reason,) = [reason for reason in control.why_waiting(second.id) if not reason.needs_you]
+    assert (reason.cause, reason.limit_key, reason.until) == ("rate_full", "stripe", second.record.wake_at)
+    page = admin_client.get(f"/admin/durable/workflowstatus/{second.id}/change/").content.decode()
+    assert "1 per hour" in page
+    assert [run.record.headers.get("min_format") for run in (first, second)] == [None, 3]
+
+
+@pytest.mark.parametrize(
+    ("options", "error"),
+    [
+        ({"limit_key": ""}, InvalidIdentifier),
+        ({"limit_key": "account:{missing}"}, InvalidOption),
+        ({"limit_key": "stripe", "cost": 0}, InvalidOption),
+        ({"cost": 2}, InvalidOption),
+    ],
+)
+def test_invalid_options_are_rejected_at_the_declaration(options, error):
+    with pytest.raises(error):
+        step(name="call", **options)(lambda account: None)
+
+
+class TestHold:
+    @pytest.mark.parametrize("rate", [None, 100])
+    @pytest.mark.parametrize("end", ["time", "lift"])
+    def test_it_stops_steps_and_queued_runs_until_it_ends(self, charge, calls, rate, end):
+        if rate:
+            Limit.objects.set("stripe", max_starts=rate, per=60)
+        Limit.objects.hold("stripe", until=datetime.now(UTC) + timedelta(hours=1))
+        runs = [*(charge.enqueue(order) for order in range(5)), echo.using(limit_key="stripe").enqueue(1)]
+        other = echo.using(limit_key="other").enqueue(1)
+        drain()
+        assert (calls, other.status) == ([], Status.SUCCESS)
+        assert get_causes(runs[0]) == get_causes(runs[-1]) == ["limit_held"]
+        with pytest.raises(InvalidOption, match="stripe"):
+            echo.using(limit_key="stripe").start(1)
+        shift(HOUR + 1) if end == "time" else wait(Limit.objects.alift("stripe"))
+        drain()
+        assert sorted(calls) == list(range(5))
+        assert {run.status for run in runs} == {Status.SUCCESS}
+        assert Limit.objects.lift("stripe") is False
+
+    def test_it_is_extended_but_never_shortened(self, charge, calls):
+        Limit.objects.hold("stripe", HOUR)
+        charge.enqueue(1)
+        drain()
+        wait(Limit.objects.ahold("stripe", timedelta(hours=2)))
+        Limit.objects.hold("stripe", 1)
+        for expected in ([], [1]):
+            shift(HOUR + 1)
+            drain()
+            assert calls == expected
+
+    @pytest.mark.parametrize("atomic", [False, True])
+    def test_it_survives_the_rollback_of_the_step_that_set_it(self, calls, atomic):
+        @step(limit_key="stripe", atomic=atomic, max_attempts=2, interval=0.001)
+        @transaction.atomic
+        def call():
+            calls.append(Ledger.objects.create(step="call"))
+            if len(calls) == 1:
+                Limit.objects.hold("stripe", until=HOUR)
+                raise ConnectionError("429")
+
+        run = workflow(name="throttled")(lambda: call()).enqueue()
+        drain()
+        assert (len(calls), Ledger.objects.count(), run.status) == (1, 0, Status.WAITING)
+        shift(HOUR + 1)
+        drain()
+        assert (Ledger.objects.count(), run.status) == (1, Status.SUCCESS)
+
+    @pytest.mark.parametrize("until", [None, "30", -1, datetime(2030, 1, 1)])
+    def test_an_invalid_end_is_rejected(self, until):
+        with pytest.raises(InvalidOption, match="until"):
+            Limit.objects.hold("stripe", until)
+
+    def test_ended_holds_and_abandoned_waiters_are_pruned(self, charge):
+        Limit.objects.hold("stripe", HOUR), Limit.objects.hold("other", 100 * HOUR)
+        run = charge.enqueue(1)
+        drain()
+        control.cancel(run.id)
+        shift(26 * HOUR)
+        Pruner("default", {}).run_once()
+        assert ([hold.key for hold in LimitHold.objects.all()], RateWaiter.objects.count()) == (["other"], 0)
