@@ -103,7 +103,7 @@ def _call_commit_hook(hook: Callable[[], object]) -> None:
 def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
     """Send `transition` for the runs claimed in the open transaction. Return those a receiver rejected."""
     refused: list[Run] = []
-    groups = [runs] if runs and has_claim_receivers() else []
+    groups: list[Sequence[Run]] = [runs] if runs and has_claim_receivers() else []
     while groups:
         group = groups.pop()
         try:
@@ -114,7 +114,7 @@ def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
             _log(refusal)
             refused.append(run)
             index = group.index(run)
-            groups += filter(None, [group[index + 1 :], group[:index]])
+            groups += [rest for rest in (group[index + 1 :], group[:index]) if rest]
     return refused
 
 
