@@ -53,6 +53,8 @@ UNSORTED = frozenset(
         "update_suspended",
         "update_released",
         "select_next_due_times",
+        "select_failure_causes",
+        "select_recent_failures",
         "update_turns",
     }
 )
