@@ -216,7 +216,7 @@ def _call_isolated(
             return None, error
 
     def wait() -> Operation:
-        return (yield AwaitAttempt(call()))
+        return (yield AwaitAttempt(call))
 
     value, error = drive(context, wait())
     if error is not None:

@@ -46,9 +46,12 @@ class OnLoop(partial[Awaitable[Any]]):
 
 
 class AwaitAttempt(NamedTuple):
-    """A request to await one attempt of an async step, which returns (value, error)."""
+    """A request to await one attempt of an async step, which returns (value, error).
 
-    body: Awaitable[tuple[Any, BaseException | None]]
+    The driver creates the coroutine, because a call that is cancelled first would never await it.
+    """
+
+    begin: Callable[[], Awaitable[tuple[Any, BaseException | None]]]
 
 
 class Commit(NamedTuple):

@@ -172,8 +172,8 @@ def _wait(context: WorkflowContext | None, turn: Any) -> Any:
             time.sleep(seconds)
         case Wait():
             raise Suspended(turn)
-        case AwaitAttempt(body):
-            body = tenants.bind_awaitable(body)
+        case AwaitAttempt(begin):
+            body = tenants.bind_awaitable(begin())
             if context is None or context.await_on_loop is None:
                 return await_from_sync(body)
             return context.await_on_loop(context, body)
@@ -280,7 +280,7 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
 
 async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:
     if isinstance(turn, AwaitAttempt):
-        return await turn.body
+        return await turn.begin()
     if isinstance(turn, Commit):
         await wait_for_commit(turn.receipt, on_cancel)
         if context is not None:

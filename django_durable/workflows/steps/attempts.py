@@ -60,7 +60,7 @@ class StepCall:
                 self._report(error, None)
                 return self.finish(None, error)
             elif self.step.is_async or self.step.isolated:
-                value, error = yield AwaitAttempt(self.attempt_async())
+                value, error = yield AwaitAttempt(self.attempt_async)
             else:
                 value, error = self.attempt()
             if error is None:
@@ -97,7 +97,7 @@ class StepCall:
             return await limits.await_in_place(key, cost, self.step.name), None
 
         if self.step.is_async:
-            yield AwaitAttempt(wait_on_loop())
+            yield AwaitAttempt(wait_on_loop)
         else:
             yield from limits.wait_in_place(key, cost, self.step.name)
 
@@ -199,7 +199,7 @@ async def _drive_on_loop(call: StepCall) -> Any:
     try:
         while True:
             turn = operation.send(answer)
-            answer = await (turn.body if isinstance(turn, AwaitAttempt) else asyncio.sleep(turn.seconds))
+            answer = await (turn.begin() if isinstance(turn, AwaitAttempt) else asyncio.sleep(turn.seconds))
     except StopIteration as end:
         result = end.value
     if isinstance(result, Raised):
