@@ -132,6 +132,7 @@ def test_an_action_takes_all_rows_of_a_filtered_list_and_links_to_its_run(admin_
     assert "2 of 3 rows" in admin_client.get(page).text
     shift(60)
     drain()
+    assert "3 of 3 rows" in admin_client.get(page).text
     assert list(User.objects.filter(is_active=True)) == [User.objects.get(username="admin")]
 
 

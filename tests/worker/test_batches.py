@@ -8,7 +8,7 @@ import pytest
 from django.db import connection, transaction
 from django.db.models import F
 
-from django_durable import Status, in_batches, step, workflow, workflow_id
+from django_durable import Status, ain_batches, in_batches, step, workflow, workflow_id
 from django_durable.models import StepOutput
 from django_durable.runs.ownership import Witnesses
 from django_durable.testing import drain
@@ -93,6 +93,25 @@ def test_a_batch_whose_commit_gets_no_response_takes_effect_once(worker, is_comm
 
     assert enqueue(lose_response).result(timeout=30) == 6
     assert amounts() == [1] * 6
+
+
+def test_the_forgotten_attempts_of_a_batch_do_not_count_as_a_lost_commit(worker):
+    calls, executions = [], []
+
+    @step(atomic=True, max_attempts=2, interval=0)
+    def increment_at_second_attempt(rows):
+        rows.update(amount=F("amount") + 1)
+        calls.append(1)
+        if len(calls) % 2:
+            raise ValueError
+
+    @workflow(name="test.flaky")
+    async def flaky():
+        executions.append(1)
+        return await ain_batches(Ledger.objects.all(), increment_at_second_attempt, size=2)
+
+    assert flaky.enqueue().result(timeout=30) == 6
+    assert (amounts(), len(executions)) == ([1] * 6, 1)
 
 
 def test_a_queued_run_gets_the_slot_after_a_turn(worker, monkeypatch):

@@ -29,7 +29,7 @@ from django_durable import (
     workflow_id,
 )
 from django_durable.exceptions import InvalidOption, OutsideWorkflow, UnexpectedStep
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models import Limit, StepOutput, WorkflowStatus
 from django_durable.testing import assert_survives, crash_at, drain, eager, fail_step, shift
 from django_durable.workflows.steps import batches
 from tests.crashes import die
@@ -432,6 +432,17 @@ def test_a_sleep_after_a_failed_batch_is_not_explained_as_a_pause():
     run = forgiving.enqueue()
     drain()
     assert control.why_waiting(run.id)[-1].text.startswith("Sleeping")
+
+
+def test_each_batch_counts_against_the_rate_of_its_step():
+    Limit.objects.set("mail", max_starts=5, per=60)
+    limited = step(name="limited", atomic=True, limit_key="mail", cost=lambda batch: batch.count())(add)
+    run = enqueue(function=limited, size=5)
+    drain()
+    assert (run.status, sum(amounts())) == (Status.WAITING, 5)
+    assert "mail" in str(control.why_waiting(run.id)[-1])
+    shift(61)
+    assert (finish(run), amounts()) == (10, [1] * 10)
 
 
 def test_eager_mode_goes_through_all_batches():

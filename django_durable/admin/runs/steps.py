@@ -18,9 +18,11 @@ from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
 from django_durable.diagnostics.reasons import format_time
+from django_durable.diagnostics.waiting import describe_cursor
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
+from django_durable.runs.checkpoints import CURSOR, Cursor
 from django_durable.workflows.history import (
     GET_EVENT,
     GIVEN_UP,
@@ -217,6 +219,10 @@ class Steps:
             row.note = _("The workflow cancelled this call.")
         elif error:
             row.failure = error.failure(self.run.name, name)
+        elif name.startswith(CURSOR):
+            state = output.parse() if output else None
+            if isinstance(state, dict) and state.keys() == set(Cursor._fields):
+                row.note = describe_cursor(Cursor(**state))
         elif name == ENQUEUE_MANY:
             row.url = self.links.runs(parent=self.run.pk)
             if output and isinstance(ids := output.parse(), list):
