@@ -8,6 +8,8 @@ import subprocess
 import sys
 import time
 import traceback
+from collections import Counter
+from contextlib import suppress
 from pathlib import Path
 
 import django
@@ -29,27 +31,46 @@ def parse_arguments() -> argparse.Namespace:
     parser.add_argument("--exitfirst", "-x", action="store_true", help="stop at the first failure")
     parser.add_argument("--verbose", "-v", action="store_true", help="print a fingerprint of each trace")
     parser.add_argument("--mutant", help="break the engine on purpose; see tests/simulation/mutants.py")
+    parser.add_argument("--feature", action="append", default=[], help="draw this feature in every seed")
     parser.add_argument("--share", type=int, help=argparse.SUPPRESS)
     return parser.parse_args()
 
 
+def keep_to_one_core(number: int) -> None:
+    """Only one thread acts at a time, so handing the turn to another core, or preempting, only wastes time.
+
+    This saves a third of the CPU time on Linux. A server that is started afterwards inherits it.
+    """
+    if sys.platform == "linux":
+        cores = sorted(os.sched_getaffinity(0))
+        with suppress(PermissionError):
+            os.sched_setaffinity(0, [cores[number % len(cores)]])
+            os.sched_setscheduler(0, os.SCHED_BATCH, os.sched_param(0))
+
+
 def simulate(options: argparse.Namespace) -> int:
+    keep_to_one_core(os.getpid() if options.share is None else options.share)
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.simulation.settings"
     sys.path.append(str(Path(__file__).parents[2] / "example_project"))
     django.setup()
     from tests.simulation.server import temporary_server
     from tests.simulation.simulator import Simulator
+    from tests.simulation.world import FEATURES
 
+    if unknown := set(options.feature) - set(FEATURES):
+        sys.exit(f"Unknown feature {min(unknown)!r}. Choose from {', '.join(FEATURES)}.")
     if options.mutant:
         from tests.simulation.mutants import break_engine
 
         break_engine(options.mutant)
     done = failed = statements = 0
+    drawn: Counter[str] = Counter()
     with temporary_server() as server:
         simulator, began = Simulator(server), time.monotonic()
         for seed in options.seeds[options.share or 0 :: options.processes]:
-            result = simulator.run(seed)
+            result = simulator.run(seed, options.feature)
             done, statements = done + 1, statements + result.statements
+            drawn.update(result.features)
             if len(options.seeds) == 1:
                 for when, who, what in sorted(result.trace + result.logged, key=lambda line: line[0]):
                     print(f"{when:8.4f}  {who:22}  {what}")
@@ -63,9 +84,9 @@ def simulate(options: argparse.Namespace) -> int:
                 if options.exitfirst:
                     break
     seconds, count = time.monotonic() - began, max(done, 1)
-    print(
-        f"{done} seeds, {failed} failed; {seconds / count:.3f} s and {statements // count} statements a seed"
-    )
+    cost = f"{seconds / count:.3f} s and {statements // count} statements a seed"
+    features = ", ".join(f"{feature} {drawn[feature]}" for feature in FEATURES)
+    print(f"{done} seeds, {failed} failed; {cost}; seeds with {features}")
     return 1 if failed else 0
 
 

@@ -3,27 +3,33 @@
 from __future__ import annotations
 
 import json
-from collections import Counter
-from collections.abc import Iterator
-from typing import NamedTuple
+from collections import Counter, defaultdict
+from collections.abc import Iterable, Iterator
+from copy import deepcopy
+from functools import lru_cache
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from psycopg.sql import quote
 
 from django_durable import sql
-from django_durable.core.states import ACTIVE, FINAL
+from django_durable.core.states import ACTIVE, FINAL, PARKED
 from django_durable.diagnostics import invariants
 from django_durable.payloads import serializer
-from tests.simulation.programs import STEPS, Program, matches, operations
+from tests.simulation.programs import ATOMIC, CUSTOMERS, FAILING, STEP_FUNCTIONS, Program, matches, operations
 from tests.simulation.scheduler import Failure, Process
 from tests.simulation.server import Session
+
+if TYPE_CHECKING:
+    from tests.simulation.features.base import Family
 
 STATE = """
     SELECT json_build_array(
         ARRAY(
             SELECT json_build_array(
                 id, status, claim_token, executor_id, claim_seq IS NOT NULL, queue, limit_key, input, output,
-                substring(error FROM '"type": ?"([^"]*)"'), deadline <= statement_timestamp(), forked_from,
-                headers -> 'restarts', xmin
+                substring(error FROM '"type": ?"([^"]*)"'),
+                least(deadline, expires_at) <= statement_timestamp(),
+                forked_from, name, attributes -> 'group', parent_id, parent_step, headers -> 'follows', xmin
             )
             FROM durable_workflow_status ORDER BY id
         ),
@@ -34,7 +40,11 @@ STATE = """
         ARRAY(SELECT json_build_array(workflow_id, key, updated_at) FROM durable_event),
         ARRAY(SELECT json_build_array(workflow_id, topic, consumed_step) FROM durable_message ORDER BY id),
         ARRAY(SELECT json_build_array(run, label, token) FROM ledger),
-        ARRAY(SELECT json_build_array(id, hostname) FROM durable_executor ORDER BY id),
+        ARRAY(SELECT json_build_array(run, label, token, item) FROM visit),
+        ARRAY(
+            SELECT json_build_array(id, hostname, lease_expires_at > statement_timestamp())
+            FROM durable_executor ORDER BY id
+        ),
         ARRAY(
             SELECT json_build_array(name, concurrency) FROM durable_queue
             UNION ALL SELECT json_build_array(key, max_running) FROM durable_limit
@@ -43,6 +53,8 @@ STATE = """
 """
 # A frozen worker may hold locks for some time, so the end of the simulation checks recovery instead.
 PATIENCE = 60.0
+
+Claim = tuple[str, str]  # a run and a token; runs that are claimed together share their token
 
 
 class Run(NamedTuple):
@@ -58,35 +70,77 @@ class Run(NamedTuple):
     error: str | None
     is_overdue: bool | None
     forked_from: str | None
-    restarts: int | None
+    name: str
+    group: str | None  # shared by the runs that follow or replace each other
+    parent: str | None
+    parent_step: int | None
+    subject: str | None  # the run whose bad end this one follows
     version: str  # differs whenever any column does
 
     @property
     def program(self) -> Program:
-        return serializer.decode_call(self.input, "json")[0][0]
+        """Empty for a follow-up."""
+        return [] if self.subject else _decode_arguments(self.input)[0]
+
+    @property
+    def labels_of_round(self) -> set[str]:
+        """The labels that come after the last continue_as_new() so far."""
+        _, done, *_ = *_decode_arguments(self.input), ()
+        return {label for _, label, *_ in operations(self.program[len(done) :])}
+
+
+@lru_cache(maxsize=100)
+def _decode_arguments(text: str) -> tuple[Any, ...]:
+    args, kwargs = serializer.decode_call(text, "json")
+    return *args, *kwargs.values()
+
+
+class Attempt(NamedTuple):
+    """One call of a step's function. Times are those of the simulation."""
+
+    run: str
+    token: str
+    label: str
+    number: int  # counts all attempts of this run at this label
+    process: Process
+    called_at: float  # when the body called the step, or its previous attempt began
+    asked_at: float  # the same, or when the thread began its last transaction if that was later
+    began_at: float
+
+    @property
+    def claim(self) -> Claim:
+        return self.run, self.token
 
 
 class State:
     """What is committed."""
 
-    def __init__(self, text: str = "[[], [], [], [], [], [], []]") -> None:
+    def __init__(self, text: str = "[[], [], [], [], [], [], [], []]") -> None:
         self.text = text
-        runs, steps, events, messages, ledger, workers, limits = json.loads(text)
+        runs, steps, events, messages, ledger, visits, workers, limits = json.loads(text)
         self.runs = {row[0]: Run(*row) for row in runs}
         self.steps = {(run, number): (name, output) for run, number, name, output in steps}
         self.events = set(map(tuple, events))
         self.messages = list(map(tuple, messages))
         self.ledger = Counter(map(tuple, ledger))
-        self.workers = dict(workers)
+        self.visits = Counter(map(tuple, visits))
+        self.workers = {executor: name for executor, name, _ in workers}
+        self.live_workers = {executor for executor, _, is_live in workers if is_live}
         self.limits = dict(limits)
+        for key in CUSTOMERS:  # A key's own row applies, or else the pattern with the longest prefix.
+            sources = [key, *(f"{key[:length]}*" for length in range(len(key), 0, -1))]
+            self.limits[key] = next((self.limits[each] for each in sources if each in self.limits), None)
         self.is_at_rest = not any(run.status in ACTIVE or run.holds_slot for run in self.runs.values())
+
+    def get_status(self, run: str) -> str | None:
+        return self.runs[run].status if run in self.runs else None
 
     def results(self, run: str) -> dict[str, str]:
         """Return the labels of the run's recorded steps, each with the token of the claim that ran it."""
         return dict(
-            serializer.decode(output, "json")
+            json.loads(output)
             for (owner, _), (name, output) in self.steps.items()
-            if owner == run and output is not None and not name.startswith("durable.")
+            if owner == run and output is not None and output[0] == "[" and not name.startswith("durable.")
         )
 
 
@@ -105,11 +159,20 @@ class Model:
     def __init__(self, control: Session) -> None:
         self.control = control
         self.state = State()
+        self.families: list[Family] = []
+        self.commits = 0
+        self.transaction_began_at = 0.0  # no later than the start of the transaction that has just committed
         self.cancelled: set[str] = set()
-        self.has_changed_limits = False
+        self.commanded: defaultdict[str, set[str]] = defaultdict(set)  # the names of the commands, by run
+        self.has_changed_limits = self.may_quarantine = False
+        self.claims: dict[Claim, str | None] = {}  # the executor of each
+        self.claims_before_failover: set[Claim] = set()
+        self.first_calls: dict[tuple[str, str], float] = {}  # when a run first called a label
+        self._retired: dict[Claim, str] = {}  # what has begun in the place of each
+        self._lost_workers: set[str] = set()
         self._has_deleted = self._has_cancelled = False
         self._workers: dict[str, str] = {}
-        self._repeated: set[str] = set()  # runs whose recorded steps were dropped on purpose
+        self._repeated: set[tuple[str, str]] = set()  # runs and labels whose records were dropped on purpose
         self._loosest: dict[str, int | None] = {}  # limits that an open transaction may have read
 
     def observe(self, writers: list[Process], *, is_quiet: bool) -> list[str]:
@@ -119,11 +182,12 @@ class Model:
         """
         before, text = self.state, self.control.ask("EXECUTE state")
         after = self.state = before if text == before.text else State(text)
+        self.commits += 1
         self._workers |= after.workers
-        if after is not before and (
-            faults := [*self._broken_invariants(), *self._faults(before, after, writers)]
-        ):
-            raise Failure("; ".join(faults))
+        self._lost_workers |= self._workers.keys() - after.live_workers
+        self.claims |= {(run.id, run.token): run.executor for run in after.runs.values() if run.token}
+        if after is not before:
+            _raise_any([*self._broken_invariants(), *self._faults(before, after, writers)])
         if is_quiet:
             self._loosest = after.limits
         return [] if after is before else list(_changes(before, after))
@@ -132,21 +196,48 @@ class Model:
         """Note who is registered. A worker keeps its id for a while if a failover drops its row."""
         self._workers |= State(self.control.ask("EXECUTE state")).workers
 
-    def fail_over(self) -> None:
+    def replicate(self) -> list[object]:
+        """Return what `fail_over` needs to come back to this moment."""
+        return [deepcopy(family.memory) for family in self.families]
+
+    def fail_over(self, memories: list[object]) -> None:
         """Accept the promoted replica's state as it is."""
+        for family, memory in zip(self.families, memories, strict=True):
+            family.memory = memory
+        self.claims_before_failover = set(self.claims)
         self.state = State(self.control.ask("EXECUTE state"))
         self._loosest = self.state.limits
         self.has_changed_limits = True  # all rows were written again, so their age says nothing
 
-    def check_step(self, run: str, token: str, label: str) -> None:
+    def get_claims(self, run: str) -> set[Claim]:
+        """Return all claims of a run so far."""
+        return {claim for claim in self.claims if claim[0] == run}
+
+    def retire(self, claims: set[Claim], successor: str) -> None:
+        """From now on, no step may be in progress under these claims."""
+        self._retired = dict.fromkeys(claims, successor) | self._retired
+
+    def check_attempt(self, attempt: Attempt) -> None:
+        run, token, label, *_ = attempt
         stored = self.state.runs.get(run)
         if stored is not None and stored.token == token and label in self.state.results(run):
             raise Failure(f"{run} runs step {label} again, although it is recorded")
+        self.check_overlap(attempt)
+        _raise_any(fault for family in self.families for fault in family.check_attempt(attempt))
+
+    def check_overlap(self, attempt: Attempt) -> None:
+        """Nobody can wait for the steps of a lost or exiting worker, or for those of a deleted run."""
+        if (
+            attempt.claim in self._retired.keys() - self.claims_before_failover
+            and self.claims[attempt.claim] not in self._lost_workers
+            and not attempt.process.is_stopping
+            and attempt.run in self.state.runs
+        ):
+            raise Failure(f"{attempt.label} of {attempt.run} overlaps with {self._retired[attempt.claim]}")
 
     def check_end(self) -> None:
-        faults = [fault for run in self.state.runs.values() for fault in self._wrong_outcome(run)]
-        if faults:
-            raise Failure("; ".join(faults))
+        _raise_any(fault for run in self.state.runs.values() for fault in self._wrong_outcome(run))
+        _raise_any(fault for family in self.families for fault in family.check_end())
 
     def _broken_invariants(self) -> Iterator[str]:
         for row in json.loads(self.control.ask("EXECUTE invariants") or "[]"):
@@ -157,9 +248,11 @@ class Model:
     def _faults(self, before: State, after: State, writers: list[Process]) -> Iterator[str]:
         self._has_deleted |= bool(before.runs.keys() - after.runs.keys())
         self._has_cancelled |= any(run.status == "CANCELLED" for run in after.runs.values())
-        for run, _ in before.steps.keys() - after.steps.keys():
-            if run not in after.runs or after.runs[run].restarts == before.runs[run].restarts:
-                self._repeated.add(run)
+        for run in {run for run, _ in before.steps.keys() - after.steps.keys()}:
+            if run not in after.runs or after.runs[run].input == before.runs[run].input:
+                self._repeated |= {(run, label) for label in before.results(run).keys() - after.results(run)}
+        for family in self.families:
+            yield from family.check_commit(before, after)
         if all(process.is_worker for process in writers):
             yield from self._writes_without_a_claim(before, after, {process.name for process in writers})
         yield from _unrecorded_effects(before, after)
@@ -177,9 +270,12 @@ class Model:
             old = before.runs.get(run.id)
             if old is None or (old.status == "ERROR" and run.status != "ERROR"):  # retried with its parent
                 continue
+            if (old.status, run.status) == ("ENQUEUED", "DELAYED") and writers - {*after.workers.values()}:
+                continue  # A worker without a row has no known format, so its claim postpones a gated run.
             is_outcome = run.status != old.status and run.status in ("SUCCESS", "ERROR", "WAITING", "DELAYED")
             is_revived = old.status in FINAL and run.status != old.status
-            if run.id in written or is_outcome or is_revived or run.input != old.input:
+            has_continued = run.input != old.input and run.program == old.program
+            if run.id in written or is_outcome or is_revived or has_continued:
                 new_results = after.results(run.id).items() - before.results(run.id).items()
                 is_owner = old.status == "PENDING" and self._workers.get(old.executor) in writers
                 if not is_owner or any(token != old.token for _, token in new_results):
@@ -205,7 +301,7 @@ class Model:
     def _wrong_outcome(self, run: Run, *, has_just_ended: bool = False) -> Iterator[str]:
         if run.status == "SUCCESS":
             yield from self._wrong_success(run)
-        elif not has_just_ended:
+        elif not has_just_ended or (run.status == PARKED and self.may_quarantine):
             return
         elif run.status == "CANCELLED":
             if not (run.is_overdue or any(run.id.startswith(each) for each in self.cancelled)):
@@ -214,8 +310,14 @@ class Model:
             yield f"{run.id} ended as {run.status} with {run.error}"
 
     def _expected_errors(self, run: Run) -> Iterator[str]:
-        if any(kind == "fail" for kind, *_ in operations(run.program, of_children=True)):
+        if any(kind in FAILING for kind, *_ in operations(run.program, of_children=True)):
             yield "Planned"
+        if run.name == "django_durable.undo":
+            yield "StepRetriesExhausted"
+            if run.subject not in self.state.runs:
+                yield "Fail"
+        if self.may_quarantine:
+            yield "WorkflowParked"
         if self._has_cancelled:
             yield "ChildCancelled"
         if self._has_deleted:
@@ -223,24 +325,32 @@ class Model:
 
     def _wrong_success(self, run: Run) -> Iterator[str]:
         program, results = run.program, serializer.decode(run.output, "json")
-        if not matches(program, results, children_may_end=self._has_cancelled):
+        if run.name == "simulation.handler":
+            yield from self._not_exactly_once(run, f"handle {run.subject}")
+        children_may_end = self._has_cancelled or self.may_quarantine
+        if program and not matches(program, results, children_may_end=children_may_end):
             yield f"{run.id} returned {results}"
         restart = max(
             (index + 1 for index, (kind, *_) in enumerate(program) if kind == "continue"), default=0
         )
         recorded = self.state.results(run.id)
         for kind, label, *_ in operations(program[restart:]):
-            if kind in STEPS and label not in recorded:
+            if kind in STEP_FUNCTIONS and label not in recorded:
                 yield f"{run.id} succeeded without a record of {label}"
         for kind, label, *_ in operations(program):
-            if kind == "atomic":
+            if kind in ATOMIC:
                 yield from self._not_exactly_once(run, label)
 
     def _not_exactly_once(self, run: Run, label: str) -> Iterator[str]:
         rows = [owner for owner, each, _ in self.state.ledger.elements() if each == label]
         times = rows.count(run.id)
-        if (times > 1 and run.id not in self._repeated) or not (rows if run.forked_from else times):
+        if (times > 1 and (run.id, label) not in self._repeated) or not (rows if run.forked_from else times):
             yield f"{run.id} succeeded, and {label} took effect {times} times"
+
+
+def _raise_any(faults: Iterable[str]) -> None:
+    if text := "; ".join(faults):
+        raise Failure(text)
 
 
 def _unrecorded_effects(before: State, after: State) -> Iterator[str]:
@@ -259,9 +369,13 @@ def _changes(before: State, after: State) -> Iterator[str]:
         old, new = (getattr(state.runs.get(run), "status", "absent") for state in (before, after))
         if old != new:
             yield f"{run}: {old} -> {new}"
+        elif before.runs[run].input != after.runs[run].input:
+            yield f"{run}: new arguments"
     for sign, one, other in (("+", after, before), ("-", before, after)):
         for (run, number), (name, _) in one.steps.items():
             if (run, number) not in other.steps:
-                yield f"{run}: {sign}step {number} {name.rpartition('programs.')[2]}"
+                yield f"{run}: {sign}step {number} {name.removeprefix('tests.simulation.')}"
+    for run, label, _, row in sorted(after.visits - before.visits):
+        yield f"{run}: {label} changes row {row}"
     yield from (f"{run}: event {key}" for run, key, _ in sorted(after.events - before.events))
     yield from (f"{run}: message {topic}" for run, topic, _ in after.messages[len(before.messages) :])

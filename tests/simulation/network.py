@@ -116,7 +116,7 @@ class Network:
         self.statements = 0
         self.down_until = 0.0
         self.answers_to_lose = 0
-        self._delays = scheduler.rng.choice([0.0, 0.02, 0.08])  # the chance that a statement is held up
+        self.delays = scheduler.rng.choice([0.0, 0.02, 0.08])  # the chance that a statement is held up
         self._clock = 0.0
         self._waiter: Connection | None = None  # the one whose statement waits for a lock
         self._blockers: list[int] = []
@@ -161,13 +161,15 @@ class Network:
     def send(self, connection: Connection, query: str, execute: Callable[[], Any]) -> Any:
         scheduler, rng = self.scheduler, self.scheduler.rng
         name, may_write = describe(query)
-        is_held_up = rng.random() < self._delays * (3 if name == "COMMIT" else 1)
+        is_held_up = rng.random() < self.delays * (3 if name == "COMMIT" else 1)
         scheduler.sleep(rng.choice([0.002, 0.03, 0.2]) if is_held_up else 0)
         self._raise_if_cut(connection, name)
         if scheduler.now > self._clock + CLOCK_LAG:
             self._clock = scheduler.now
             self.server.set_clock(scheduler.now)
         self.statements += 1
+        if connection.session.is_idle:
+            scheduler.current.transaction_began_at = scheduler.now
         scheduler.log(name)
         connection.has_written = (connection.has_written or may_write) and name != "ROLLBACK"
         try:

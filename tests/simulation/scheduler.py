@@ -32,6 +32,7 @@ class Process:
     name: str
     is_worker: bool = False
     is_dead: bool = False
+    is_stopping: bool = False
     frozen_until: float = 0.0
 
 
@@ -44,6 +45,7 @@ class Actor:
     is_ready: Callable[[], object] = never
     until: float = 0.0
     is_done: bool = False
+    transaction_began_at: float = 0.0  # of the last one that it has begun
     thread: object = None  # what the engine takes for its thread
     gate: threading.Lock = field(default_factory=threading.Lock)
 

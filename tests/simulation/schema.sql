@@ -43,3 +43,5 @@ RETURN pg_catalog.set_config(
 );
 
 CREATE TABLE public.ledger (run text, label text, token uuid);  -- what atomic steps write
+CREATE TABLE public.item (id int PRIMARY KEY, is_wanted boolean);  -- the rows that in_batches() goes through
+CREATE TABLE public.visit (run text, label text, token uuid, item int);  -- one for each change of an item

@@ -29,6 +29,7 @@ SESSION_SETTINGS = {
     "jit": "off",
     "track_counts": "off",
 }
+OWN_TABLES = {"ledger": "run, label, token", "item": "id, is_wanted", "visit": "run, label, token, item"}
 UNUSED = ("durable_schedule", "durable_app_version")
 VACUUM_EVERY = 25  # seeds; a vacuum invalidates the plans of all sessions
 
@@ -74,7 +75,8 @@ class Server:
         self.failovers = 0
         self.control = Session(self._conninfo)
         self.control.ask(Path(__file__).with_name("schema.sql").read_text())
-        self.tables = {"ledger": "run, label, token"} | {
+        self.control.ask("SET session_replication_role = replica")  # Restored rows must not fire triggers.
+        self.tables = OWN_TABLES | {
             model._meta.db_table: ", ".join(
                 f'"{field.column}"' for field in model._meta.concrete_fields if not field.generated
             )
@@ -87,6 +89,9 @@ class Server:
         self._sequences = re.findall(r"durable_\w+", found)
         deletes = ", ".join(f"{table}_rows AS (DELETE FROM {table})" for table in self.tables)
         self.control.ask(f"PREPARE empty_tables AS WITH {deletes} SELECT")
+        self.control.ask(
+            "PREPARE set_clock AS SELECT setval('clock', greatest($1, pg_sequence_last_value('clock')))"
+        )
         for table in self.tables:
             self.control.ask(f"ALTER TABLE {table} SET (autovacuum_enabled = false)")
         prepared.LIFETIME = math.inf
@@ -101,7 +106,7 @@ class Server:
 
     def set_clock(self, now: float) -> None:
         time = EPOCH * 1_000_000 + round(now * 1e6)
-        self.control.ask(f"SELECT setval('clock', greatest({time}, pg_sequence_last_value('clock')))")
+        self.control.ask(f"EXECUTE set_clock ({time})")
 
     def take_session(self) -> Session:
         return self._free.pop() if self._free else Session(self._conninfo)

@@ -9,11 +9,12 @@ import math
 import random
 import sys
 import warnings
+from collections.abc import Sequence
 from typing import NamedTuple
 
 from django_durable.worker.services import base
 from django_durable.worker.services.maintenance import Prune
-from django_durable.worker.services.monitors import ReportUnservedQueues
+from django_durable.worker.services.monitors import ReportOldWorkers, ReportUnservedQueues
 from tests.simulation import model
 from tests.simulation.runtime import Runtime
 from tests.simulation.scheduler import Scheduler
@@ -29,6 +30,7 @@ class Result(NamedTuple):
     trace: list[Line]
     logged: list[Line]
     statements: int
+    features: set[str]
 
     @property
     def digest(self) -> str:
@@ -42,7 +44,8 @@ class Simulator:
     def __init__(self, server: Server) -> None:
         self.server = server
         self.runtime = Runtime((base.cut, lambda connection: connection.network.cut([connection])))
-        for job in (Prune, ReportUnservedQueues):  # they take time, and change nothing in so short a life
+        # These take time, and change nothing in so short a life.
+        for job in (Prune, ReportOldWorkers, ReportUnservedQueues):
             job.tick = lambda self: math.inf
         model.prepare(server.control)
         self._logger = logging.getLogger("django_durable")
@@ -55,18 +58,20 @@ class Simulator:
         gc.collect()
         gc.freeze()
 
-    def run(self, seed: int) -> Result:
+    def run(self, seed: int, features: Sequence[str] = ()) -> Result:
         scheduler = Scheduler(random.Random(seed))
         self.runtime.reset(seed)
         self.server.reset()
-        world = World(self.server, scheduler)
+        world = World(self.server, scheduler, features)
         self._logger.handlers = [world]
         failure = None
         try:
             world.run()
         except Exception as error:
             failure = error
-        result = Result(seed, failure, scheduler.trace.copy(), world.logged, world.network.statements)
+        result = Result(
+            seed, failure, scheduler.trace.copy(), world.logged, world.network.statements, world.features
+        )
         world.network.close()
         scheduler.close()
         gc.collect()

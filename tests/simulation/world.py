@@ -4,10 +4,11 @@ from __future__ import annotations
 
 import logging
 from collections import Counter
-from collections.abc import Callable, Collection
-from contextlib import nullcontext
+from collections.abc import Callable, Collection, Iterator
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from itertools import count
+from typing import Any
 
 from django.conf import settings as django_settings
 from django.db import OperationalError, connection, transaction
@@ -21,9 +22,12 @@ from django_durable.worker.options import WorkerOptions
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker
 from tests.simulation import programs
-from tests.simulation.model import Model
+from tests.simulation.features.batches import Batches
+from tests.simulation.features.follow_ups import FollowUps
+from tests.simulation.features.turns import Turns
+from tests.simulation.model import Attempt, Model
 from tests.simulation.network import Network
-from tests.simulation.scheduler import Actor, Failure, Process, Scheduler
+from tests.simulation.scheduler import Actor, Failure, Killed, Process, Scheduler
 from tests.simulation.server import Server
 
 LEASE = 2.0
@@ -32,12 +36,14 @@ STUCK_AFTER = 60.0
 QUEUE, KEY = "default", "key"
 COMMANDS = ("cancel", "retry", "resume", "rewind", "fork", "debounce", "pause", "limit", "prune", "delete")
 FAULTS = ("kill", "freeze", "stop", "cut", "lose_answer", "fail_over")
+FAMILIES = (FollowUps, Batches, Turns)
+FEATURES = [feature for family in FAMILIES for feature in family.features]
 
 
 class World(logging.Handler):
     """Draws everything from the seed. `run` raises Failure if the engine breaks a promise."""
 
-    def __init__(self, server: Server, scheduler: Scheduler) -> None:
+    def __init__(self, server: Server, scheduler: Scheduler, features: Collection[str]) -> None:
         super().__init__()
         self.rng = scheduler.rng
         self.server = server
@@ -45,7 +51,17 @@ class World(logging.Handler):
         self.model = Model(server.control)
         self.network = Network(scheduler, server, self._observe)
         self.events = self._draw(COMMANDS) + self._draw(FAULTS)
-        self.generator = programs.Generator(self.rng, fails="retry" in self.events)
+        self.features = {*features, *self.rng.sample(FEATURES, self.rng.choice([0, 0, 0, 1, 1, 1, 2, 2, 3]))}
+        # The families may change these, and add events.
+        self.settings: dict[str, object] = {}
+        self.last_kind: str | None = None  # the operation with which the first run ends
+        self.needs_recovery = self.has_limits = self.has_customers = self.has_handlers = False
+        self.families = self.model.families = [
+            family(self, drawn) for family in FAMILIES if (drawn := self.features & set(family.features))
+        ]
+        self._kinds = [kind for family in self.families for kind in family.kinds]
+        self.generator = programs.Generator(self.rng, self._kinds, fails="retry" in self.events)
+        self.is_calm = not self.network.delays and not self.needs_recovery and not {*FAULTS} & {*self.events}
         self.changes = 0  # commits that changed a run; commands and faults are timed by them
         self.logged: list[tuple[float, str, str]] = []
         self._changed_at = 0.0
@@ -54,6 +70,7 @@ class World(logging.Handler):
         self._numbers = count(1)
         self._pending: list[Actor] = []  # the end waits for them
         self._calls: Counter[tuple[str, str]] = Counter()
+        self._called_at: dict[tuple[str, str, str], float] = {}  # by run, token and label
         self._expected: set[tuple[str, str]] = set()
         self._promised: list[programs.Program] = []  # whose enqueue was acknowledged
         self._inputs: set[str] = set()
@@ -61,7 +78,8 @@ class World(logging.Handler):
 
     def run(self) -> None:
         scheduler = self.scheduler
-        self._configure(LEASE if {"kill", "freeze", "fail_over"} & set(self.events) else LONG_LEASE)
+        needs_recovery = self.needs_recovery or {"kill", "freeze", "fail_over"} & set(self.events)
+        self._configure(LEASE if needs_recovery else LONG_LEASE)
         self._later("setup", self._set_up)
         while scheduler.failure is None and not self._is_over():
             if scheduler.now >= self._changed_at + STUCK_AFTER:
@@ -80,12 +98,27 @@ class World(logging.Handler):
 
     # What workflows see
 
-    def step_begins(self, run: str, token: str, label: str) -> int:
-        if not self.scheduler.current.process.is_dead:
-            self.scheduler.log(f"calls {label} of {run}")
-            self._checking(self.model.check_step, run, token, label)
+    def step_is_called(self, run: str, token: str, label: str) -> None:
+        self._called_at[run, token, label] = self.scheduler.now
+        self.model.first_calls.setdefault((run, label), self.scheduler.now)
+
+    @contextmanager
+    def attempting(self, run: str, token: str, label: str) -> Iterator[int]:
+        actor, now = self.scheduler.current, self.scheduler.now
+        if actor.process.is_dead:
+            raise Killed
         self._calls[run, label] += 1
-        return self._calls[run, label]
+        called_at = self._called_at.get((run, token, label), now)
+        self._called_at[run, token, label] = now
+        times = called_at, max(called_at, actor.transaction_began_at), now
+        attempt = Attempt(run, token, label, self._calls[run, label], actor.process, *times)
+        self.scheduler.log(f"calls {label} of {run}")
+        self._checking(self.model.check_attempt, attempt)
+        try:
+            yield attempt.number
+        finally:
+            if not actor.process.is_dead:
+                self._checking(self.model.check_overlap, attempt)
 
     def expects_message(self, run: str, topic: str, delay: float) -> None:
         if (run, topic) not in self._expected and not self.scheduler.current.process.is_dead:
@@ -94,6 +127,14 @@ class World(logging.Handler):
 
     def pause(self, seconds: float) -> None:
         self.scheduler.sleep(seconds)
+
+    def crash(self) -> None:
+        self.scheduler.log("FAULT: the step kills its worker")
+        self._kill(self.scheduler.current.process)
+        raise Killed
+
+    def get_family(self, family: type) -> Any:
+        return next(each for each in self.families if isinstance(each, family))
 
     def handle(self, record: logging.LogRecord) -> bool:
         """Keep the engine's log. An error that no fault explains fails the seed."""
@@ -121,12 +162,18 @@ class World(logging.Handler):
             "SUSPEND_AFTER": 2 * programs.SHORT,
             "NOTIFY": False,
             "CURSORS": self.rng.choice(["never"] * 7 + ["always"]),
+            **self.settings,
         }
         conf.settings.cache_clear()
 
-    def _enqueue_run(self, name: str) -> None:
-        rng = self.rng
-        program = self.generator.program(rng.randint(1, 3))
+    def _enqueue_run(self, name: str, kinds: list[str], last_kind: str | None = None) -> None:
+        """Enqueue a random program that includes these kinds of operation."""
+        rng, generator = self.rng, self.generator
+        program = generator.program(max(rng.randint(1, 3) - len(kinds), 0)) + generator.program_of(kinds)
+        rng.shuffle(program)
+        if len(program) > 1 and kinds and rng.random() < 0.15:
+            program = generator.in_branches(program)
+        program += generator.program_of([last_kind] if last_kind else [])
         options = {
             "id": name,
             "limit_key": rng.choice([None, KEY]),
@@ -135,7 +182,10 @@ class World(logging.Handler):
             "delay": rng.choice([None] * 9 + [programs.LONG]),
             "timeout": rng.choice([None] * 19 + [programs.LONG]),
         }
-        enqueuer = programs.workflow_for(program, is_async=rng.random() < 0.15).using(**options)
+        for family in self.families:
+            options |= family.choose_options()
+        traits = {trait: options.pop(trait, False) for trait in ("is_ordered", "has_handler")}
+        enqueuer = programs.workflow_for(program, is_async=rng.random() < 0.15, **traits).using(**options)
         self._span += 3 + 2 * len(list(programs.operations(program, of_children=True)))
         self._enqueue(enqueuer, program)
 
@@ -152,13 +202,22 @@ class World(logging.Handler):
         Queue.objects.bulk_create([Queue(QUEUE, **limits if is_limited else {}), Queue(programs.CHILD_QUEUE)])
         if rng.random() < 0.2:
             Limit.objects.bulk_create([Limit(KEY, max_running=1)])
-        has_limits = is_limited or "limit" in self.events
-        for name in "ABC"[: rng.choice([2, 3] if has_limits else [1, 1, 1, 2, 2, 3])]:
-            self._enqueue_run(f"run{name}")
+        for family in self.families:
+            family.set_up()
+        limits_queue = is_limited or "limit" in self.events
+        may_outwait = self.has_customers and not limits_queue and rng.random() < 0.2
+        self._enqueue_run("runA", self._kinds + ["outwait"] * may_outwait, self.last_kind)
+        counts = (
+            [1, 2] if limits_queue or self.has_limits else [0, 0, 1] if self.families else [0, 0, 0, 1, 1, 2]
+        )
+        for name in "BC"[: rng.choice(counts)]:
+            self._enqueue_run(f"run{name}", [])
         for _ in range(rng.choice([1, 1, 2])):
             self._start_worker()
-        for kind in self.events:
-            self._later(kind, getattr(self, f"_{kind}"), after=self.changes + rng.randint(1, self._span))
+        acts = [(kind, getattr(self, f"_{kind}")) for kind in self.events]
+        acts += [("operator", command) for family in self.families for command in family.commands]
+        for name, act in acts:
+            self._later(name, act, after=self.changes + rng.randint(1, self._span))
 
     def _later(self, name: str, act: Callable[[], object], after: int = 0) -> None:
         """Do something in a process of its own, once `after` changes are committed or all runs have ended."""
@@ -191,6 +250,8 @@ class World(logging.Handler):
 
     def _observe(self, writers: list[Process]) -> None:
         is_quiet = all(each.session.is_idle for each in self.network.connections)
+        actor = self.scheduler.current
+        self.model.transaction_began_at = actor.transaction_began_at if writers == [actor.process] else 0.0
         if changes := self._checking(self.model.observe, writers, is_quiet=is_quiet):
             self.scheduler.log(f"    => {', '.join(changes)}")
             self.scheduler.made_progress()
@@ -217,6 +278,10 @@ class World(logging.Handler):
         def is_needed() -> bool:
             state = self.model.state
             is_active = run in state.runs and state.runs[run].status in ACTIVE
+            if is_active and topic.startswith("outwait"):  # A blocked key must not hold up the other keys.
+                others = set(programs.CUSTOMERS) - {state.runs[run].limit_key}
+                if any(each.limit_key in others and each.status in ACTIVE for each in state.runs.values()):
+                    return False
             return is_active and not any(message[:2] == (run, topic) for message in state.messages)
 
         def send_it() -> None:
@@ -228,7 +293,7 @@ class World(logging.Handler):
             if is_needed() and not self._attempt(send_it):
                 self.scheduler.sleep(programs.LONG)
 
-    def _command(self, command: Callable, statuses: Collection[str], **options: object) -> None:
+    def command(self, command: Callable, statuses: Collection[str], **options: object) -> None:
         """Wait for a run in one of these statuses, and apply a command to it."""
 
         def found() -> list[str]:
@@ -240,30 +305,31 @@ class World(logging.Handler):
             self.scheduler.log(f"COMMAND: {command.__name__} {run} {options or ''}")
             if command is control.cancel:
                 self.model.cancelled.add(run)
+            self.model.commanded[run].add(command.__name__)
             command(run, **options)
 
     def _cancel(self) -> None:
-        self._command(control.cancel, ACTIVE, cascade=self.rng.random() < 0.5)
+        self.command(control.cancel, ACTIVE, cascade=self.rng.random() < 0.5)
 
     def _resume(self) -> None:
         self._cancel()
         self.scheduler.sleep(self.rng.choice([0, programs.LONG]))
-        self._command(control.resume, ["CANCELLED"])
+        self.command(control.resume, ["CANCELLED"])
 
     def _retry(self) -> None:
-        self._command(control.retry, ["ERROR"])
+        self.command(control.retry, ["ERROR"])
 
     def _rewind(self) -> None:
         if self.rng.random() < 0.3:
             self._cancel()
-        self._command(control.rewind, FINAL, to_step=self.rng.choice([None, 1, 2, 3]))
+        self.command(control.rewind, FINAL, to_step=self.rng.choice([None, 1, 2, 3]))
 
     def _fork(self) -> None:
         options = {"from_step": self.rng.choice([None, 1, 2, 3]), "new_id": f"fork{next(self._numbers)}"}
-        self._command(control.fork, ACTIVE | FINAL, **options)
+        self.command(control.fork, ACTIVE | FINAL, **options)
 
     def _delete(self) -> None:
-        self._command(control.delete, FINAL)
+        self.command(control.delete, FINAL)
 
     def _prune(self) -> None:
         self.scheduler.wait(lambda: any(run.status in FINAL for run in self.model.state.runs.values()), LEASE)
@@ -271,11 +337,11 @@ class World(logging.Handler):
         Pruner("default", dict.fromkeys(self.rng.sample(sorted(FINAL), 3), 0)).run_once()
 
     def _debounce(self) -> None:
-        debounced = programs.run_sync.debounce(f"key{next(self._numbers)}", period=programs.LONG)
+        debounced = programs.workflow_for([]).debounce(f"key{next(self._numbers)}", period=programs.LONG)
         self.scheduler.log("COMMAND: debounce")
-        debounced.enqueue(self.generator.program(1, programs.STEPS))
+        debounced.enqueue(self.generator.simple_program())
         self.scheduler.sleep(self.rng.choice([0, programs.LONG, 2 * programs.LONG]))
-        self._enqueue(debounced, self.generator.program(1, programs.STEPS))
+        self._enqueue(debounced, self.generator.simple_program())
 
     def _pause(self) -> None:
         queue = self.rng.choice([QUEUE, programs.CHILD_QUEUE])
@@ -337,14 +403,16 @@ class World(logging.Handler):
         self.scheduler.log(f"FAULT: {fault} {process.name}")
         return process
 
-    def _kill(self) -> None:
-        del self._workers[process := self._victim("kill")]
+    def _kill(self, process: Process | None = None) -> None:
+        self._workers.pop(process := process or self._victim("kill"), None)
         self._end(process)
         if not self._workers:
             self._start_worker()
 
     def _stop(self) -> None:
-        self._workers.pop(self._victim("stop")).stop()
+        process = self._victim("stop")
+        process.is_stopping = True
+        self._workers.pop(process).stop()
         if not self._workers:
             self._start_worker()
 
@@ -367,6 +435,7 @@ class World(logging.Handler):
     def _fail_over(self) -> None:
         self.scheduler.log("FAULT: the replica falls behind")
         replica, failovers = self.server.replicate(), self.server.failovers
+        memories = self.model.replicate()
         until = self.changes + self.rng.choice([0, 1, 1, 2, 3])
         self.scheduler.wait(lambda: self.changes >= until, 1.0)
         if self.server.failovers == failovers:
@@ -375,7 +444,7 @@ class World(logging.Handler):
             self.network.down_until = self.scheduler.now + self.rng.choice([0, 0, 0.2, LEASE])
             self.model.remember_workers()
             self.server.promote(replica)
-            self.model.fail_over()
+            self.model.fail_over(memories)
             self._promised = [each for each in self._promised if self._is_stored(each)]
 
     def _is_stored(self, program: programs.Program) -> bool:

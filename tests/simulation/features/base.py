@@ -1,0 +1,40 @@
+"""What a family of features can add to a seed."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterable
+from typing import TYPE_CHECKING, Any
+
+from tests.simulation.model import Attempt, State
+
+if TYPE_CHECKING:
+    from tests.simulation.world import World
+
+
+class Family:
+    """Exists only in seeds that have drawn one of its `features`. Each check yields the faults it finds."""
+
+    features: tuple[str, ...]
+    memory: Any = None  # what it has learned from commits; a failover sets this back
+
+    def __init__(self, world: World, drawn: set[str]) -> None:
+        self.world, self.drawn = world, drawn
+        self.rng, self.scheduler, self.model = world.rng, world.scheduler, world.model
+        self.kinds: list[str] = []  # of operation; the first run performs each of them
+        self.commands: list[Callable[[], object]] = []  # each is called once, at a random moment
+
+    def set_up(self) -> None:
+        """Prepare the database before the first run is enqueued."""
+
+    def choose_options(self) -> dict[str, Any]:
+        """Return options for one of the first runs."""
+        return {}
+
+    def check_commit(self, before: State, after: State) -> Iterable[str]:
+        return ()
+
+    def check_attempt(self, attempt: Attempt) -> Iterable[str]:
+        return ()
+
+    def check_end(self) -> Iterable[str]:
+        return ()
