@@ -69,7 +69,10 @@ def enqueue_selection(
 
 
 def batch_action(
-    workflow: Enqueuer[[Selection], Any], *, description: Any = None, permissions: Sequence[str] = ("change",)
+    workflow: Enqueuer[Concatenate[Selection, ...], Any],
+    *,
+    description: Any = None,
+    permissions: Sequence[str] = ("change",),
 ) -> Callable[[Any, HttpRequest, QuerySet[Any]], None]:
     """Return an admin action that enqueues `workflow` with the selected rows, and links to the run."""
     name = workflow.declaration.name
