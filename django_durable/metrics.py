@@ -19,6 +19,7 @@ from django_durable.database.statements import aware
 from django_durable.diagnostics.stats import MOST_COUNTED, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
+from django_durable.models.limit import count_pattern_usage
 from django_durable.models.schedule import Schedule
 
 MOST_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
@@ -102,7 +103,10 @@ def _collect_limits(using: str) -> Iterator[Metric]:
     runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
     running = _gauge("limit_key_running_runs", "Runs that count toward the limit.", "limit_key")
     limit = _gauge("limit_key_limit_runs", "The key's concurrency limit across all queues.", "limit_key")
-    for key, most in Limit.objects.using(using).values_list("key", "max_running")[:MOST_LIMITS]:
+    limits = Limit.objects.using(using).values_list("key", "max_running", "pattern")[:MOST_LIMITS]
+    of_patterns = count_pattern_usage({key for key, _, is_pattern in limits if is_pattern}, {}, using)
+    runs |= {key: busiest for key, (busiest, _, _) in of_patterns.items()}
+    for key, most, _ in limits:
         if most is not None:
             running.add_metric([key], runs.get(key, 0))
             limit.add_metric([key], most)

@@ -28,6 +28,12 @@ def rank(
     return [row.id for row in turns if row.id not in held]
 
 
+def find_limit(key: str, own: Collection[str], patterns: Collection[str]) -> str | None:
+    """Return the name of the limit that applies to a key: its own, or the longest pattern that matches."""
+    matching = [pattern for pattern in patterns if key.startswith(pattern.removesuffix("*"))]
+    return key if key in own else max(matching, key=len, default=None)
+
+
 def next_in_fair_order(
     ready: list[Candidate], turns: list[Candidate], busy: Mapping[str, int], served: Collection[str]
 ) -> Candidate:

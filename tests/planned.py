@@ -153,7 +153,7 @@ CLAIM = {
     ),
     "select_first_waiters": Wanted({"key": "k1", "call": "c", "most": 100}, 1000, sorts=True),
     "update_waiters_earlier": Wanted({"calls": IDS, "dues": [1.0] * len(IDS)}, 900),
-    "update_woken_by_limit": Wanted({"keys": ["k1"]}, 1000, sorts=True),
+    "update_woken_by_limit": Wanted({"keys": ["k1"], "prefixes": []}, 1000, sorts=True),
     "insert_starts": Wanted({"buckets": ["limit\x1fk1"] * 20}, 300, inserts=True),
     "select_waiting_after_cursor": Wanted({"queue": QUEUE, **READY, "keys": [], **CURSORS}),
     "select_waiting_of_groups_after_cursor": Wanted({"queue": QUEUE, **READY, "keys": [], **CURSORS}),

@@ -56,6 +56,8 @@ class QueueWorld:
     slots: int = 5
     paused: bool = False
     identity: WorkerIdentity = field(default_factory=lambda: WorkerIdentity(ME))
+    patterns: dict[str, dict[str, Any]] = field(default_factory=dict)
+    on_hold: set[str] = field(default_factory=set)
 
     @property
     def fair(self) -> bool:
@@ -71,6 +73,15 @@ class QueueWorld:
         # a claim leaves room to higher priorities of other queues, which no ranking of one queue can say
         Queue.objects.filter(name__in=[ELSEWHERE, HERE] if self.paused else [ELSEWHERE]).pause()
         Limit.objects.bulk_create([Limit(key=key, **_columns(limit)) for key, limit in self.keys.items()])
+        Limit.objects.bulk_create(
+            Limit(key=key, pattern=True, **_columns(limit)) for key, limit in self.patterns.items()
+        )
+        for key in self.on_hold:
+            Limit.objects.hold(key, 3600)
+
+    def get_limit(self, key: str) -> dict[str, Any]:
+        name = oracle.find_limit(key, self.keys, self.patterns)
+        return {} if name is None else (self.keys | self.patterns)[name]
 
     def load_line(self) -> None:
         load_rows(self.rows)
@@ -99,20 +110,23 @@ class QueueWorld:
                 starts[queue_bucket(HERE)] += 1
             if "partition_rate_limit" in self.limits:
                 starts[partition_bucket(HERE, row.partition)] += 1
-            if row.key is not None and "max_starts" in self.keys.get(row.key, {}):
+            if row.key is not None and "max_starts" in self.get_limit(row.key):
                 starts[limit_bucket(row.key)] += 1
         return starts
 
     def capacity(self) -> FreeCapacity:
         running = [row for row in self.rows if row.holds_slot and row.queue == HERE]
         mine = [row for row in running if row.executor == self.identity.executor]
+        named = {*self.keys, *(row.key for row in self.rows if row.key is not None)}
         return FreeCapacity(
             slots=_least(self.slots, _left(self.limits, "worker_concurrency", len(mine))) or 0,
             queue=_least(
                 _left(self.limits, "concurrency", len(running)),
                 _left(self.limits, "rate_limit", self._recent(queue_bucket(HERE))),
             ),
-            keys={key: self._key_capacity(key) for key in self.keys},
+            keys={
+                key: self._key_capacity(key) for key in named if key in self.on_hold or self.get_limit(key)
+            },
             partition=self._partition_capacity([], []) if self._limits_partitions else None,
             partitions={
                 name: self._partition_capacity(
@@ -151,10 +165,12 @@ class QueueWorld:
         )
 
     def _key_capacity(self, key: str) -> int:
+        if key in self.on_hold:
+            return 0
         running = sum(1 for row in self.rows if row.holds_slot and row.key == key)
         room = _least(
-            _left(self.keys[key], "max_running", running),
-            _left(self.keys[key], "max_starts", self._recent(limit_bucket(key))),
+            _left(self.get_limit(key), "max_running", running),
+            _left(self.get_limit(key), "max_starts", self._recent(limit_bucket(key))),
         )
         assert room is not None, f"the limit of {key} limits nothing"
         return room
@@ -175,7 +191,7 @@ def random_world(seed: int) -> QueueWorld:
     version = rng.choice([None, None, None, "v1"])
     world = QueueWorld(
         limits=random_limits(rng),
-        keys=random_keys(rng, names),
+        keys=random_keys(rng, names, share=rng.choice([0, 0.3, 0.7, 1])),
         slots=rng.randint(1, 8),
         paused=rng.random() < 0.06,
         identity=WorkerIdentity(ME, version, version is None or rng.random() < 0.5),
@@ -183,6 +199,13 @@ def random_world(seed: int) -> QueueWorld:
     world.rows = [*random_line(rng, names, versioned=version is not None), *random_running(rng, names)]
     rng.shuffle(world.rows)
     world.starts = random_starts(rng, names)
+    if rng.random() < 0.4:
+        drawn = random_keys(rng, ["*", "a*", "b*", "ab*"], share=0.6)
+        literal = {key for key in drawn if rng.random() < 0.2}  # Its * is an ordinary character.
+        world.keys |= {key: drawn[key] for key in literal}
+        world.patterns = {key: limit for key, limit in drawn.items() if key not in literal}
+    if rng.random() < 0.1:
+        world.on_hold = {rng.choice(names)}
     return world
 
 
@@ -205,8 +228,7 @@ def random_limits(rng: random.Random) -> dict[str, Any]:
     return limits
 
 
-def random_keys(rng: random.Random, names: str) -> dict[str, dict[str, Any]]:
-    share = rng.choice([0, 0.3, 0.7, 1])
+def random_keys(rng: random.Random, names: Iterable[str], share: float) -> dict[str, dict[str, Any]]:
     keys: dict[str, dict[str, Any]] = {}
     for name in names:
         if rng.random() < share:

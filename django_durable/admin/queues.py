@@ -36,7 +36,7 @@ from django_durable.diagnostics.reasons import AbleWorkers, format_rate, format_
 from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
 from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
-from django_durable.models.limit import LimitHold, LimitQuerySet
+from django_durable.models.limit import LimitHold, LimitQuerySet, count_pattern_usage, read_limits
 from django_durable.planner.limits import COUNTS, PERIODS
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
@@ -259,7 +259,7 @@ def _describe_limit(queue: Queue, limit: str) -> str:
 
 @admin.register(Limit)
 class LimitAdmin(DurableAdmin):
-    list_display = ["key", "running", "starts", "queued"]
+    list_display = ["key", "pattern", "running", "starts", "queued"]
     search_fields = ["key"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
@@ -268,16 +268,28 @@ class LimitAdmin(DurableAdmin):
     def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
         return () if obj is None else ("key",)
 
+    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
+        """Redirect from a key without a row to the pattern that applies to it."""
+        key = unquote(object_id)
+        if self.has_view_or_change_permission(request) and statements.is_storable(key):
+            source = read_limits([key], self.using)[key].source
+            if source not in (None, key):
+                return redirect(Links(self.admin_site.name).to("limit", source))
+        return super().change_view(request, object_id, *args, **kwargs)
+
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `backlog` and `hold` on each limit."""
+        """Set `backlog` and `hold` on each limit. A pattern shows the usage of its busiest key."""
         counts: dict[str, int] = dict(
             statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
         )
         holds = LimitHold.objects.using(self.using).filter(until__gt=ClockTimestamp())
         held = holds.in_bulk([limit.key for limit in rows])
+        of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)
         for limit in rows:
+            own = limit.running, limit.starts, counts.get(limit.key, 0)
+            limit.running, limit.starts, queued = of_patterns.get(limit.key, own)
             limit.hold = held.get(limit.key)
-            limit.backlog = Tally(counts.get(limit.key, 0), sum(counts.values()) >= MOST_QUEUED)
+            limit.backlog = Tally(queued, sum(counts.values()) >= MOST_QUEUED)
 
     def _link_to_runs(self, limit: Limit, status: str) -> str:
         return Links(self.admin_site.name).runs(status=status, q=f"limit:{limit.key}")
@@ -285,6 +297,8 @@ class LimitAdmin(DurableAdmin):
     @admin.display(description=gettext_lazy("running"), ordering="running")
     def running(self, limit: Any) -> SafeString:
         used = limit.running if limit.max_running is None else _render_use(limit.running, limit.max_running)
+        if limit.pattern:  # The list of runs can't be filtered by a pattern.
+            return format_html("{} ({})", used, _("busiest key"))
         return format_html('<a href="{}">{}</a>', self._link_to_runs(limit, "in_flight"), used)
 
     @admin.display(description=gettext_lazy("rate"), ordering="starts")
@@ -298,6 +312,8 @@ class LimitAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("queued"))
     def queued(self, limit: Any) -> SafeString:
+        if limit.pattern:
+            return format_html("{}", limit.backlog)
         return LinkedCount(limit.backlog, self._link_to_runs(limit, Status.ENQUEUED)).link
 
 

@@ -5,7 +5,8 @@ another claim (a *peer*) or with a user who edits limits. It always locks in thi
 
 * The queue's row, if the queue has a limit that all workers share. If a peer holds the row, the claim ends
   and is retried soon.
-* The limit rows of the planned keys. A key that a peer holds is left to the next claim.
+* The limits of the planned keys: their rows, and advisory locks if there are patterns. A key that a peer
+  holds is left to the next claim.
 * The planned rows. A row that another transaction holds keeps its position and is left to that transaction.
 
 The usage of a limit is counted after its lock is taken, in a separate statement at READ COMMITTED. The count

@@ -276,7 +276,7 @@ class UsageCounter:
         return self._count_partitions(set(partitions)) or counted
 
     def lock(self, keys: Mapping[str, int]) -> tuple[set[str], bool]:
-        """Lock the limit rows of the keys that no peer holds, and recount these keys under the locks.
+        """Lock the limits of the keys that no peer holds, and recount these keys under the locks.
 
         `keys` maps each key to the rank of its first run in this queue. Capacity is briefly reserved for runs
         of higher priority in other queues. Return the locked keys, and whether any of them has less capacity
@@ -318,7 +318,7 @@ class UsageCounter:
         self._count_partitions(set(before))
 
     def mark_full(self, keys: Iterable[str]) -> None:
-        """Treat the keys as full, because a peer has locked their limit rows."""
+        """Treat the keys as full, because a peer has locked their limits."""
         for key in keys:
             self.usage.keys[key] = FULL_KEY
 
@@ -369,8 +369,9 @@ class UsageCounter:
     def _limited(self, keys: set[str]) -> set[str]:
         if len(keys) <= MANY_KEYS:
             return keys
-        limited = statements.fetch("select_limited_keys", {"most": MANY_KEYS}, self.using)
-        return keys if len(limited) == MANY_KEYS else keys & {key for (key,) in limited}
+        limited = [key for (key,) in statements.fetch("select_limited_keys", {"most": MANY_KEYS}, self.using)]
+        may_be_more = len(limited) == MANY_KEYS or any(key.endswith("*") for key in limited)
+        return keys if may_be_more else keys.intersection(limited)
 
     def _count_keys(self, keys: Collection[str]) -> bool:
         if not keys:

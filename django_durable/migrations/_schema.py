@@ -19,6 +19,7 @@ CURRENT_SCHEMA = (
     "alter_tables",
     "create_functions",
     "create_format_triggers",
+    "create_pattern_check",
     "create_schedule_change_trigger",
     "create_turn_triggers",
     "create_follow_up_triggers",

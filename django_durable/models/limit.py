@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable
+from collections.abc import Collection, Iterable, Mapping
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, NamedTuple
@@ -37,7 +37,16 @@ from django_durable.models.base import (
 )
 from django_durable.models.fields import KeyField
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.planner.limits import Rate, ScopeLimits, ScopeUsage, limit_bucket, validate_period
+from django_durable.planner.limits import (
+    Rate,
+    ScopeLimits,
+    ScopeUsage,
+    limit_bucket,
+    limited_keys,
+    validate_period,
+)
+
+INVALID_PATTERN = "A pattern must end with *, and contain no other *."
 
 
 def validate_key(value: str) -> None:
@@ -97,9 +106,27 @@ def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]
     return {key: ScopeUsage(running, starts=starts) for key, running, starts in rows}
 
 
-def _wake_waiters(keys: Iterable[str], using: str) -> None:
+def count_pattern_usage(
+    patterns: Collection[str], queued: Mapping[str, int], using: str
+) -> dict[str, tuple[int, int, int]]:
+    """Return for each pattern the most runs in flight and starts of any key, and the total of `queued`."""
+    if not patterns:
+        return {}
+    runs = WorkflowStatus.objects.using(using).filter(claim_seq__isnull=False, limit_key__isnull=False)
+    buckets = RateStart.objects.using(using).values_list("bucket", flat=True).distinct()
+    keys = {*runs.order_by().values_list("limit_key", flat=True).distinct(), *limited_keys(buckets), *queued}
+    limits = {key: limit for key, limit in read_limits(keys, using).items() if limit.source in patterns}
+    found = dict.fromkeys(patterns, (0, 0, 0))
+    for key, use in count_usage(limits.values(), using).items():
+        running, starts, waiting = found[pattern := str(limits[key].source)]
+        found[pattern] = max(running, use.fleet), max(starts, use.starts), waiting + queued.get(key, 0)
+    return found
+
+
+def _wake_waiters(keys: Collection[str], using: str) -> None:
     """Have the steps that wait for these keys ask again, because they may start sooner now."""
-    if statements.fetch("update_woken_by_limit", {"keys": text_array(keys)}, using):
+    prefixes = text_array(key[:-1] for key in keys if key.endswith("*"))
+    if statements.fetch("update_woken_by_limit", {"keys": text_array(keys), "prefixes": prefixes}, using):
         notify_workers(using)
 
 
@@ -119,6 +146,9 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         `max_running` limits the runs in flight. `max_starts` limits the starts in each window of length
         `per`, which is a timedelta or a number of seconds. Omitted values are left unchanged, and None
         removes a value.
+
+        With `pattern=True`, the key must end with `*`. The limit then applies separately to each key with
+        that prefix, unless that key has a limit of its own or matches a longer pattern.
 
         The change applies from the first claim after it commits. Raise InvalidLimit if a value is invalid.
         """
@@ -148,6 +178,8 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         written when the attempt ends, so that it survives a rollback.
         """
         params: dict[str, Any] = {"key": check_identifier("limit key", key), "until": None, "seconds": None}
+        if key.endswith("*") and self.here.filter(pk=key, pattern=True).exists():
+            raise InvalidLimit(f"limit {key!r}", "a pattern cannot be put on hold; pass one of its keys")
         if isinstance(until, datetime):
             params["until"] = check_aware_datetime("until", until)
         else:
@@ -198,14 +230,25 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def in_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
         """Return the limits of these keys, or of all keys, with their usage, sorted by key.
 
+        A pattern has the `running` and `starts` of its busiest key, and the queued runs of all its keys.
         This scans all queued runs to count them. Raise InvalidIdentifier for an invalid key.
         """
-        limits = Limit.objects.using(self.here.db).with_usage()
-        if keys is not None:
-            limits = limits.filter(pk__in=_check_keys(keys))
-        queued = WorkflowStatus.objects.using(limits.db).filter(line__isnull=False, limit_key__isnull=False)
+        using = self.here.db
+        rows = Limit.objects.using(using).values_list("pk", flat=True)
+        wanted = list(rows) if keys is None else sorted(_check_keys(keys))
+        limits = [limit for limit in read_limits(wanted, using).values() if limit.source is not None]
+        queued = WorkflowStatus.objects.using(using).filter(line__isnull=False, limit_key__isnull=False)
         waiting = dict(queued.order_by().values_list("limit_key").annotate(Count("pk")))
-        return [LimitInUse(**row, waiting=waiting.get(row["key"], 0)) for row in limits.values()]
+        usage = {
+            key: (use.fleet, use.starts, waiting.get(key, 0))
+            for key, use in count_usage(limits, using).items()
+        }
+        usage |= count_pattern_usage(usage.keys() & rows.filter(pattern=True), waiting, using)
+        return [
+            LimitInUse(limit.key, limit.max_running, running, limit.max_starts, limit.window, starts, count)
+            for limit in limits
+            for running, starts, count in [usage[limit.key]]
+        ]
 
     async def ain_use(self, keys: Iterable[str] | None = None) -> list[LimitInUse]:
         """The async version of `in_use()`."""
@@ -224,7 +267,7 @@ def _check_keys(keys: Iterable[str]) -> list[str]:
 
 
 class Limit(Settable):
-    """The limit of one key. A key without a row is unlimited."""
+    """The limit of one key or, if it is a pattern, of each matching key that has no row of its own."""
 
     key = KeyField(_("key"), primary_key=True, validators=[validate_key])
     max_running = models.IntegerField(
@@ -244,6 +287,12 @@ class Limit(Settable):
     window = models.DurationField(
         _("window"), null=True, blank=True, help_text=_("For example, 90s, 15m or 1h30m.")
     )
+    pattern = models.BooleanField(
+        _("pattern"),
+        default=False,
+        db_default=False,
+        help_text=_("Apply this limit to each key that begins with the text before the final *."),
+    )
 
     objects = LimitQuerySet.as_manager()
 
@@ -252,6 +301,7 @@ class Limit(Settable):
         verbose_name = _("limit")
         verbose_name_plural = _("limits")
         ordering = ["key"]
+        indexes = [models.Index(fields=["key"], condition=Q(pattern=True), name="durable_limit_patterns")]
         constraints = [
             *at_least_one("durable_limit", "max_running", "max_starts"),
             valid_period("durable_limit", "window"),
@@ -263,6 +313,11 @@ class Limit(Settable):
                 condition=Q(max_starts__isnull=True, window__isnull=True)
                 | Q(max_starts__isnull=False, window__isnull=False),
                 name="durable_limit_whole_rate",
+            ),
+            models.CheckConstraint(
+                condition=Q(pattern=False) | Q(key__regex="^[^*]*[*]$"),
+                name="durable_limit_pattern_is_prefix",
+                violation_error_message=INVALID_PATTERN,
             ),
         ]
 
@@ -284,6 +339,8 @@ class Limit(Settable):
         return ScopeLimits(self.max_running, None, self.max_starts, self.window)
 
     def clean(self) -> None:
+        if self.pattern and not (self.key.endswith("*") and self.key.count("*") == 1):
+            raise ValidationError({"pattern": INVALID_PATTERN})
         if all(number is None for number in self.as_limits):
             raise ValidationError({"max_running": "Set max running, max starts with a window, or both."})
         if (self.max_starts is None) != (self.window is None):

@@ -204,7 +204,7 @@ class FreeCapacity:
 
     * `slots`: the smaller of this worker's free slots and what worker_concurrency still allows.
     * `queue`: the smaller of what the queue's concurrency and rate limits allow, or None if it has neither.
-    * `keys`: the capacity of each limit key that has a `Limit` row. Other keys are unlimited.
+    * `keys`: the capacity of each limit key that has a limit or a hold. Other keys are unlimited.
     * `partition`: the capacity of an idle partition, or None if the queue has no partition limits. It applies
       to every partition that `partitions` does not list, including the null partition.
     """

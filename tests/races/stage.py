@@ -141,5 +141,5 @@ def held(statement: str, *params: Any) -> Iterator[None]:
 
 def empty_tables() -> None:
     with connection.cursor() as cursor:
-        for table in "workflow_status", "queue", "limit", "rate_start":
+        for table in "workflow_status", "queue", "limit", "limit_hold", "rate_start":
             cursor.execute(f"DELETE FROM durable_{table}")

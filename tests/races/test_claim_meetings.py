@@ -76,6 +76,33 @@ def test_a_rate_counted_before_a_peer_claimed_is_counted_again_under_the_lock(st
     assert RateStart.objects.count() == 3
 
 
+@pytest.mark.parametrize("limit", [{"max_running": 2}, {"max_starts": 2, "per": 60}], ids=str)
+def test_a_key_under_a_pattern_is_counted_again_under_its_lock(stage, limit):
+    QueueFactory(name=HERE)
+    Limit.objects.set("k:*", pattern=True, **limit)
+    line(*["k:1"] * 4)
+    stage.enter("late", claim)
+    stage.run_to("late", "lock_limits")
+    assert ids(claim()) == ["w1", "w2"]
+    stage.finish()
+    assert ids(stage.results["late"]) == []
+
+
+@pytest.mark.parametrize("gets_a_row", [False, True])
+def test_a_claim_locks_its_key_under_a_pattern_against_other_queues_but_no_other_key(stage, gets_a_row):
+    QueueFactory(name=HERE), QueueFactory(name="other")
+    Limit.objects.set("k:*", max_running=1, pattern=True)
+    line("k:1")
+    line("k:1", "k:2", queue="other", first=2)
+    stage.enter("early", claim)
+    stage.run_to("early", "update_claimed_planned")
+    if gets_a_row:
+        Limit.objects.set("k:1", max_running=1)
+    claims = claim("other")
+    stage.finish()
+    assert (ids(claims), claims.peer_at_work, ids(stage.results["early"])) == (["w3"], True, ["w1"])
+
+
 def test_a_queue_is_counted_only_once_its_row_is_held(stage):
     QueueFactory(name=HERE, concurrency=2)
     line(None, None, None, None)

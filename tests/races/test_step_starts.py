@@ -20,9 +20,9 @@ def ask(call):
     return take_start(StartRequest("k:1", 1, "step", call, None), "default").due
 
 
-@pytest.fixture
-def sides():
-    Limit.objects.set("k:1", max_starts=1, per=3600)
+@pytest.fixture(params=["k:1", "k:*"])
+def sides(request):
+    Limit.objects.set(request.param, max_starts=1, per=3600, pattern=request.param == "k:*")
     QueueFactory(name=HERE)
     line("k:1")
     with closing(Side()) as first, closing(Side()) as second:

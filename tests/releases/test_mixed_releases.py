@@ -113,10 +113,14 @@ def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
     newer = [once.using(limit_key=key).enqueue() for key in [None, "limited"] * 3]
     for run in woken, *newer:
         require(run, formats.current())
-    behind = [once.enqueue(), once.using(limit_key="limited").enqueue()]
+    newer += [once.using(limit_key=key).enqueue() for key in ("customer:1", "held")]
+    Limit.objects.set("customer:*", max_running=1, pattern=True)
+    Limit.objects.set("customer:2", max_running=1)
+    Limit.objects.hold("held", 600)
+    behind = [once.using(limit_key=key).enqueue() for key in (None, "limited", "customer:2", "unlimited")]
 
     with worker(PREVIOUS, "--slots", "2"):
-        assert [run.result(timeout=30) for run in behind] == [PREVIOUS] * 2
+        assert [run.result(timeout=30) for run in behind] == [PREVIOUS] * 4
         until(lambda: woken.record.wake_at > woken.record.updated_at)
         assert control.why_waiting(newer[0].id)[0].cause == "no_code"
     assert [run.record.claims for run in newer] == [0] * len(newer)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from argparse import BooleanOptionalAction
 from collections.abc import Sequence
 from datetime import datetime
 from typing import Any, NamedTuple
@@ -17,7 +18,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import printable, table
 from django_durable.models import Limit
-from django_durable.models.limit import LimitHold, LimitInUse
+from django_durable.models.limit import LimitHold, LimitInUse, read_limits
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")
@@ -50,6 +51,11 @@ class Command(DurableCommand):
         setting.add_argument("--starts", metavar="N", help="maximum number of starts within --per")
         setting.add_argument(
             "--per", metavar="DURATION", help="sliding window for --starts, such as 30s, 1m or 1h30m"
+        )
+        setting.add_argument(
+            "--pattern",
+            action=BooleanOptionalAction,
+            help="apply the limit to each key that begins like KEY, which must end with *",
         )
         clearing = verbs.add_parser("clear", help="remove the limit of a key")
         clearing.add_argument("key", metavar="KEY")
@@ -94,6 +100,8 @@ class Command(DurableCommand):
             for option, name in GIVEN.items()
             if options[option] is not None
         }
+        if options["pattern"] is not None:
+            given["pattern"] = options["pattern"]
         if not given:
             raise CommandError("say what to set: --running N, or --starts N --per 1m, or both")
         limit = Limit.objects.using(using).set(options["key"], **given)
@@ -101,8 +109,9 @@ class Command(DurableCommand):
 
     def _clear(self, using: str, options: dict[str, Any]) -> None:
         had_one = Limit.objects.using(using).clear(options["key"])
-        key = printable(options["key"])
-        self.stdout.write(f"{key}: unlimited from the next claim" if had_one else f"{key}: had no limit")
+        key, source = printable(options["key"]), read_limits([options["key"]], using)[options["key"]].source
+        now = "unlimited" if source is None else f"limited by {printable(source)}"
+        self.stdout.write(f"{key}: {now} from the next claim" if had_one else f"{key}: had no limit")
 
     def _hold(self, using: str, options: dict[str, Any]) -> None:
         Limit.objects.using(using).hold(options["key"], read(options["duration"]))
@@ -118,7 +127,9 @@ def _read_notes(keys: Sequence[str], using: str) -> list[Note]:
     """Return the notes about these keys, or about all keys if there are none."""
     chosen = Q(pk__in=keys) if keys else Q()
     holds = LimitHold.objects.using(using).filter(chosen, until__gt=ClockTimestamp()).order_by("key")
-    return [
+    patterns = Limit.objects.using(using).filter(chosen, pattern=True).values_list("pk", flat=True)
+    text = "a pattern; running and starts are those of its busiest key"
+    return [Note(key, {"pattern": True}, f"{printable(key)}: {text}") for key in patterns] + [
         Note(hold.key, {"held_until": aware(hold.until).isoformat()}, _describe_hold(hold.key, hold.until))
         for hold in holds
     ]
@@ -158,4 +169,4 @@ def _describe(limit: Limit) -> str:
     words = [] if limit.max_running is None else [f"{limit.max_running} running"]
     if limit.window is not None:
         words.append(f"{limit.max_starts} starts in {in_words(limit.window)}")
-    return ", ".join(words)
+    return ", ".join(words) + (", for each matching key" if limit.pattern else "")

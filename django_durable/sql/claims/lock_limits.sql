@@ -1,9 +1,20 @@
--- Lock the limit rows of the planned keys. A key that another transaction has locked is left to the next claim.
---   rides on   durable_limit_pkey
---   locks      FOR NO KEY UPDATE SKIP LOCKED
+-- Lock the limits of the planned keys. A key that another transaction has locked is left to the next claim.
+-- A key under a pattern has no row, so it gets an advisory lock. Keys with a row then get one too, because a peer may
+-- have locked the key before the row was created.
+--   rides on   durable_limit_pkey, durable_limit_patterns
+--   locks      FOR NO KEY UPDATE SKIP LOCKED; if there are patterns, the keys' advisory locks, without waiting
 --   returns    the locked keys
-WITH bounded AS MATERIALIZED (SELECT {{idle_timeout}})
-SELECT l.key
-FROM durable_limit AS l
-WHERE l.key = ANY(string_to_array(%(keys)s, E'\x1f')) AND EXISTS (SELECT FROM bounded)
-FOR NO KEY UPDATE SKIP LOCKED
+WITH bounded AS MATERIALIZED (SELECT {{idle_timeout}}), locked AS MATERIALIZED (
+    SELECT l.key
+    FROM durable_limit AS l
+    WHERE l.key = ANY(string_to_array(%(keys)s, E'\x1f')) AND EXISTS (SELECT FROM bounded)
+    FOR NO KEY UPDATE SKIP LOCKED
+)
+SELECT given.key
+FROM unnest(string_to_array(%(keys)s, E'\x1f')) AS given (key)
+WHERE CASE
+    WHEN NOT {{any_patterns}} THEN given.key IN (SELECT locked.key FROM locked)
+    WHEN given.key IN (SELECT locked.key FROM locked)
+        OR (SELECT l.key FROM durable_limit AS l WHERE l.key = given.key) IS NULL
+        THEN pg_try_advisory_xact_lock({{advisory_lock_of_key given.key}})
+END

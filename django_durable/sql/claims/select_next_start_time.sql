@@ -1,16 +1,16 @@
 -- Compute the seconds until the first of the exhausted rate limits allows another start.
 -- A limit of N starts allows one when the Nth most recent start leaves its window. The claim began `ago` seconds ago;
 -- if a window was full then and has capacity now, the result is 0 or less.
---   rides on   durable_limit_pkey; durable_rate_window, read backwards over N starts per limit
+--   rides on   durable_limit_pkey, durable_limit_patterns; durable_rate_window, read backwards over N starts per limit
 --   locks      nothing
 --   returns    seconds; null if none of the limits was exhausted
 WITH given AS MATERIALIZED (
     SELECT own.bucket, own.starts, own.seconds
     FROM unnest(%(buckets)s::text[], %(starts)s::int[], %(seconds)s::float8[]) AS own (bucket, starts, seconds)
     UNION ALL
-    SELECT E'limit\x1f' || rate.key, rate.starts, extract(epoch FROM rate.period)::float8
+    SELECT E'limit\x1f' || met.key, l.max_starts, extract(epoch FROM l.window)::float8
     FROM unnest(string_to_array(%(keys)s, E'\x1f')) AS met (key)
-    JOIN ({{rates_of_keys}}) AS rate ON rate.key = met.key
+    JOIN LATERAL ({{limit_of_key met.key}}) AS l ON l.max_starts IS NOT NULL
 )
 SELECT min(given.seconds - extract(epoch FROM statement_timestamp() - last.started_at)::float8)
 FROM given

@@ -1,5 +1,5 @@
 -- Claim the first runs of a queue without limits or fairness, in one statement.
---   rides on   durable_line; a first scan, without locks, checks whether one of these runs has a limit of its own
+--   rides on   durable_line, durable_limit_patterns; a first scan, without locks, checks whether one of these runs has a limit of its own
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
 --   returns    claimed_run_columns, or one row of nulls if there is nothing to claim. No rows if the claim needs a plan:
 --              the queue is now paused or limited, or one of the runs has a limited key
@@ -28,6 +28,7 @@ WITH plain AS MATERIALIZED (
     SELECT FROM head
     WHERE head.limit_key IS NOT NULL AND (
         (SELECT true FROM durable_limit AS l WHERE l.key = head.limit_key)
+        OR head.limit_key ^@ ANY(ARRAY(SELECT left(p.key, -1) FROM durable_limit AS p WHERE p.pattern))
         OR {{is_on_hold head.limit_key}}
     )
 ), taken AS (

@@ -7,7 +7,7 @@ WITH moved AS (
     FROM (
         SELECT t.workflow_id, row_number() OVER (PARTITION BY t.key ORDER BY t.id) AS position
         FROM durable_rate_waiter AS t
-        WHERE t.key = ANY(%(keys)s::text[]) AND {{waiter_is_live}}
+        WHERE (t.key = ANY(%(keys)s::text[]) OR t.key ^@ ANY(%(prefixes)s::text[])) AND {{waiter_is_live}}
     ) AS line
     -- One is enough, unless its run is locked or its queue is paused.
     WHERE line.position <= 3

@@ -72,10 +72,10 @@ WITH asleep AS MATERIALIZED (
     SELECT unnest(array_agg(w.id)) AS id
     FROM durable_workflow_status AS w
     LEFT JOIN durable_queue AS q ON q.name = w.queue
-    LEFT JOIN durable_limit AS l ON l.key = w.limit_key
+    LEFT JOIN LATERAL ({{limit_of_key w.limit_key}}) AS l ON true
     CROSS JOIN LATERAL (
         VALUES
-            (ARRAY['key', w.limit_key], l.max_running, age(l.xmin)),
+            (ARRAY['key', w.limit_key], l.max_running, age(l.written_by)),
             (ARRAY['queue', w.queue], q.concurrency, age(q.xmin)),
             (ARRAY['partition', w.queue, w.partition_key], q.partition_concurrency, age(q.xmin)),
             (ARRAY['worker', w.queue, w.executor_id::text], q.worker_concurrency, age(q.xmin)),

@@ -19,10 +19,14 @@ WITH RECURSIVE walk AS (
         SELECT s.bucket FROM durable_rate_start AS s WHERE s.bucket > walk.bucket ORDER BY s.bucket LIMIT 1
     ) AS next
     WHERE walk.step < %(buckets)s
+), patterns AS MATERIALIZED (
+    SELECT l.key, l.window FROM durable_limit AS l WHERE l.pattern
 ), scanned AS MATERIALIZED (
     SELECT walk.bucket, statement_timestamp() - make_interval(
         secs => coalesce(extract(epoch FROM CASE of.kind
-            WHEN 'limit' THEN rate.period
+            WHEN 'limit' THEN coalesce(l.window, (
+                SELECT max(p.window) FROM patterns AS p WHERE starts_with(of.name, left(p.key, -1))
+            ))
             WHEN 'queue' THEN greatest({{queue_periods}})
             ELSE greatest({{partition_periods}})
         END), 0)::float8,
@@ -32,7 +36,7 @@ WITH RECURSIVE walk AS (
     CROSS JOIN LATERAL (
         SELECT split_part(walk.bucket, E'\x1f', 1) AS kind, split_part(walk.bucket, E'\x1f', 2) AS name
     ) AS of
-    LEFT JOIN ({{rates_of_keys}}) AS rate ON of.kind = 'limit' AND rate.key = of.name
+    LEFT JOIN durable_limit AS l ON of.kind = 'limit' AND l.key = of.name
     LEFT JOIN durable_queue AS q ON of.kind IN ('queue', 'partition') AND q.name = of.name
 ), outdated AS MATERIALIZED (
     SELECT old.id

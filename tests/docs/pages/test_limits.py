@@ -32,6 +32,12 @@ def test_the_usage_of_a_limit_is_reported(page, capsys):
     assert capsys.readouterr().out == "0 of 3 running, 1 queued\n"
 
 
+def test_a_pattern_limits_each_customer_unless_that_has_a_limit_of_its_own(page):
+    page.run_snippet("max_starts=100")
+    page.run_snippet("pattern=True")
+    assert [use.max_running for use in Limit.objects.in_use(["customer:3", "customer:7"])] == [1, 5]
+
+
 def test_queues_come_from_the_settings_or_from_code(page, settings):
     settings.DURABLE = page.DURABLE
     page.run_snippet("Queue.objects.set")

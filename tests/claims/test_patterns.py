@@ -1,0 +1,151 @@
+"""A limit with `pattern=True` applies to each matching key separately."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter
+from uuid import uuid4
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+from django.urls import reverse
+
+from django_durable import Status, control, step, workflow
+from django_durable.claims.claimer import Claimer
+from django_durable.claims.rates import seconds_to_next_start
+from django_durable.exceptions import InvalidLimit, InvalidOption
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import Limit, RateStart
+from django_durable.planner.limits import QueueLimits
+from django_durable.testing import drain, shift
+from tests.claims.test_claim_oracle import claimer_of
+from tests.management.test_durable_limits import durable_limits
+from tests.queue_world import HERE, PEER, QueueWorld, Row, load_rows
+from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready
+
+pytestmark = pytest.mark.django_db
+
+ENTRIES_READ = """
+SELECT sum(pg_stat_get_xact_tuples_returned(indexrelid))::bigint
+FROM pg_index WHERE indrelid = 'durable_workflow_status'::regclass
+"""
+
+
+def enqueue(*keys, each=4):
+    return [echo.using(limit_key=key).enqueue(1) for key in keys for _ in range(each)]
+
+
+def claim_by_key():
+    return Counter(run.limit_key for run in claim_ready(slots=50))
+
+
+def test_a_row_of_its_own_overrides_the_longest_pattern_which_overrides_the_others():
+    Limit.objects.set("c:*", max_running=1, pattern=True)
+    Limit.objects.set("c:big:*", max_running=2, pattern=True)
+    Limit.objects.set("c:big:7", max_starts=3, per=60)
+    enqueue("c:1", "c:2", "c:*", "c:big:1", "c:big:7", "c", "C:1")
+    assert claim_by_key() == {"c:1": 1, "c:2": 1, "c:*": 1, "c:big:1": 2, "c:big:7": 3, "c": 4, "C:1": 4}
+
+
+def test_a_star_is_literal_without_the_flag_and_other_characters_always():
+    Limit.objects.set("a*", max_running=1)
+    Limit.objects.set("%_\\*", max_running=1, pattern=True)
+    enqueue("a*", "ab", "%_\\1", "xy\\1")
+    assert claim_by_key() == {"a*": 1, "ab": 4, "%_\\1": 1, "xy\\1": 4}
+
+
+@pytest.mark.parametrize("key", ["c", "c:*:d", "*c*"])
+def test_a_pattern_must_have_one_final_star(key):
+    with pytest.raises(InvalidLimit, match="must end with"):
+        Limit.objects.set(key, max_running=1, pattern=True)
+
+
+def test_start_and_hold_refuse_what_they_cannot_do():
+    Limit.objects.set("c:*", max_running=1, pattern=True)
+    with pytest.raises(InvalidOption, match="c:1"):
+        echo.using(limit_key="c:1").start(1)
+    with pytest.raises(InvalidLimit, match="one of its keys"):
+        Limit.objects.hold("c:*", 60)
+
+
+def test_the_starts_of_a_matching_key_are_kept_for_the_window_and_tell_the_next_start():
+    Limit.objects.set("c:*", max_starts=1, per=3600, pattern=True)
+    enqueue("c:1", "c:2")
+    assert drain() == 2
+    shift(1800)
+    Pruner("default", {}).run_once()
+    stopped = Claimer(uuid4(), "default").claim("default", 5).stopped_by
+    assert seconds_to_next_start("default", QueueLimits(), stopped, 0, "default") == pytest.approx(
+        1800, abs=60
+    )
+    shift(2000)
+    Pruner("default", {}).run_once()
+    assert (RateStart.objects.count(), drain()) == (0, 2)
+
+
+def test_steps_follow_a_pattern_and_its_changes():
+    call = step(name="call", limit_key="c:{customer}")(lambda customer: customer)
+    body = workflow(name="calls")(lambda customer: call(customer))
+    Limit.objects.set("c:*", max_starts=1, per=3600, pattern=True)
+    runs = [body.enqueue(customer) for customer in (1, 1, 2)]
+    drain()
+    assert [run.status for run in runs] == [Status.SUCCESS, Status.WAITING, Status.SUCCESS]
+    Limit.objects.set("c:*", max_starts=2)
+    drain()
+    assert runs[1].result() == 1
+
+
+class TestDisplay:
+    @pytest.fixture
+    def queued(self):
+        assert "each matching key" in durable_limits("set", "c:*", "--running", "2", "--pattern")
+        Limit.objects.set("c:9", max_running=3)
+        runs = [*enqueue("c:1", each=1), *enqueue("c:9", "c:3", "c:2")]
+        claim_by_key()
+        return runs[-1]
+
+    def test_a_pattern_reports_its_busiest_key_and_a_key_its_own_usage(self, queued):
+        def get_usage(keys=None):
+            return {
+                use.key: (use.max_running, use.running, use.waiting) for use in Limit.objects.in_use(keys)
+            }
+
+        assert get_usage() == {"c:*": (2, 2, 4), "c:9": (3, 3, 1)}
+        assert get_usage(["c:1", "c:2", "d"]) == {"c:1": (2, 1, 0), "c:2": (2, 2, 2)}
+
+    def test_the_command_marks_patterns(self, queued):
+        assert "c:*: a pattern" in durable_limits("list")
+        listed = json.loads(durable_limits("list", "--format", "json"))
+        assert {row["key"]: row.get("pattern") for row in listed} == {"c:*": True, "c:9": None}
+        assert "limited by c:*" in durable_limits("clear", "c:9")
+
+    def test_the_reason_names_the_key_and_the_admin_leads_to_its_pattern(self, queued, admin_client):
+        (reason,) = [reason for reason in control.why_waiting(queued.id) if reason.cause == "limit_full"]
+        assert (reason.limit_key, reason.used, reason.limit, len(reason.holders)) == ("c:2", 2, 2, 2)
+        response = admin_client.get(reverse("admin:durable_limit_change", args=["c_3A2"]), follow=True)
+        assert response.context["original"].key == "c:*"
+        assert "2 of 2" in admin_client.get(reverse("admin:durable_limit_changelist")).content.decode()
+
+
+@pytest.mark.parametrize("fair", [False, True])
+def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_of_many_full_keys(fair, execute):
+    keys = [f"c:{number}" for number in range(1000)]
+    running = {"status": Status.PENDING, "executor": PEER, "holds_slot": True}
+    rows = [Row(f"r{seq}", seq, key=key, **running) for seq, key in enumerate(keys)]
+    rows += [Row(f"free{seq}", 10**6 + seq, key=f"c:free{seq}") for seq in range(2)]
+    world = QueueWorld(rows, {"fair": fair}, patterns={"c:*": {"max_running": 1}})
+    world.load()
+
+    def claim(backlog):
+        load_rows(Row(f"w{seq}", 2000 + seq, key=keys[seq % len(keys)]) for seq in backlog)
+        ((before,),) = execute(ENTRIES_READ)
+        with CaptureQueriesContext(connection) as sent:
+            (run,) = claimer_of(world).claim(HERE, 1).runs
+        return run.id, len(sent), execute(ENTRIES_READ)[0][0] - before
+
+    short, long = claim(range(4000)), claim(range(4000, 12_000))
+    assert (short[0], long[0]) == ("free0", "free1")
+    assert long[1] <= short[1] < 25
+    assert 0 < long[2] < 1.1 * short[2]
