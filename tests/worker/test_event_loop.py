@@ -339,6 +339,7 @@ def test_a_sync_body_is_stopped_when_its_run_is_lost_during_an_async_step(worker
         try:
             await asyncio.Event().wait()
         except asyncio.CancelledError:
+            await asyncio.sleep(0.2)  # The execution must not end before the step has cleaned up.
             seen.append("cancelled")
             raise
 
@@ -350,7 +351,6 @@ def test_a_sync_body_is_stopped_when_its_run_is_lost_during_an_async_step(worker
     assert entered.wait(LONGEST)
     worker.stop()
     worker.await_ends(1)
-    worker.loop.submit(asyncio.sleep(0)).result(LONGEST)
     assert seen == ["cancelled"]
 
 

@@ -16,7 +16,7 @@ from typing import Any
 from django_durable import compat
 from django_durable.runs.headers import default_context
 from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool, lend_connections
-from django_durable.workflows.replay.branches import CHECK_INTERVAL
+from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_when
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import CountingTaskFactory
 
@@ -54,15 +54,20 @@ class EventLoop:
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
         """Run an async or isolated step of a sync body, and cancel it if the run is lost.
 
+        Wait until even a cancelled step has ended, because an undo or the next run of its key may follow it.
         Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.
         """
+
+        async def await_until_lost() -> Any:
+            with cancelled_when(lambda: context.broken_by):
+                return await attempt
+
         lend_connections()
-        answer = self.submit(attempt)
+        answer = self.submit(await_until_lost())
         while not wait([answer], CHECK_INTERVAL).done:
-            if context.broken_by is not None:
-                answer.cancel()
-                raise context.broken_by
             lend_connections()
+        if context.broken_by is not None:
+            raise context.broken_by
         return answer.result()
 
     def start_task(self, work: Coroutine[Any, Any, None]) -> None:
