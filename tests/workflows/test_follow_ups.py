@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 from contextlib import suppress
+from contextvars import Context
 from types import SimpleNamespace
 
 import pytest
@@ -20,7 +21,7 @@ from django_durable.exceptions import (
     TransitionRefused,
 )
 from django_durable.maintenance.retention import Pruner
-from django_durable.models import StepOutput, Undo, WorkflowStatus
+from django_durable.models import Limit, StepOutput, Undo, WorkflowStatus
 from django_durable.testing import crash_at, drain, eager, fail_step, shift
 from django_durable.workflows.calls.handle import Handle
 from tests.testapp.models import Ledger
@@ -150,6 +151,20 @@ def test_each_bad_end_has_its_own_handler(shop):
     assert (shop.log, len(run.follow_ups())) == (["close ERROR", "close CANCELLED"], 2)
 
 
+def test_a_run_that_is_resumed_before_its_body_has_stopped_is_handled_at_its_next_end(shop):
+    @step
+    def interrupt():
+        if not run.follow_ups():
+            run.cancel()
+            Context().run(run.resume)  # from outside the run, because a cancelled body cannot
+
+    run = workflow(name="job", on_failure=shop.handler)(lambda: interrupt()).enqueue()
+    drain()
+    shift(60)
+    drain()
+    assert shop.log == ["close SUCCESS"]
+
+
 def test_children_forks_and_many_runs_have_the_handler(shop):
     @workflow
     def parent():
@@ -257,6 +272,30 @@ def test_a_crash_repeats_only_the_step_that_it_interrupts(shop, name):
     expected = [*BOUGHT, *UNDONE, "close ERROR"]
     expected.insert(expected.index(f"{name} 7"), f"{name} 7")
     assert shop.log == expected
+
+
+def test_a_step_that_waits_for_its_rate_is_undone_only_once_it_has_started(shop):
+    Limit.objects.set("bank", max_starts=1, per=3600)
+    charge = step(name="charge", undo=shop.refund, limit_key="bank")(lambda item: None)
+    buy = workflow(name="buy")(lambda item: [charge(item), recv()])
+    runs = [buy.enqueue(1), buy.enqueue(2)]
+    drain()
+    control.cancel(runs)
+    drain()
+    assert shop.log == ["refund 1"]
+
+
+def test_the_follow_ups_of_an_ordered_run_come_before_the_next_run_of_its_key(shop):
+    @workflow(ordered=True, limit_key="stock", on_failure=shop.handler)
+    def buy(item):
+        shop.reserve(item)
+        if item == 1:
+            raise ValueError
+
+    buy.enqueue(1)
+    buy.enqueue(2)
+    drain()
+    assert shop.log == ["reserve 1", "release 1", "close ERROR", "reserve 2"]
 
 
 def test_the_undo_gets_the_arguments_from_before_the_step(shop):

@@ -97,6 +97,7 @@ class RecordedStepCall(StepCall):
     receipt: Receipt | None = None  # An async body waits for the checkpoint with this.
     _retries: UserCodeRetryState | None = None
     _recorded_errors: tuple[str, ...] = ()
+    _undo: Change | None = None  # the write that stores the undo, unless it has been committed
 
     def __init__(
         self,
@@ -118,7 +119,9 @@ class RecordedStepCall(StepCall):
         if first is None:
             self.restart_clock()
             if self.step.undo:
-                self.prepare_undo(build_undo(self.context, self.number, self.step, self.call))
+                self._undo = build_undo(self.context, self.number, self.step, self.call)
+                if self.step.limit_key is None:
+                    self._store_undo()
             if row := self.context.history.get(-self.number):
                 yield from self._resume(json.loads(row.output or "{}"))
         result = yield from self.run(first)
@@ -157,9 +160,14 @@ class RecordedStepCall(StepCall):
             context.await_commit(self.receipt)
         return result
 
-    def prepare_undo(self, undo: Change) -> None:
-        """Store the undo before the first attempt, because a crash can lose the record of an effect."""
-        self.context.commit(undo)
+    def _store_undo(self) -> None:
+        """Store the undo just before the first attempt, because a crash can lose the record of an effect.
+
+        An atomic step stores it in its own transaction instead, because a rollback leaves nothing to undo.
+        """
+        if self._undo is not None and not self.step.atomic:
+            self.context.commit(self._undo)
+            self._undo = None
 
     def get_position(self) -> tuple[str, int]:
         return self.context.run.id, int(self.number)
@@ -167,7 +175,8 @@ class RecordedStepCall(StepCall):
     def wait_for_limit(self, key: str, cost: int) -> Operation:
         run, name = self.context.run, self.step.name
         call = idempotency_key(run, self.number, name)
-        return wait_in_body(self.context, StartRequest(key, cost, name, call, run.id))
+        yield from wait_in_body(self.context, StartRequest(key, cost, name, call, run.id))
+        self._store_undo()
 
     def recover(self, error: BaseException) -> Operation:
         """Wait out an outage, or a conflict of an atomic step. Neither counts as an attempt."""
@@ -277,11 +286,6 @@ class AtomicStepCall(RecordedStepCall):
     _unstorable: BaseException | None = None  # the error from serializing the result
     _reached_commit = False
     _is_committed = False
-    _undo: Change | None = None
-
-    def prepare_undo(self, undo: Change) -> None:
-        """Store the undo in the step's transaction, because a rollback leaves nothing to undo."""
-        self._undo = undo
 
     def invoke(self) -> Any:
         context = self.context
