@@ -24,6 +24,7 @@ from django_durable.worker.worker import Worker
 from tests.simulation import programs
 from tests.simulation.features.batches import Batches
 from tests.simulation.features.follow_ups import FollowUps
+from tests.simulation.features.limits import Limits
 from tests.simulation.features.turns import Turns
 from tests.simulation.model import Attempt, Model
 from tests.simulation.network import Network
@@ -36,7 +37,7 @@ STUCK_AFTER = 60.0
 QUEUE, KEY = "default", "key"
 COMMANDS = ("cancel", "retry", "resume", "rewind", "fork", "debounce", "pause", "limit", "prune", "delete")
 FAULTS = ("kill", "freeze", "stop", "cut", "lose_answer", "fail_over")
-FAMILIES = (FollowUps, Batches, Turns)
+FAMILIES = (FollowUps, Batches, Turns, Limits)
 FEATURES = [feature for family in FAMILIES for feature in family.features]
 
 
