@@ -10,11 +10,12 @@ from typing import Any, NamedTuple
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
 from django.core.validators import MinValueValidator
-from django.db import connections, models
+from django.db import connections, models, router
 from django.db.models import Count, OuterRef, Q, Value
 from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
+from django_durable import compat
 from django_durable.core.validators import (
     check_aware_datetime,
     check_duration,
@@ -205,18 +206,23 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.lift)(key)
 
     def update(self, **values: Any) -> int:
-        keys = list(self.values_list("pk", flat=True))
+        keys, using = self._read_keys_to_change()
         changed = super().update(**values)
-        _wake_waiters(keys, self.db)
+        _wake_waiters(keys, using)
         return changed
 
     def delete(self) -> tuple[int, dict[str, int]]:
-        keys = list(self.values_list("pk", flat=True))
+        keys, using = self._read_keys_to_change()
         deleted = super().delete()
-        _wake_waiters(keys, self.db)
+        _wake_waiters(keys, using)
         return deleted
 
     delete.queryset_only = True  # type: ignore[attr-defined]
+
+    def _read_keys_to_change(self) -> tuple[list[str], str]:
+        """Return the keys of these limits and the database that a write goes to, which is never a replica."""
+        using = compat.get_explicit_database(self) or routing.pinned() or router.db_for_write(self.model)
+        return list(self.using(using).values_list("pk", flat=True)), using
 
     def with_usage(self) -> models.QuerySet[Any]:
         """Annotate each limit with its runs in flight (`running`) and the `starts` in its window."""

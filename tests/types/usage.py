@@ -42,6 +42,10 @@ async def ask(question: str) -> bytes:
     return question.encode()
 
 
+@step(limit_key="mail:{account}", cost=lambda account, recipients: len(recipients))
+def send_mail(account: int, recipients: list[str]) -> None: ...
+
+
 class Client:
     @step
     def get(self, path: str) -> int:
