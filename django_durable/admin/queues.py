@@ -259,7 +259,7 @@ def _describe_limit(queue: Queue, limit: str) -> str:
 
 @admin.register(Limit)
 class LimitAdmin(DurableAdmin):
-    list_display = ["key", "pattern", "running", "starts", "queued"]
+    list_display = ["key", "running", "starts", "queued"]
     search_fields = ["key"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:

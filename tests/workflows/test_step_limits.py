@@ -224,6 +224,20 @@ def test_new_runs_with_the_key_do_not_starve_its_steps(charge):
     assert (drain(), get_causes(queued)) == (0, ["rate_full"])
 
 
+@pytest.mark.parametrize(("key", "still_counts"), [("stripe", True), ("other", False)])
+def test_a_woken_run_does_not_use_up_the_start_that_its_step_waits_for(charge, key, still_counts):
+    QueueFactory(name="free", waiting_holds_slot=False)
+    Limit.objects.set("stripe", max_starts=1, per=HOUR)
+    Limit.objects.set("other", max_running=1)
+    first, second = (charge.using(queue="free", limit_key=key).enqueue(order) for order in range(2))
+    drain()
+    waiting = first if still_counts else second
+    assert (waiting.status, waiting.record.claim_seq is not None) == (Status.WAITING, still_counts)
+    shift(HOUR + 1)
+    drain()
+    assert waiting.status == Status.SUCCESS
+
+
 def test_a_cheap_step_does_not_overtake_an_expensive_one(charge, calls):
     Limit.objects.set("stripe", max_starts=5, per=HOUR)
     for order, cost in enumerate([3, 4, 1, 1]):

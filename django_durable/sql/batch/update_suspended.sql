@@ -1,7 +1,7 @@
 -- Suspend the runs of a batch, so that they wait without a worker. It leaves out those whose wait is already over,
 -- those whose waiting call an earlier attempt has recorded, and those for which lock_waits could not get a lock.
 --   rides on   durable_workflow_status_pkey, durable_mailbox, durable_event_pkey, durable_queue_pkey,
---              durable_step_output_pkey
+--              durable_step_output_pkey, durable_rate_waiter_run, durable_rate_window
 --   locks      nothing new
 --   returns    the ids of the suspended runs, and those of the runs whose wait is over
 WITH {{conditions}}, ended_waits AS MATERIALIZED (
@@ -34,6 +34,12 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
         claims = 0, expires_at = NULL,
         claim_seq = CASE
             WHEN (SELECT q.waiting_holds_slot FROM durable_queue AS q WHERE q.name = w.queue) IS NOT FALSE
+            THEN w.claim_seq
+            -- A step waits for a rate, and the run's own key has one. A second claim would count as a start, and could
+            -- take the one that the step is waiting for, again and again.
+            WHEN (
+                SELECT true FROM durable_rate_waiter AS t WHERE t.workflow_id = w.id AND {{waiter_is_timely}} LIMIT 1
+            ) AND (SELECT true FROM durable_rate_start AS s WHERE s.bucket = E'limit\x1f' || w.limit_key LIMIT 1)
             THEN w.claim_seq
         END,
         updated_at = clock_timestamp(), {{unclaimed_columns}}
