@@ -1,6 +1,6 @@
 """Migration operations that start a backfill, and that require it to be finished.
 
-Both do nothing if the model's table is empty, so new installations and test databases need no worker.
+Both do nothing if no row needs the backfill, so new installations and test databases need no worker.
 Retention keeps the run of a backfill unless it has succeeded. If the run is missing, it has therefore
 succeeded, was never needed, or was deleted on purpose.
 """
@@ -8,13 +8,16 @@ succeeded, was never needed, or was deleted on purpose.
 from __future__ import annotations
 
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 from django.core.management.base import CommandError
+from django.db import transaction
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.operations.base import Operation, OperationCategory
 from django.db.migrations.recorder import MigrationRecorder
+from django.db.models import Q
 
 from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.core.validators import check_identifier
@@ -32,17 +35,20 @@ ADVICE = {
     Status.CANCELLED: "Run `manage.py durable_runs resume {id}`, and wait for it to finish.",
     PARKED: "Find out why it crashed, run `manage.py durable_runs resume {id}`, and wait for it to finish.",
 }
-WAIT = "Make sure that a worker is running (`manage.py run_queues`), and wait for it to finish."
+WAIT = "Make sure that a worker is running (`manage.py run_queues`), and wait for the run to finish."
 
 
 class BackfillOperation(Operation):
-    """An operation on the run of `workflow` that fills in the rows of a model of the migration's app."""
+    """An operation on the run of `workflow` that fills in the rows of a model of the migration's app.
+
+    `condition` matches the rows that still need the backfill. Without it, any row may need it.
+    """
 
     category = OperationCategory.PYTHON
     reduces_to_sql = False
 
-    def __init__(self, model_name: str, workflow: str) -> None:
-        self.model_name = model_name
+    def __init__(self, model_name: str, workflow: str, *, condition: Q | None = None) -> None:
+        self.model_name, self.condition = model_name, condition
         self.workflow = check_identifier("workflow name", workflow)
 
     def state_forwards(self, app_label: str, state: Any) -> None:
@@ -53,7 +59,8 @@ class BackfillOperation(Operation):
 
     def _has_rows(self, app_label: str, state: Any, using: str) -> bool:
         model = state.apps.get_model(app_label, self.model_name)
-        return self.allow_migrate_model(using, model) and bool(model._base_manager.using(using).exists())
+        rows = model._base_manager.using(using).filter(self.condition or Q())
+        return self.allow_migrate_model(using, model) and bool(rows.exists())
 
     def _get_run_id(self, connection: Any) -> str:
         schema = f":{connection.schema_name}" if tenants.has_tenants(connection) else ""
@@ -74,9 +81,14 @@ class StartBackfill(BackfillOperation):
         declaration.check_call((), {})
         options = declaration.fill_options(declaration.options, (), {})
         self._check_database(connection, options.queue)
+        if _read_status(run_id := self._get_run_id(connection), connection) is not None:
+            raise CommandError(
+                f"The backfill {name!r} has been started before. To start it again, wait for its run to end, "
+                f"and delete it with `manage.py durable_runs delete {run_id}`."
+            )
         enqueue.enqueue_one(
             name,
-            options.changed(id=self._get_run_id(connection), on_conflict="reject"),
+            options.changed(id=run_id, on_conflict="reject"),
             enqueue.encoded(name, ((), {})),
             headers=HEADERS,
             makes_queue=True,
@@ -86,9 +98,8 @@ class StartBackfill(BackfillOperation):
     def database_backwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
         run_id, using = self._get_run_id(schema_editor.connection), schema_editor.connection.alias
         if _read_status(run_id, schema_editor.connection) is not None:
-            with suppress(TransitionRefused):  # It has already ended.
-                commands.cancel([run_id], reason="its migration was reversed", using=using)
-            commands.delete([run_id], using=using)
+            # A batch locks the table and then the run, so locking the run first could cause a deadlock.
+            transaction.on_commit(partial(_remove_run, run_id, using), using)
 
     def _check_database(self, connection: Any, queue: str | None) -> None:
         """Raise CommandError unless the database of the rows can store the run."""
@@ -109,6 +120,8 @@ class StartBackfill(BackfillOperation):
 class RequireBackfill(BackfillOperation):
     """Stop the migration with CommandError while the run that `StartBackfill` enqueued has not succeeded."""
 
+    needs_worker = True  # A worker that starts must not wait for this migration.
+
     def describe(self) -> str:
         return f"Require the backfill {self.workflow} to be finished"
 
@@ -119,8 +132,14 @@ class RequireBackfill(BackfillOperation):
         self._check_start()
         if (status := _read_status(run_id, connection)) not in (None, Status.SUCCESS):
             raise CommandError(
-                f"The backfill {self.workflow!r} has not finished: run {run_id} is {LABELS[status].lower()}. "
+                f"The backfill {self.workflow!r} is incomplete (run {run_id}: {LABELS[status].lower()}). "
                 f"{ADVICE.get(status, WAIT).format(id=run_id)} Then run migrate again."
+            )
+        if self.condition:
+            raise CommandError(
+                f"Some rows of {self.model_name!r} still match {self.condition}, but run {run_id} has "
+                f"finished or is missing. Run `manage.py durable_enqueue {self.workflow}`, and wait for it "
+                "to finish. Then run migrate again."
             )
 
     def _check_start(self) -> None:
@@ -133,6 +152,12 @@ class RequireBackfill(BackfillOperation):
             f"RequireBackfill needs a StartBackfill for {self.workflow!r} in an earlier migration, "
             "because a worker sees the run only after that migration has committed."
         )
+
+
+def _remove_run(run_id: str, using: str) -> None:
+    with suppress(TransitionRefused):  # It has already ended.
+        commands.cancel([run_id], reason="its migration was reversed", using=using)
+    commands.delete([run_id], using=using)
 
 
 def _read_status(run_id: str, connection: Any) -> Any:

@@ -11,17 +11,19 @@ import logging
 import re
 import time
 from dataclasses import replace
+from typing import Any
 
 import psycopg
 from django.core.exceptions import ImproperlyConfigured
 from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
+from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 
 from django_durable import compat
 from django_durable.database import statements
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.exceptions.messages import first_line
-from django_durable.models import Queue
+from django_durable.models import Queue, WorkflowStatus
 from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
@@ -92,15 +94,24 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
 
 
 def find_unapplied_migrations(using: str) -> list[str]:
-    """Return the names of unapplied migrations, or an empty list if the database is unreachable."""
+    """Return the names of unapplied migrations, or an empty list if waiting for them would not help."""
     try:
         executor = MigrationExecutor(connections[using])
         # Other apps may have no tables in a non-default database, so check only this app there.
         app_label = None if using == DEFAULT_DB_ALIAS else Queue._meta.app_label
-        plan = executor.migration_plan(executor.loader.graph.leaf_nodes(app_label))
+        plan = [each for each, _ in executor.migration_plan(executor.loader.graph.leaf_nodes(app_label))]
+        return [] if _is_waiting_for_backfill(plan, using) else list(map(str, plan))
     except (DatabaseError, InterfaceError):
         return []
-    return [f"{migration.app_label}.{migration.name}" for migration, _ in plan]
+
+
+def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
+    """Return whether a RequireBackfill stops `migrate` until a worker has finished its run."""
+    if any(migration.app_label == Queue._meta.app_label for migration in plan):
+        return False
+    operations: list[Any] = [each for migration in plan for each in migration.operations]
+    names = [each.workflow for each in operations if getattr(each, "needs_worker", False)]
+    return bool(WorkflowStatus.objects.using(using).active().filter(name__in=names).exists())
 
 
 def fit_to_connections(options: WorkerOptions) -> WorkerOptions:

@@ -15,6 +15,7 @@ from django_durable.exceptions import UnknownWorkflow
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
+from django_durable.worker.startup import find_unapplied_migrations
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -23,6 +24,7 @@ RUN = "backfill:test.fill"
 START, REQUIRE = 'StartBackfill("ledger", "test.fill")', 'RequireBackfill("ledger", "test.fill")'
 SOURCE = """
 from django.db import migrations
+from django.db.models import Q
 from django_durable.operations import RequireBackfill, StartBackfill
 
 class Migration(migrations.Migration):
@@ -76,7 +78,7 @@ def test_an_empty_table_needs_no_run_even_if_it_has_rows_later():
 
 
 def test_the_second_migration_says_what_to_do_until_the_backfill_has_succeeded(row):
-    with pytest.raises(CommandError, match=f"{RUN} is queued.*run_queues"):
+    with pytest.raises(CommandError, match=f"{RUN}: queued.*run_queues"):
         migrate()
     assert WorkflowStatus.objects.get(pk=RUN).priority == 3
     with fail_step(increment, ValueError):
@@ -106,12 +108,46 @@ def test_a_migration_that_fails_starts_nothing(row, write_migrations):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_reversing_deletes_the_run_so_that_it_can_start_again(row):
+def test_reversing_deletes_the_run_so_that_it_can_start_again(row, django_capture_on_commit_callbacks):
     for _ in range(2):
         migrate("0002")
         assert retrieve(RUN).status == Status.ENQUEUED
-        migrate("0001")
+        with django_capture_on_commit_callbacks(execute=True):
+            migrate("0001")
+            assert retrieve(RUN).status == Status.ENQUEUED  # Locking it now could deadlock with a batch.
         assert not WorkflowStatus.objects.exists()
+
+
+def test_a_second_start_says_how_to_delete_the_first_run(row, write_migrations):
+    write_migrations(require=START)
+    with pytest.raises(CommandError, match=f"durable_runs delete {RUN}"):
+        migrate()
+
+
+def test_a_worker_does_not_wait_for_a_migration_that_waits_for_it(row):
+    assert len(find_unapplied_migrations("default")) == 2
+    migrate("0002")
+    assert find_unapplied_migrations("default") == []
+    drain()
+    assert find_unapplied_migrations("default") == ["testapp.0003_require"]
+
+
+def test_with_a_condition_the_rows_decide(row, write_migrations):
+    write_migrations(*(each.replace(")", ", condition=Q(amount=None))") for each in (START, REQUIRE)))
+    migrate()
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_with_a_condition_a_deleted_run_does_not_skip_the_backfill(row, write_migrations):
+    write_migrations(require=REQUIRE.replace(")", ", condition=Q(amount=0))"))
+    migrate("0002")
+    retrieve(RUN).cancel()
+    retrieve(RUN).delete()
+    with pytest.raises(CommandError, match=r"durable_enqueue test\.fill"):
+        migrate()
+    call_command("durable_enqueue", "test.fill", stdout=StringIO())
+    drain()
+    migrate()
 
 
 @pytest.mark.parametrize(
