@@ -10,7 +10,7 @@ from collections.abc import Callable, Sequence
 from itertools import islice
 from typing import Any, Concatenate, ParamSpec, TypeVar
 
-from django.contrib import admin
+from django.contrib import admin, messages
 from django.db import transaction
 from django.db.models import QuerySet
 from django.http import HttpRequest
@@ -23,8 +23,9 @@ from django_durable.admin.display import Links
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.decorators import Enqueuer
+from django_durable.exceptions import DurableError
 from django_durable.models import StreamEntry, WorkflowStatus
-from django_durable.payloads.model_references import Selection
+from django_durable.payloads.model_references import SELECTION, Selection
 from django_durable.runs.ids import uuid7
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.context import check_outside_workflow
@@ -47,7 +48,7 @@ def enqueue_selection(
     """
     check_outside_workflow("enqueue_selection()")
     rows, run_id = sort_by_key(queryset), workflow.options.id or uuid7()
-    using, stream = routing.for_enqueue(workflow.options.queue), f"durable.selection:{uuid7()}"
+    using, stream = routing.for_enqueue(workflow.options.queue), SELECTION + uuid7()
     with transaction.atomic(using):
         keys, count = rows.values_list("pk", flat=True).iterator(10 * KEYS_PER_ENTRY), 0
         while part := list(islice(keys, KEYS_PER_ENTRY)):
@@ -79,7 +80,11 @@ def batch_action(
     title = description or capfirst(name.rpartition(".")[2].replace("_", " "))
 
     def action(model_admin: Any, request: HttpRequest, queryset: QuerySet[Any]) -> None:
-        run = enqueue_selection(workflow, queryset)
+        try:
+            run = enqueue_selection(workflow, queryset)
+        except DurableError as error:
+            model_admin.message_user(request, str(error), messages.ERROR)
+            return
         site, shown = model_admin.admin_site, run.id
         log_once(request, queryset.model, str(title), f"{title}: {run.id}")
         if site.is_registered(WorkflowStatus) and may(request, "view_workflowstatus"):

@@ -27,6 +27,7 @@ from django_durable.payloads.supported_types import Codec, add_codec
 LookUp = Callable[[], object]
 
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
+SELECTION = "durable.selection:"  # the prefix of the streams that hold the keys of selections
 
 _pending: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
 

@@ -129,11 +129,23 @@ def test_an_action_takes_all_rows_of_a_filtered_list_and_links_to_its_run(admin_
     assert page in str(*get_messages(response.wsgi_request))
     assert run.pk in LogEntry.objects.get().change_message
     drain()
-    assert "2 of 3 rows" in admin_client.get(page).text
+    text = admin_client.get(page).text
+    assert "2 of 3 rows" in text
+    assert "Stream &#x27;" not in text
     shift(60)
     drain()
     assert "3 of 3 rows" in admin_client.get(page).text
     assert list(User.objects.filter(is_active=True)) == [User.objects.get(username="admin")]
+
+
+def test_an_action_shows_why_its_run_was_rejected(admin_client, admin_user, change, monkeypatch):
+    action = batch_action(change.using(deduplication_id="one at a time"))
+    monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [action])
+    form = {"action": "test.change_rows", "_selected_action": [admin_user.pk]}
+    for _ in range(2):
+        response = admin_client.post("/admin/auth/user/", form)
+    assert "one at a time" in str(list(get_messages(response.wsgi_request))[-1])
+    assert WorkflowStatus.objects.count() == LogEntry.objects.count() == 1
 
 
 def test_an_action_needs_the_permission_to_change_its_rows(client, change, monkeypatch):

@@ -54,6 +54,7 @@ from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
 from django_durable.payloads.errors import Failure
+from django_durable.payloads.model_references import SELECTION
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
 from django_durable.runs.commands import is_undone, list_follow_ups, read_origin
@@ -108,7 +109,8 @@ class PublishedValues:
             rows = list(self._select(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
             if not rows:
                 return
-            yield from (row for row in rows if row.key == rows[0].key)
+            if not rows[0].key.startswith(SELECTION):
+                yield from (row for row in rows if row.key == rows[0].key)
             wanted["key__lt"] = rows[0].key
 
     def read_pending(self) -> list[PublishedValue]:
