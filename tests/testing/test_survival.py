@@ -14,7 +14,7 @@ from django.test import TestCase, TransactionTestCase
 
 from django_durable import Fail, continue_as_new, in_batches, recv, send, sleep, step, workflow
 from django_durable.exceptions import InvalidOption
-from django_durable.models import Queue, WorkflowStatus
+from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.testing import aassert_survives, assert_survives, drain, eager, shift
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import book, echo
@@ -201,6 +201,13 @@ def test_runs_that_a_rate_holds_back_are_executed():
     Queue.objects.set("slow", rate_limit=1, rate_period=timedelta(hours=1))
     slow = echo.using(queue="slow")
     assert_survives(lambda: [slow.enqueue(1), slow.enqueue(2)], check=lambda runs: runs[1].result() == 2)
+
+
+def test_steps_that_a_rate_holds_back_are_executed():
+    Limit.objects.set("slow", max_starts=1, window=timedelta(hours=1))
+    limited = step(name="limited", limit_key="slow")(lambda place: upsert(place))
+    flow = declare(lambda: [limited("a"), limited("b")])
+    assert len(assert_survives(flow.enqueue, check=lambda: booked() == ["a", "b"])) == 9
 
 
 def test_start_may_drain_shift_and_send():
