@@ -180,7 +180,7 @@ LINE = {
         },
         50,
     ),
-    "update_follower": Wanted({**ENQUEUED, "id": IDS[0], "input": "{}"}),
+    "update_follower": Wanted({**ENQUEUED, "id": IDS[0], "input": "{}", "was_locked": True}),
     "update_deduplication_id_freed": Wanted({"id": IDS[0], "key": "key"}, 200),
     "update_start_time": Wanted(
         {"ids": IDS, "delay": timedelta(1), "run_at": None, "sources": sources("postpone")}, 900, sorts=True

@@ -54,7 +54,8 @@ def resolve_duplicate(
             try:
                 return insert_and_cancel()
             except Deduplicated as duplicate:
-                holder = _lock_holder(duplicate.workflow_id, using)
+                unlocked = _lock_holder(duplicate.workflow_id, using, skip_locked=True)
+                holder = unlocked or _lock_holder(duplicate.workflow_id, using)
                 if holder is None:
                     # PostgreSQL keeps the lock on a row that no longer matches. The caller who now has the
                     # id may need that row, while this one would wait for the id.
@@ -66,7 +67,8 @@ def resolve_duplicate(
                     if enqueue.resolve_alias(holder.name) != enqueue.resolve_alias(name):
                         raise
                     params = enqueue.run_params(name, options, enqueue.NO_PARENT, headers)
-                    statements.change("update_follower", params | {"id": holder.pk, "input": given}, using)
+                    params |= {"id": holder.pk, "input": given, "was_locked": unlocked is None}
+                    statements.change("update_follower", params, using)
                     notify_workers(using)
                     return EnqueueResult(holder.pk, None)
                 statements.change("update_deduplication_id_freed", {"id": holder.pk, "key": key}, using)
@@ -76,11 +78,11 @@ def resolve_duplicate(
             return result
 
 
-def _lock_holder(workflow_id: str, using: str) -> WorkflowStatus | None:
+def _lock_holder(workflow_id: str, using: str, *, skip_locked: bool = False) -> WorkflowStatus | None:
     """Lock a run and return it, unless it has given up its deduplication id in the meantime."""
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id, deduplication_id__isnull=False)
-    locked = runs.select_for_update(no_key=True).only("name", "headers", "executor", "last_executor")
-    holder: WorkflowStatus | None = locked.first()
+    locked = runs.select_for_update(no_key=True, skip_locked=skip_locked)
+    holder: WorkflowStatus | None = locked.only("name", "headers", "executor", "last_executor").first()
     return holder
 
 

@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import threading
+from datetime import timedelta
 from uuid import uuid4
 
 import pytest
 from django.core.management import call_command
 from django.db import connection, transaction
+from django.db.models import F
 
 from django_durable import Status, control, workflow
 from django_durable.diagnostics.invariants import violations
@@ -103,6 +105,26 @@ def test_a_queued_run_does_not_start_before_the_caller_that_follows_it_commits(r
         pass
     claim_only(queued)
     assert get_arguments(queued) == [3]
+
+
+@pytest.mark.parametrize(
+    ("age", "delay", "is_behind", "starts"),
+    [(10, None, False, True), (-60, None, False, False), (10, 600, False, False), (10, None, True, False)],
+)
+def test_callers_who_pass_the_lock_on_cannot_keep_an_overdue_run_waiting(race, age, delay, is_behind, starts):
+    if is_behind:
+        claim_only(follow.enqueue(0))
+    waiting, one, other = follow.using(delay=delay).enqueue(1), race.side(), race.side()
+    WorkflowStatus.objects.update(created_at=F("created_at") - timedelta(seconds=age))
+    one.begin()
+    one.do(WorkflowStatus.objects.select_for_update().get, pk=waiting.id)
+    late = other.blocked(follow.enqueue, 2)
+    one.commit()
+    assert late.result(30) == waiting
+    with race.holding(follow.enqueue, 3) as last:
+        assert [run.id for run in claim()] == [waiting.id] * starts
+    assert get_arguments(waiting) == [2 if starts else 3]
+    assert get_arguments(last) == [3]
 
 
 def test_following_a_run_that_started_after_the_snapshot_makes_a_new_run(race):

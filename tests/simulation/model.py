@@ -29,7 +29,8 @@ STATE = """
                 id, status, claim_token, executor_id, claim_seq IS NOT NULL, queue, limit_key, input, output,
                 substring(error FROM '"type": ?"([^"]*)"'),
                 least(deadline, expires_at) <= statement_timestamp(),
-                forked_from, name, attributes -> 'group', parent_id, parent_step, headers -> 'follows', xmin
+                forked_from, name, attributes -> 'group', parent_id, parent_step, headers -> 'follows',
+                deduplication_id IS NULL AND created_at < statement_timestamp() - interval '5 seconds', xmin
             )
             FROM durable_workflow_status ORDER BY id
         ),
@@ -75,6 +76,7 @@ class Run(NamedTuple):
     parent: str | None
     parent_step: int | None
     subject: str | None  # the run whose bad end this one follows
+    is_old_without_id: bool  # older than five seconds, and without a deduplication id
     version: str  # differs whenever any column does
 
     @property

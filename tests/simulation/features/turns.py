@@ -175,7 +175,9 @@ class Turns(Family):
         stays = self.memory.stays
         enqueued = [run.id for run in runs if run.status in ACTIVE and stays[run.id].is_first]
         waiting = [run for run in enqueued if not stays[run].has_begun]
-        if group == "follow" and len(waiting) > 1:
+        # An overdue run that callers compete for gives up its id before it starts.
+        is_let_go = any(run.is_old_without_id for run in runs if run.id in waiting)
+        if group == "follow" and len(waiting) > 1 + is_let_go:
             yield f"{waiting} all wait to follow"
         elif group == "replace" and any(run.id not in before.runs and not run.forked_from for run in runs):
             self.model.cancelled.update(
