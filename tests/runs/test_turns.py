@@ -8,7 +8,7 @@ from datetime import timedelta
 import pytest
 from django.db import connection
 
-from django_durable import Status, control, recv, send, sleep, sql, step, workflow
+from django_durable import Status, control, gather, recv, send, sleep, sql, step, wait_first, workflow
 from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
 from django_durable.maintenance.timers import enqueue_delayed, pass_turns
@@ -459,16 +459,42 @@ def test_options_that_cannot_work_are_rejected(call, message):
 
 
 @pytest.mark.parametrize("child", [ordered, follow])
-def test_waiting_for_a_run_behind_oneself_is_an_error(child):
+@pytest.mark.parametrize(
+    "wait",
+    [
+        lambda child: child(),
+        lambda child: child.enqueue().result(),
+        lambda child: gather(echo.enqueue(), child.enqueue()),
+        lambda child: wait_first(child.enqueue()),
+    ],
+)
+def test_waiting_for_a_run_behind_oneself_is_an_error(child, wait):
     @workflow(name="test.blocks_itself")
     def parent():
-        return child()
+        return wait(child)
 
     options = {name: getattr(child.options, name) for name in ("limit_key", "ordered", "deduplication_id")}
     run = parent.using(**options, on_duplicate=child.options.on_duplicate).enqueue()
     drain()
     with pytest.raises(InvalidOption, match="forever"):
         run.result()
+
+
+def test_the_error_of_such_a_wait_is_replayed_and_other_waits_work():
+    @workflow(name="test.catches", limit_key="k", ordered=True)
+    def parent():
+        behind, other = ordered.enqueue(), ordered.using(limit_key="other").enqueue()
+        error, _ = gather(behind, other, return_exceptions=True)
+        first = wait_first(behind, other)
+        behind.cancel()
+        sleep(60)
+        return type(error).__name__, first == other
+
+    run = parent.enqueue()
+    drain()
+    shift(61)
+    drain()
+    assert run.result() == ("InvalidOption", True)
 
 
 def test_eager_mode_executes_each_run_when_its_turn_comes(apply, applied):

@@ -23,7 +23,6 @@ from django_durable.core.validators import (
 )
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
-from django_durable.models.queue import BY_LIMIT_KEY, TURN_HEADER
 from django_durable.registry import Call
 from django_durable.runs import enqueue as enqueue_runs
 from django_durable.runs.enqueue import NO_HEADERS, EnqueueResult
@@ -147,23 +146,12 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
 def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
     context.check_no_transaction(f"{name}()")
-    if options.takes_turns and _has_same_turn(context, options):
-        raise InvalidOption(
-            f"{name}() would wait forever, because its run cannot start before this one has ended. "
-            "Use enqueue() without waiting for the result, or give the run another key."
-        )
     start = _start(context, name, options, call, is_awaited=True)
     started, ended = context.numbering.last, context.take_number(waits=False)
     wait = _wait_for(context, start, ended)
     return (
         context.on_loop_if_recorded(wait, started, ended) if replays_without_blocking(context, call) else wait
     )
-
-
-def _has_same_turn(context: WorkflowContext, options: Options) -> bool:
-    key = enqueue_runs.build_turn_headers(options)[TURN_HEADER]
-    own = json.loads(context.run.headers).get(TURN_HEADER)
-    return bool(own == (f"{BY_LIMIT_KEY} {options.limit_key}" if options.ordered else key))
 
 
 def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:

@@ -30,6 +30,7 @@ from django_durable.workflows.calls.results import (
     RunResult,
     check_found,
     check_not_own_run,
+    find_runs_behind,
     poll_results,
     read_results,
     record_results,
@@ -74,11 +75,13 @@ def _gather(
         return _all([replayed(row) for row in failed], return_exceptions)
     if all(recorded):
         return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
+    behind = find_runs_behind(context, ids)
+    awaited = [run for run in ids if run not in behind]
 
     def poll(_: Wait | None) -> dict[str, RunResult] | Wait:
-        found = poll_results(context, ids)
+        found = poll_results(context, awaited)
         if not return_exceptions:
-            check_found(ids, found, HINT)
+            check_found(awaited, found, HINT)
         left = [run for run in ids if run in found and not found[run].has_ended]
         # Wait only for the last unfinished run. It will probably end last, which saves wake-ups.
         return Wait(runs=(left[-1],)) if left else found
@@ -91,7 +94,9 @@ def _gather(
             context, [result_checkpoint(context, number, Raised(missing), missing.workflow_id)]
         )[0]
     checkpoints = [
-        result_checkpoint(context, number, found.get(run) or Raised(WorkflowNotFound(run, HINT)), run)
+        result_checkpoint(
+            context, number, found.get(run) or Raised(behind.get(run) or WorkflowNotFound(run, HINT)), run
+        )
         for number, run in zip(numbers, ids, strict=True)
     ]
     return _all(record_results(context, checkpoints), return_exceptions, context)
@@ -130,6 +135,8 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
             )
             raise context.broken_by
         return winner
+    if len(behind := find_runs_behind(context, ids)) == len(ids):
+        return record_error(context, number, WAIT_FIRST, behind[ids[0]])
 
     def poll(_: Wait | None) -> str | Wait:
         found = poll_results(context, ids)

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import math
 import time
@@ -14,6 +15,7 @@ from django.db import connections
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import statements
+from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import text_array
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.exceptions import (
@@ -28,6 +30,7 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.exceptions.tracebacks import show_traceback
+from django_durable.models.queue import TURN_HEADER, Turn
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
@@ -39,6 +42,10 @@ from django_durable.workflows.runtime.context import WorkflowContext, required
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
+BEHIND = (
+    "Waiting for run %r would take forever, because it has the same key and cannot start until this run has "
+    "ended. Enqueue it without waiting for its result, or give it another key."
+)
 
 logger = logging.getLogger("django_durable.result")
 
@@ -111,6 +118,19 @@ def check_not_own_run(context: WorkflowContext, ids: Sequence[str], call: str) -
         )
 
 
+def find_runs_behind(context: WorkflowContext, ids: Sequence[str]) -> dict[str, InvalidOption]:
+    """Find the runs that wait for their turn behind the body's own run. Return an error for each, by id."""
+    headers = context.run.headers
+    if TURN_HEADER not in headers or (key := json.loads(headers).get(TURN_HEADER)) is None:
+        return {}
+    context.await_children()
+    places = Turn.objects.using(context.using).filter(
+        key=key, state="waiting", workflow_id__in=list(filter(statements.is_storable, ids))
+    )
+    behind = retry_on_outage(lambda: list(places.values_list("workflow_id", flat=True)), context.using)
+    return {run: InvalidOption(BEHIND % run) for run in behind}
+
+
 def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
     seconds = check_timeout("result()", timeout)
@@ -179,6 +199,8 @@ def await_result(
 
     try:
         check_not_own_run(context, [workflow_id], "result()")
+        if behind := find_runs_behind(context, [workflow_id]):
+            raise behind[workflow_id]
         found = yield from wait_for(context, poll, until, wait)
     except (WorkflowNotFound, InvalidOption) as error:
         found = Raised(error)
