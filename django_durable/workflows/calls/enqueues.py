@@ -294,12 +294,14 @@ def _enqueue_in_task(
     if fingerprints is None:
         return _enqueue_in_workflow(context, enqueue, number, recorded)
     keys = state.add_enqueue(number, fingerprints)
+    # A retry makes its changes again, so it needs a run that starts after them.
+    repeats = enqueue.options is not None and enqueue.options.follows_or_replaces
     if recorded is not None:
         recorded_keys = state.fingerprints[number].keys
-        is_same = recorded_keys in (None, keys)
+        is_same = recorded_keys in (None, keys) and not repeats
         if is_same or enqueue.is_awaited or context.is_dry_run or state.is_fixed(recorded):
             return _replay(context, enqueue, recorded, recorded_keys, keys)
-    known = state.runs
+    known = {} if repeats else state.runs
 
     def insert_missing() -> list[str]:
         missing = [call for key, call in zip(keys, enqueue.calls, strict=True) if key not in known]
