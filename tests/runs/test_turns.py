@@ -3,19 +3,21 @@
 from __future__ import annotations
 
 import json
+import re
 from datetime import timedelta
 
 import pytest
 from django.db import connection
 
-from django_durable import Status, control, gather, recv, send, sleep, sql, step, wait_first, workflow
+from django_durable import Status, control, gather, health, recv, send, sleep, sql, step, wait_first, workflow
 from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
 from django_durable.maintenance.timers import enqueue_delayed, pass_turns
 from django_durable.models import Turn, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.tasks import task
-from django_durable.testing import drain, eager, shift
+from django_durable.testing import assert_survives, drain, eager, shift
+from django_durable.testing.assertions import UNFINISHED
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.races.executions import end, owner, recover
 from tests.testapp.workflows import echo, two_steps
@@ -228,6 +230,25 @@ def test_held_runs_give_an_idle_worker_nothing_to_do():
     due = MaintenanceTimer("default").next_due()
     assert due.turn is None
     assert due.promotion > timedelta(days=365).total_seconds()
+
+
+def test_assert_survives_does_not_take_a_held_run_for_a_timer(apply):
+    with pytest.raises(AssertionError, match=re.escape(UNFINISHED)):
+        assert_survives(lambda: [apply.enqueue(1, "waits"), apply.enqueue(1, "held")], check=lambda: True)
+
+
+def test_the_health_check_reports_a_turn_that_no_worker_passes_on(execute):
+    def find_overdue(age):
+        execute("UPDATE durable_workflow_status SET updated_at = updated_at - %s", timedelta(hours=age))
+        return [each.split("'")[1] for each in health.problems(timedelta(minutes=5)) if "been due" in each]
+
+    first, second = ordered.enqueue(), ordered.enqueue()
+    assert find_overdue(1) == [first.id]
+    running = claim_only(first)
+    assert find_overdue(1) == []
+    end(running, "complete")
+    assert find_overdue(0) == []
+    assert find_overdue(1) == [second.id]
 
 
 def test_a_new_run_may_reuse_the_id_of_a_deleted_one_under_another_key():

@@ -1,5 +1,6 @@
 -- Find for each unpaused queue the delayed or suspended run that has been due the longest.
---   rides on   durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due
+--   rides on   durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due;
+--              durable_turn_changed, durable_turn_order
 --   locks      nothing
 --   returns    queue name, run id, how long the run has been due
 SELECT DISTINCT ON (due.queue) due.queue, due.id, statement_timestamp() - due.since
@@ -16,6 +17,17 @@ FROM (
     SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
     FROM durable_workflow_status AS w
     WHERE w.status = 'WAITING' AND w.claim_seq IS NULL AND w.wake_at <= statement_timestamp()
+    UNION ALL
+    -- the runs whose turn has come, but has not been passed to them
+    SELECT w.queue, w.id, greatest(w.updated_at, cause.updated_at)
+    FROM (SELECT * FROM durable_turn AS t WHERE t.change_seq IS NOT NULL ORDER BY t.change_seq LIMIT 500) AS changed
+    JOIN durable_workflow_status AS cause ON cause.id = changed.workflow_id
+    JOIN durable_workflow_status AS w ON w.delay_until = {{held_until}} AND w.id = (
+        SELECT t.workflow_id FROM durable_turn AS t
+        WHERE t.key = changed.key AND t.state <> 'left'
+        ORDER BY t.state, t.position
+        LIMIT 1
+    )
 ) AS due
 WHERE NOT EXISTS (SELECT FROM durable_queue AS q WHERE q.name = due.queue AND q.paused_at IS NOT NULL)
 ORDER BY due.queue, due.since
