@@ -15,7 +15,6 @@ from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCance
 from django_durable.maintenance.timers import enqueue_delayed, pass_turns
 from django_durable.models import Turn, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.tasks import task
 from django_durable.testing import assert_survives, drain, eager, shift
 from django_durable.testing.assertions import UNFINISHED
 from django_durable.worker.services.maintenance import MaintenanceTimer
@@ -401,24 +400,6 @@ def test_an_async_body_can_wait_for_the_run_that_it_follows():
     parent = caller.enqueue()
     drain()
     assert get_arguments(control.handle(parent.result())) == [2]
-
-
-@task(max_attempts=2, takes_context=True)
-def edit_and_follow(context, policy):
-    follow.using(on_duplicate=policy).enqueue()
-    if context.attempt == 1:
-        raise ConnectionError
-    sleep(60)
-
-
-@pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_each_attempt_of_a_task_is_followed_by_a_run_but_its_wake_up_is_not(policy):
-    result = edit_and_follow.enqueue(policy)
-    for _ in range(3):
-        drain()
-        shift(600)
-    assert control.handle(result.id).status == Status.SUCCESS
-    assert WorkflowStatus.objects.filter(name=echo.name, status=Status.SUCCESS).count() == 2
 
 
 # Replacing

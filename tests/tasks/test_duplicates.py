@@ -6,7 +6,7 @@ import pytest
 
 from django_durable import workflow
 from django_durable.models import WorkflowStatus
-from django_durable.testing import drain
+from django_durable.testing import drain, shift
 from tests.races.executions import end
 from tests.runs.test_turns import claim, claim_only
 
@@ -37,6 +37,15 @@ def test_equal_calls_take_turns_however_they_are_written(jobs):
     claim_only(bill.enqueue(7))
     assert bill.enqueue(7, region="eu").id == bill.enqueue(7, "eu").id
     assert claim() == []
+
+
+@pytest.mark.parametrize("policy", ["follow", "replace"])
+def test_each_attempt_of_a_task_is_followed_by_a_run_but_its_wake_up_is_not(jobs, policy):
+    jobs.edit_and_reindex.enqueue(policy)
+    for _ in range(3):
+        drain()
+        shift(600)
+    assert [run.status for run in WorkflowStatus.objects.all()] == ["SUCCESS"] * 3
 
 
 def test_a_workflow_can_replace_a_task(jobs):

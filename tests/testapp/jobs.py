@@ -94,3 +94,13 @@ def fail() -> None:
 @task
 def pass_gate_by_steps(gate: str) -> list[str]:
     return [trace("before"), pass_gate(gate), trace("behind")]
+
+
+@task(max_attempts=2, takes_context=True)
+def edit_and_reindex(context, policy):
+    from tests.testapp.workflows import echo
+
+    echo.using(deduplication_id="d", on_duplicate=policy).enqueue()
+    if context.attempt == 1:
+        raise ConnectionError
+    sleep(60)
