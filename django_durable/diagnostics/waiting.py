@@ -75,7 +75,7 @@ def why_held(run: Any, using: str) -> Reason:
     first = places.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
     if first is None or first == run.pk:
         return Reason(cause=Cause.DELAYED, text=_("Due, and waiting for a worker to queue it."))
-    text = _("Waiting for its turn, which comes after run %(id)s has stopped.") % {"id": first}
+    text = _("Waiting for its turn. Run %(id)s goes first.") % {"id": first}
     return Reason(cause=Cause.TURN, text=text, runs=(first,), limit_key=run.limit_key)
 
 
