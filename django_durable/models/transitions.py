@@ -112,8 +112,8 @@ def announce_claims(runs: Sequence[Run], using: str) -> list[Run]:
                     _send(run, CLAIM, using)
         except Refused as refusal:
             _log(refusal)
-            refused.append(run)
-            index = group.index(run)
+            index = [run.id for run in group].index(refusal.workflow_id)
+            refused.append(group[index])
             groups += [rest for rest in (group[index + 1 :], group[:index]) if rest]
     return refused
 
