@@ -197,8 +197,8 @@ def requeue_runs(
     announce("park", parked, using)
     send_finished_on_commit(parked, using)
     announce("recover", returned, using)
-    if returned:
-        notify_workers(using)
+    if rows:
+        notify_workers(using)  # A parked run may have a failure handler.
     return rows
 
 

@@ -35,8 +35,6 @@ class OverdueRuns:
 def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
     """Cancel one batch of timed-out runs and one batch of expired runs, most overdue first."""
     timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
-    if timed_out:
-        notify_workers(using)  # A waiting run may have counted toward a concurrency limit.
     for run_id, name in timed_out.items():
         extra = {"event": "timed_out", "workflow_id": run_id, "workflow": name}
         logger.warning("%s %s was cancelled because it passed its deadline", name, run_id, extra=extra)
@@ -50,6 +48,8 @@ def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> d
     def cancel(refused: list[str]) -> dict[str, str]:
         cancelled: dict[str, str] = dict(statements.fetch(statement, params | {"refused": refused}, using))
         wake_waiters(list(cancelled), using)
+        if cancelled:
+            notify_workers(using)  # A run may have follow-ups, or have counted toward a concurrency limit.
         announce(verb, list(cancelled), using)
         return cancelled
 

@@ -277,6 +277,10 @@ class MixedBatch(Batch):
                 self._add(change.statement, {**change.params, "id": receipt.fence.workflow_id}, read)
 
     def _settle(self, outcomes: Pending) -> None:
+        def read(rows: Rows) -> None:
+            self._answer(outcomes, True, SETTLE)
+            self.ready[None] += len(rows)
+
         if outcomes:
             params = {
                 "ids": text_array([receipt.fence.workflow_id for receipt, _ in outcomes]),
@@ -284,7 +288,7 @@ class MixedBatch(Batch):
                 "outputs": text_array([getattr(outcome, "output", None) for _, outcome in outcomes]),
                 "errors": text_array([getattr(outcome, "error", None) for _, outcome in outcomes]),
             }
-            self._add("update_outcomes", params, lambda rows: self._answer(outcomes, True, SETTLE))
+            self._add("update_outcomes", params, read)
 
     def _suspend(self, waits: Pending) -> None:
         def read(rows: Rows) -> None:

@@ -9,9 +9,11 @@ from contextlib import closing
 import pytest
 from django.db import connection, connections, transaction
 
-from django_durable import control
+from django_durable import control, workflow
 from django_durable.database import notifications
+from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import Queue
+from django_durable.testing import drain, shift
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -143,3 +145,23 @@ def test_a_change_that_may_let_a_run_start_notifies(received, change):
     received()
     change(run)
     assert received() == 1
+
+
+@pytest.mark.parametrize("is_enabled", [True, False])
+@pytest.mark.parametrize("end", ["cancel", "expire", "fail"])
+def test_a_follow_up_is_announced_once_and_only_if_notifications_are_on(received, settings, end, is_enabled):
+    settings.DURABLE = {"NOTIFY": is_enabled}
+
+    @workflow(on_failure=workflow(name="handler")(lambda run: None))
+    def job():
+        received()
+        raise ValueError
+
+    run = job.using(expires_in=60).enqueue()
+    if end == "fail":
+        drain()
+    else:
+        shift(61)
+        received()
+        run.cancel() if end == "cancel" else cancel_overdue("default")
+    assert (received(), len(run.follow_ups())) == (is_enabled, 1)

@@ -13,7 +13,7 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.run import Completed, Fence
 from django_durable.database import statements
 from django_durable.database.statements import UNSORTED
-from django_durable.runs.batch import Batch
+from django_durable.runs.batch import MixedBatch
 from django_durable.runs.ownership import Witnesses
 from django_durable.runs.writes import Ending, Receipt
 from django_durable.worker.services.maintenance import MaintenanceTimer
@@ -28,7 +28,7 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
     plans = {}
     with connection.cursor() as cursor:
         cursor.execute("VACUUM (FULL, ANALYZE) durable_workflow_status")
-        for name, params in Batch(list(map(Receipt, endings)), Witnesses()).statements:
+        for name, params in MixedBatch(list(map(Receipt, endings)), Witnesses(), waits=False).statements:
             with transaction.atomic():
                 cursor.execute(sql.load("set_plans_and_timeouts"))
                 if name in UNSORTED:

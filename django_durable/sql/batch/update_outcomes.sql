@@ -1,7 +1,7 @@
 -- Write the final outcomes of a batch.
 --   rides on   durable_workflow_status_pkey
 --   locks      nothing new
---   returns    nothing
+--   returns    one row if any of the runs may have follow-ups
 WITH ended AS MATERIALIZED (
     SELECT given.*, owned.address
     FROM unnest(
@@ -9,11 +9,14 @@ WITH ended AS MATERIALIZED (
     ) AS given (id, status, output, error)
     CROSS JOIN LATERAL (SELECT w.ctid AS address {{run_by_id given.id}} LIMIT 1) AS owned
     WHERE given.id <> ALL({{skipped}})
+), written AS (
+    UPDATE durable_workflow_status AS w
+    SET status = ended.status, output = ended.output, error = ended.error,
+        completed_at = clock_timestamp(), updated_at = clock_timestamp(),
+        attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, deduplication_id = NULL,
+        {{unclaimed_columns}}
+    FROM ended
+    WHERE w.ctid = ended.address AND w.claim_token IS NOT NULL
+    RETURNING w.status <> 'SUCCESS' AND w.headers ?| '{undo,on_failure}' AS has_follow_ups
 )
-UPDATE durable_workflow_status AS w
-SET status = ended.status, output = ended.output, error = ended.error,
-    completed_at = clock_timestamp(), updated_at = clock_timestamp(),
-    attempt = w.attempt + (ended.status = 'ERROR')::int, claim_seq = NULL, deduplication_id = NULL,
-    {{unclaimed_columns}}
-FROM ended
-WHERE w.ctid = ended.address AND w.claim_token IS NOT NULL
+SELECT true FROM written WHERE has_follow_ups LIMIT 1

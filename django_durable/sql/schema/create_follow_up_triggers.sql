@@ -3,7 +3,8 @@
 --
 -- A bad end inserts the runs that the headers `undo` and `on_failure` describe. Each starts when the one before it has
 -- stopped. They have no parent, so a cancel does not cascade to them. A quarantined run may be resumed, so it is not
--- undone. A fork has the header `undo` of its original, which is why that header names its run.
+-- undone. A fork by an older release has the header `undo` of its original, which is why that header names its run.
+-- The code that ends the run notifies the workers, after its commit (database/notifications.py).
 CREATE FUNCTION durable_insert_follow_ups() RETURNS trigger LANGUAGE plpgsql SET enable_seqscan = off SET jit = off AS $$
 DECLARE
     planned jsonb;
@@ -47,7 +48,6 @@ BEGIN
         UPDATE durable_workflow_status
         SET headers = headers || jsonb_build_object('follow_ups', coalesce(headers -> 'follow_ups', '[]') || new_ids)
         WHERE id = NEW.id;
-        PERFORM pg_notify('durable_line', '');
     END IF;
     RETURN NULL;
 END
