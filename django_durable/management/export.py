@@ -14,11 +14,11 @@ from django.db import DataError, IntegrityError, models, transaction
 from django.utils import timezone
 
 from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.states import FINAL, Status
+from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.core.validators import check_identifier
 from django_durable.database.statements import aware
 from django_durable.exceptions.messages import first_line, quoted
-from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
+from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, Undo, WorkflowStatus
 
 VERSION = 1
 PARTS: dict[str, type[models.Model]] = {
@@ -27,6 +27,7 @@ PARTS: dict[str, type[models.Model]] = {
     "event_history": EventHistory,
     "messages": Message,
     "streams": StreamEntry,
+    "undos": Undo,
 }
 BAD_VALUE = (OverflowError, RecursionError, TypeError, ValueError)
 KEYS_OF_PARTS = {"id", "workflow_id"}
@@ -54,7 +55,8 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
     using = run._state.db
     recorded = {
         name: [
-            _columns(row, KEYS_OF_PARTS) for row in model._default_manager.using(using).filter(workflow=run)
+            _columns(row, KEYS_OF_PARTS)
+            for row in model._default_manager.using(using).filter(workflow=run).order_by("pk")
         ]
         for name, model in PARTS.items()
     }
@@ -83,12 +85,17 @@ def read_document(path: str) -> dict[str, Any]:
 
 
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
-    """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed."""
+    """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed.
+
+    If it has steps to undo, it is quarantined instead, because a cancelled run would count as undone.
+    """
+    document = {"undos": [], **document}  # Older releases don't export them.
     try:
         run: WorkflowStatus = _row(WorkflowStatus, document["run"], LOCAL_COLUMNS)
         run.pk = check_identifier("workflow id", new_id or run.pk)
         if run.status not in FINAL:
-            run.status, run.completed_at = Status.CANCELLED, timezone.now()
+            run.status = PARKED if document["undos"] else Status.CANCELLED
+            run.completed_at = timezone.now()
         rows = [
             _row(model, row, KEYS_OF_PARTS, workflow_id=run.pk)
             for name, model in PARTS.items()
