@@ -59,7 +59,7 @@ DROPPED_STEPS = (
     "continues without its effect. Use @step(undo=...) instead"
 )
 
-UNDONE = "its steps are undone after it ended. To start over, fork it from step 1 once the undo has ended"
+UNDONE = "its steps are or will be undone. To start over, fork it from step 1 after the undo succeeds"
 BEING_UNDONE = "its steps are being undone. Wait for the undo to end, or cancel it"
 COPIES_UNDO = "the copy would keep step %d, which has an undo. Fork the run from that step or an earlier one"
 

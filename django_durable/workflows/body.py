@@ -16,13 +16,12 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
-from django_durable.core.run import Run
 from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
-from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import check_skipped_calls, sync_bodies, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
@@ -109,8 +108,9 @@ class Body:
             raise ending from None
 
     def _decode(self) -> Call:
+        run = self.context.run
         try:
-            args, kwargs = decode_arguments(self.context.run, self.context.using)
+            args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
             if not self.context.is_dry_run:
                 self.declaration.check_call(args, kwargs)
         except BaseException as error:
@@ -136,14 +136,6 @@ class Body:
             ):
                 await asyncio.wait(closing)
             raise
-
-
-def decode_arguments(run: Run, using: str) -> Call:
-    """Return the arguments of a run's body. A failure handler or an undo gets the run that it follows."""
-    args, kwargs = serializer.decode_call(run.input, run.serialization)
-    if not args and run.follows is not None:
-        args = (Handle(run.follows, using),)
-    return args, kwargs
 
 
 def _unwrap_control_flow(error: BaseException) -> BaseException:

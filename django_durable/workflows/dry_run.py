@@ -37,8 +37,9 @@ from django_durable.runs.headers import restored
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
-from django_durable.workflows.body import Body, decode_arguments
+from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
+from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import ENQUEUES, EndOfHistory
@@ -253,7 +254,7 @@ def _find_cause(row: Any, using: str) -> str:
 def _check_arguments(row: WorkflowStatus, using: str) -> str:
     """Return why the function can't take the run's arguments, or else an empty string."""
     with restored(row.headers, row.id):
-        args, kwargs = decode_arguments(_build_run(row), using)
+        args, kwargs = decode_arguments(row.input, row.serialization, row.headers.get("follows"), using)
     try:
         workflows.get(row.name).arguments(args, kwargs)
     except TypeError as error:

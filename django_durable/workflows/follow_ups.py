@@ -82,10 +82,12 @@ def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> No
 def undo_steps(run: Handle) -> None:
     """Undo the steps of a run, the latest first. The rows cannot change, because that run cannot restart."""
     context = required(UNDO_WORKFLOW)
-    undos = Undo.objects.using(context.using).filter(workflow_id=run.id).order_by("-id")
+    # The id alone could belong to a new run, if the one that this run follows has been deleted.
+    undos = Undo.objects.using(context.using).order_by("-id")
+    undos = undos.filter(workflow_id=run.id, workflow__headers__follow_ups__contains=context.run.id)
     found = retry_on_outage(lambda: list(undos.values_list("name", "input", "serialization")), context.using)
     if not found:
-        raise Fail(f"Run {run.id!r} has been deleted, so its steps cannot be undone.")
+        raise Fail(f"Cannot undo the steps of run {run.id!r}: it has been deleted, or this run is a copy.")
     for path, text, tag in found:
         undo = _find_step(path)
         with fetch_eagerly() if undo.is_async else nullcontext():

@@ -211,3 +211,18 @@ class NoTables:
 def test_the_system_check_reports_a_bad_configuration(settings, setting, value, expected):
     setattr(settings, setting, value)
     assert [message.id for message in run_checks(tags=["durable"])] == expected
+
+
+@committed
+def test_follow_ups_stay_in_the_database_of_their_run():
+    release = step(name="release", atomic=True)(lambda item: item)
+    reserve = step(name="reserve", atomic=True, undo=release)(lambda item: None)
+    handler = workflow(name="handler")(lambda run: run.arguments())
+    run = workflow(name="buy", queue="bulk", on_failure=handler)(lambda item: reserve(item) + 1).enqueue(7)
+    manage("run_queues", "--burst", "--slots=2", "--database=second")
+    undo, handled = run.follow_ups()
+    assert (undo.steps()[0].value(), handled.result_now) == (7, {"item": 7})
+    assert not WorkflowStatus.objects.exists()
+    elsewhere = workflow(name="elsewhere", queue="default")(lambda run: None)
+    with pytest.raises(WrongDatabase, match="failure handler"):
+        workflow(name="sell", queue="bulk", on_failure=elsewhere)(lambda: None).enqueue()

@@ -5,9 +5,11 @@ from __future__ import annotations
 import asyncio
 from contextlib import suppress
 from contextvars import Context
+from io import StringIO
 from types import SimpleNamespace
 
 import pytest
+from django.core.management import call_command
 from django.db import transaction
 from django.utils import translation
 
@@ -210,6 +212,18 @@ def test_a_handler_has_its_own_options_and_the_context_of_the_run(shop):
     assert shop.log == ["close ERROR"]
 
 
+def test_the_handler_of_a_handler_finds_the_first_run_in_the_arguments():
+    @workflow(on_failure=workflow(name="alert")(lambda run: run.arguments()["failed"].id))
+    def broken(failed):
+        raise ValueError
+
+    run = workflow(name="job", on_failure=broken)(lambda: 1 / 0).enqueue()
+    drain()
+    (first,) = run.follow_ups()
+    assert first.arguments() == {"failed": run}
+    assert first.follow_ups()[0].result() == run.id
+
+
 def test_a_cascade_does_not_cancel_the_follow_ups(shop):
     @workflow(on_failure=shop.handler)
     def parent():
@@ -385,6 +399,29 @@ def test_a_failed_undo_stops_there_and_can_be_retried(shop):
     assert shop.log[3:] == UNDONE
 
 
+@pytest.mark.parametrize("then", ["wait", "succeed"])
+def test_an_imported_run_can_be_continued_and_undone(shop, tmp_path, then):
+    run = shop.buy.enqueue(7, then)
+    drain()
+    call_command("durable_runs", "export", run.id, stdout=(document := StringIO()))
+    (path := tmp_path / "run.json").write_text(document.getvalue())
+    WorkflowStatus.objects.all().delete()
+    call_command("durable_runs", "import", path, stdout=StringIO())
+    run.resume() if then == "wait" else run.rewind(3)
+    run.cancel()
+    drain()
+    assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
+
+
+def test_a_replacement_starts_after_the_follow_ups_of_the_run_that_it_replaces(shop):
+    buy = shop.buy.using(deduplication_id="cart", on_duplicate="replace")
+    buy.enqueue(7, "wait")
+    drain()
+    buy.enqueue(8, "succeed")
+    drain()
+    assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED", "reserve 8", "charge 8"]
+
+
 def test_a_worker_without_the_undo_leaves_it_to_others(shop, monkeypatch):
     run = shop.buy.enqueue(7, "wait")
     drain()
@@ -474,16 +511,28 @@ def test_a_run_is_kept_until_its_follow_ups_have_succeeded(shop):
     assert (WorkflowStatus.objects.count(), Undo.objects.count()) == (0, 0)
 
 
-def test_the_undo_of_a_deleted_run_fails(shop):
-    run = shop.buy.enqueue(7, "wait")
+@pytest.mark.parametrize("next_id", ["order", "another"])
+def test_the_undo_of_a_deleted_run_fails_and_leaves_a_new_run_with_its_id_alone(shop, next_id):
+    run = shop.buy.using(id="order").enqueue(7, "wait")
     drain()
     run.cancel()
     undo = Handle(run.follow_ups()[0])
     undo.cancel()
     run.delete()
+    shop.buy.using(id=next_id).enqueue(8, "succeed")
+    drain()
     undo.resume()
     drain()
+    assert "refund 8" not in shop.log
     assert "has been deleted" in undo.record.error
+
+
+def test_a_fork_of_an_undo_does_not_undo_the_steps_again(shop):
+    run = shop.buy.enqueue(7)
+    drain()
+    copy = run.follow_ups()[0].fork()
+    drain()
+    assert (copy.status, shop.log) == (Status.ERROR, [*BOUGHT, *UNDONE, "close ERROR"])
 
 
 # Bad use

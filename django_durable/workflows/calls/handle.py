@@ -22,7 +22,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.models.history import StepOutput
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.registry import workflows
+from django_durable.registry import Call, workflows
 from django_durable.runs import commands
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls import results
@@ -174,7 +174,8 @@ class Handle(Generic[R]):
 
     def _read_arguments(self) -> dict[str, Any]:
         run = self.record
-        return workflows.get(run.name).arguments(*serializer.decode_call(run.input, run.serialization))
+        call = decode_arguments(run.input, run.serialization, run.headers.get("follows"), self.using)
+        return workflows.get(run.name).arguments(*call)
 
     def result(self, timeout: float | timedelta | None = None) -> R:
         """Wait for the run to end, and return its body's value or raise its error.
@@ -295,3 +296,11 @@ class Handle(Generic[R]):
 
 
 mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")
+
+
+def decode_arguments(text: str, serialization: str, follows: str | None, using: str) -> Call:
+    """Return the arguments of a run. A failure handler or an undo gets the run that it follows."""
+    args, kwargs = serializer.decode_call(text, serialization)
+    if follows is not None and not args and not kwargs:
+        args = (Handle(follows, using),)
+    return args, kwargs
