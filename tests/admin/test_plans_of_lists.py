@@ -27,6 +27,10 @@ INSERT INTO durable_workflow_status
 SELECT 'old-' || n, 'a', 'SUCCESS', 'default', 0, 0, 1, 0, at, at, at, '[]', 'json', '{}', '{}', false
 FROM generate_series(1, 20000) AS n, LATERAL (SELECT now() - n * interval '1 second' AS at) AS of_row
 """
+FIRST_STEPS = """
+INSERT INTO durable_step_output (workflow_id, step, name, serialization, attempts, started_at, completed_at)
+SELECT 'old-' || n, 1, 'a', 'json', 1, now(), now() FROM generate_series(1, 1000) AS n
+"""  # An empty table of steps would rightly be scanned.
 
 
 def plans_of_page(client, status, **filters):
@@ -46,7 +50,8 @@ def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
         WorkflowFactory(status=each)
     with connection.cursor() as cursor:
         cursor.execute(MANY_SUCCEEDED)
-        cursor.execute("ANALYZE durable_workflow_status")
+        cursor.execute(FIRST_STEPS)
+        cursor.execute("ANALYZE durable_workflow_status, durable_step_output")
     plans = list(plans_of_page(admin_client, status))
     assert plans
     for plan in plans:

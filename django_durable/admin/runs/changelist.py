@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, NamedTuple
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.templatetags.admin_list import result_headers
-from django.contrib.admin.views.main import IS_FACETS_VAR, ORDER_VAR
+from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
 from django.db.models import F, OuterRef, QuerySet, Subquery
 from django.db.models.functions import Left
@@ -103,6 +103,7 @@ else:
 # The maximum number of rows that pagination can reach. Users filter the list to find the others.
 MOST_ROWS = 1_000
 MOST_CHOICES = 100
+COUNTS_VAR = "counts"  # the URL parameter that asks for the counts of a filtered list
 FURTHER = 20  # Each click on the link to older runs multiplies the time range by this factor.
 
 
@@ -137,7 +138,7 @@ class BoundedList(RowLinks):
     """A change list that reuses the paginator's ids, because finding a rare value can take a long scan."""
 
     # These filters have their controls above the list, and not in the sidebar.
-    own_parameters = (*RowLinks.own_parameters, "status", "since", *RANGE_FILTERS)
+    own_parameters = (*RowLinks.own_parameters, "status", "since", COUNTS_VAR, *RANGE_FILTERS)
 
     def get_queryset(self, request: HttpRequest, *args: Any, **kwargs: Any) -> QuerySet[Any]:
         """Filter through ChosenRuns, so that the list and bulk commands select the same runs."""
@@ -199,8 +200,8 @@ class BoundedList(RowLinks):
         With other filters, each count is a search of its own. The page's script therefore loads them later.
         """
         is_filtered = self.chosen.filters.keys() - {"status"}
-        is_missing = is_filtered and IS_FACETS_VAR not in self.params
-        return str(self.get_query_string({IS_FACETS_VAR: True})) if is_missing else ""
+        is_missing = is_filtered and COUNTS_VAR not in self.params
+        return str(self.get_query_string({COUNTS_VAR: 1})) if is_missing else ""
 
     def _count_tabs(self) -> dict[str, Tally]:
         using, filters = self.queryset.db, self.chosen.filters
@@ -265,7 +266,7 @@ class BoundedList(RowLinks):
 
 def _list_dropped(status: str | None) -> list[str]:
     """Return the parameters that are not kept when the user chooses the tab of this status."""
-    return [ORDER_VAR, IS_FACETS_VAR, "since", *(["error"] if status != Status.ERROR else [])]
+    return [ORDER_VAR, COUNTS_VAR, "since", *(["error"] if status != Status.ERROR else [])]
 
 
 class RunFilter(admin.SimpleListFilter):
