@@ -113,7 +113,7 @@ class Heartbeat(Job):
                 executor_lost.send_robust(Executor, executor=former, successor=executor)
             elif self.registration.is_worker:
                 extra = {"event": "registered", "executor": str(executor)}
-                logger.info("This worker is registered as executor %s", executor, extra=extra)
+                logger.info("This worker has registered with the id %s", executor, extra=extra)
         self.trusted_until = began + self.registration.lease * (1 - MARGIN)
         self._met_outage = False
         return executor
