@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import asyncio
 import json
-import math
 import time
 from collections.abc import Awaitable, Callable
 from copy import copy
@@ -26,7 +25,6 @@ from django_durable.workflows.runtime.context import WorkflowContext, current, s
 from django_durable.workflows.runtime.threads import in_thread
 
 PAUSE = 10.0  # seconds between writes while an agent is running
-REFRESH = 1.0  # the maximum seconds until a provider's first limit or hold takes effect
 COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 
@@ -100,10 +98,7 @@ class ProviderLimit(AbstractConcurrencyLimiter):
         from django_durable.workflows.steps.limits import await_in_place
 
         unlimited = _unlimited.setdefault(asyncio.get_running_loop(), {})
-        if time.monotonic() < unlimited.get(self.provider, -math.inf):
-            return
-        if not await await_in_place(self.provider, 1, step_context().name):
-            unlimited[self.provider] = time.monotonic() + REFRESH
+        await await_in_place(self.provider, 1, step_context().name, unlimited)
 
     def release(self) -> None:
         """Do nothing, because a rate limit counts only starts."""

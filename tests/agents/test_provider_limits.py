@@ -16,8 +16,9 @@ from pydantic_ai import Agent
 from pydantic_ai.messages import ModelResponse, TextPart
 from pydantic_ai.models.function import FunctionModel
 
-from django_durable import workflow
+from django_durable import step, workflow
 from django_durable.agents import DjangoDurability, StepOptions
+from django_durable.agents.usage import ProviderLimit
 from django_durable.models import Limit, RateStart
 from django_durable.testing import drain
 from django_durable.workflows.steps import limits
@@ -93,6 +94,17 @@ def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(gre
     drain()
     assert [run.result() for run in runs] == ["Hello"] * 2
     assert sum(waits) > 3000
+
+
+def test_simultaneous_requests_to_a_provider_without_a_limit_ask_only_once(waits, monkeypatch):
+    @step
+    async def request():
+        await asyncio.gather(*(ProviderLimit("function").acquire("test") for _ in range(20)))
+
+    monkeypatch.setattr(limits, "RECHECK", 60.0)
+    run = workflow(name="requests")(lambda: request()).enqueue()
+    drain()
+    assert (run.result(), waits) == (None, [0])
 
 
 def test_a_concurrency_limit_does_not_delay_a_request(greeting):

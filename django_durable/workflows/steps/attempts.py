@@ -94,7 +94,8 @@ class StepCall:
         from django_durable.workflows.steps import limits
 
         async def wait_on_loop() -> Result:
-            return await limits.await_in_place(key, cost, self.step.name), None
+            await limits.await_in_place(key, cost, self.step.name, unlimited={})
+            return None, None
 
         if self.step.is_async:
             yield AwaitAttempt(wait_on_loop)

@@ -91,17 +91,22 @@ def wait_in_place(key: str, cost: int, step: str) -> Operation:
         yield Pause(min(answer.due - answer.limit.now, RECHECK))
 
 
-async def await_in_place(key: str, cost: int, step: str) -> bool:
-    """The async version of `wait_in_place`. Return whether the key has a limit.
+async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, float]) -> None:
+    """The async version of `wait_in_place`. The timeout of an enclosing async step is paused.
 
-    Only the first call of an event loop asks. The timeout of an enclosing async step is paused.
+    Only the first call of an event loop asks. Calls that share `unlimited` remember in it, for RECHECK
+    seconds, that a key has no limit.
     """
     ask = _prepare(key, cost, step)
     with untimed():
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):
-            while (answer := await in_thread(ask)).due is not None:
-                await asyncio.sleep(min(answer.due - answer.limit.now, RECHECK))
-    return answer.limit.is_limited
+            while time.monotonic() >= unlimited.get(key, -math.inf):
+                due, limit = await in_thread(ask)
+                if not limit.is_limited:
+                    unlimited[key] = time.monotonic() + RECHECK
+                if due is None:
+                    return
+                await asyncio.sleep(min(due - limit.now, RECHECK))
 
 
 def _prepare(key: str, cost: int, step: str) -> Callable[[], Answer]:
