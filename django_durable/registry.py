@@ -214,7 +214,7 @@ class StepDeclaration:
             key = str(key).format_map(_bind_arguments(self.function, args, kwargs))
         if callable(cost):
             cost = cost(*args, **{name: value for name, value in kwargs.items() if name != KEY})
-        return check_identifier("limit key", key), check_integer(f"the cost of {self.title}", cost)
+        return check_identifier("limit key", key), check_integer(f"the cost of {self.title}", cost, 0) or 1
 
     @property
     def path(self) -> str:

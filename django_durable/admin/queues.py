@@ -31,12 +31,11 @@ from django_durable.admin.display import (
 )
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
-from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.reasons import AbleWorkers, format_rate, format_time
 from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
 from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
 from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
-from django_durable.models.limit import LimitHold, LimitQuerySet, count_pattern_usage, read_limits
+from django_durable.models.limit import LimitQuerySet, count_pattern_usage, read_holds, read_limits
 from django_durable.planner.limits import COUNTS, PERIODS
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
@@ -260,6 +259,7 @@ def _describe_limit(queue: Queue, limit: str) -> str:
 @admin.register(Limit)
 class LimitAdmin(DurableAdmin):
     list_display = ["key", "running", "starts", "queued"]
+    change_list_template = "admin/durable/limit/change_list.html"
     search_fields = ["key"]
 
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
@@ -267,6 +267,16 @@ class LimitAdmin(DurableAdmin):
 
     def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
         return () if obj is None else ("key",)
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Show the holds above the list, because their keys need not have a row in it."""
+        holds = [
+            (key, chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"))
+            for key, until in read_holds(self.using).items()
+        ]
+        return super().changelist_view(request, {"holds": holds, **(extra_context or {})})
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
         """Redirect from a key without a row to the pattern that applies to it."""
@@ -278,17 +288,14 @@ class LimitAdmin(DurableAdmin):
         return super().change_view(request, object_id, *args, **kwargs)
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `backlog` and `hold` on each limit. A pattern shows the usage of its busiest key."""
+        """Set `backlog` on each limit. A pattern shows the usage of its busiest key."""
         counts: dict[str, int] = dict(
             statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
         )
-        holds = LimitHold.objects.using(self.using).filter(until__gt=ClockTimestamp())
-        held = holds.in_bulk([limit.key for limit in rows])
         of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)
         for limit in rows:
             own = limit.running, limit.starts, counts.get(limit.key, 0)
             limit.running, limit.starts, queued = of_patterns.get(limit.key, own)
-            limit.hold = held.get(limit.key)
             limit.backlog = Tally(queued, sum(counts.values()) >= MOST_QUEUED)
 
     def _link_to_runs(self, limit: Limit, status: str) -> str:
@@ -303,8 +310,6 @@ class LimitAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("rate"), ordering="starts")
     def starts(self, limit: Any) -> SafeString | str:
-        if limit.hold is not None:
-            return chip(_("On hold until %(time)s") % {"time": format_time(limit.hold.until)}, "warn")
         rate = limit.as_limits.rate
         if rate is None:
             return NOTHING

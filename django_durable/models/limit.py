@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Collection, Iterable, Mapping
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from functools import partial
 from typing import Any, NamedTuple
 
@@ -16,6 +16,7 @@ from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
 from django_durable import compat
+from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.validators import (
     check_aware_datetime,
     check_duration,
@@ -25,8 +26,8 @@ from django_durable.core.validators import (
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import after_attempt, retry_on_outage
-from django_durable.database.statements import ClockTimestamp, Seconds, text_array
-from django_durable.exceptions import InvalidIdentifier, InvalidLimit
+from django_durable.database.statements import ClockTimestamp, Seconds, aware, text_array
+from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models.base import (
     OnPostgreSQL,
@@ -97,6 +98,12 @@ def read_limits(keys: Iterable[str], using: str) -> dict[str, KeyLimit]:
     """Return the limit and the hold of each key, even if it has neither."""
     rows = statements.fetch("select_limits_of_keys", {"keys": text_array(keys)}, using)
     return {row[0]: KeyLimit(*row) for row in rows}
+
+
+def read_holds(using: str) -> dict[str, datetime]:
+    """Return when each current hold ends, sorted by key."""
+    holds = LimitHold.objects.using(using).filter(until__gt=ClockTimestamp()).order_by("key")
+    return {hold.key: aware(hold.until) for hold in holds}
 
 
 def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]:
@@ -183,6 +190,8 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
             raise InvalidLimit(f"limit {key!r}", "a pattern cannot be put on hold; pass one of its keys")
         if isinstance(until, datetime):
             params["until"] = check_aware_datetime("until", until)
+            if until - datetime.now(UTC) > LONGEST_DURATION:
+                raise InvalidOption(f"until must be at most {LONGEST_DURATION.days} days away, got {until}")
         else:
             params["seconds"] = check_duration("until, unless it is a datetime,", until).total_seconds()
         _write_hold(params, self.here.db)

@@ -155,7 +155,8 @@ from django.core.management import execute_from_command_line
 django.setup()
 from django_durable.models.limit import LimitInUse, LimitQuerySet
 from django_durable.management.commands import durable_limits
-durable_limits._read_notes = lambda keys, using: []
+durable_limits.read_holds = lambda using: {}
+LimitQuerySet.filter = lambda self, **lookups: self.none()
 limits = [LimitInUse(f"key{n}", 1, 0, None, None, 0, 0) for n in range(%d)]
 LimitQuerySet.in_use = lambda self, keys=None: limits
 execute_from_command_line(["manage.py", "durable_limits", "list", "--format", %r])

@@ -249,7 +249,7 @@ def test_a_cheap_step_does_not_overtake_an_expensive_one(charge, calls):
     assert (sorted(calls), Limit.objects.in_use()[0].starts) == ([0, 1, 2], 5)
 
 
-@pytest.mark.parametrize(("cost", "error"), [(6, InvalidLimit), (0, InvalidOption), ("1", InvalidOption)])
+@pytest.mark.parametrize(("cost", "error"), [(6, InvalidLimit), (-1, InvalidOption), ("1", InvalidOption)])
 def test_an_impossible_cost_fails_the_step(charge, calls, cost, error):
     Limit.objects.set("stripe", max_starts=5, per=HOUR)
     run = charge.enqueue(1, cost)
@@ -257,6 +257,23 @@ def test_an_impossible_cost_fails_the_step(charge, calls, cost, error):
     with pytest.raises(error, match="cost"):
         run.result()
     assert calls == []
+
+
+def test_a_computed_cost_of_zero_counts_as_one_start(charge, calls):
+    Limit.objects.set("stripe", max_starts=5, per=HOUR)
+    charge.enqueue(1, 0)
+    drain()
+    assert (calls, RateStart.objects.count()) == ([1], 1)
+
+
+def test_the_next_step_deletes_the_waiters_of_cancelled_runs_even_if_it_need_not_wait(charge):
+    Limit.objects.hold("stripe", HOUR)
+    runs = [charge.enqueue(order) for order in range(3)]
+    drain()
+    control.cancel(runs)
+    Limit.objects.lift("stripe")
+    charge.enqueue(3)
+    assert (drain(), RateWaiter.objects.count()) == (1, 0)
 
 
 def test_branches_wait_for_their_own_keys(calls):
@@ -380,10 +397,17 @@ class TestHold:
         drain()
         assert (Ledger.objects.count(), run.status) == (1, Status.SUCCESS)
 
-    @pytest.mark.parametrize("until", [None, "30", -1, datetime(2030, 1, 1)])
+    @pytest.mark.parametrize(
+        "until", [None, "30", -1, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
+    )
     def test_an_invalid_end_is_rejected(self, until):
         with pytest.raises(InvalidOption, match="until"):
             Limit.objects.hold("stripe", until)
+
+    def test_the_admin_lists_it_although_the_key_has_no_limit(self, admin_client):
+        Limit.objects.hold("stripe", HOUR), Limit.objects.hold("ended", 0)
+        page = admin_client.get("/admin/durable/limit/").content.decode()
+        assert ("stripe" in page, page.count("On hold until")) == (True, 1)
 
     def test_ended_holds_and_abandoned_waiters_are_pruned(self, charge):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("other", 100 * HOUR)

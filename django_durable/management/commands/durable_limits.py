@@ -6,31 +6,21 @@ import json
 from argparse import BooleanOptionalAction
 from collections.abc import Sequence
 from datetime import datetime
-from typing import Any, NamedTuple
+from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
-from django.db.models import Q
 
 from django_durable.core.durations import in_words, read
-from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.diagnostics.reasons import format_time
 from django_durable.exceptions.messages import quoted
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import printable, table
 from django_durable.models import Limit
-from django_durable.models.limit import LimitHold, LimitInUse, read_limits
+from django_durable.models.limit import LimitHold, LimitInUse, read_holds, read_limits
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")
 GIVEN = {"running": "max_running", "starts": "max_starts", "per": "per"}
-
-
-class Note(NamedTuple):
-    """What the table doesn't show about a key, as JSON fields and as a line of text."""
-
-    key: str
-    facts: dict[str, object]
-    text: str
 
 
 class Command(DurableCommand):
@@ -71,21 +61,28 @@ class Command(DurableCommand):
         (verbs | {"hold": self._hold, "lift": self._lift})[options["verb"]](using, options)
 
     def _list(self, using: str, options: dict[str, Any]) -> None:
-        limits = Limit.objects.using(using).in_use(options["keys"] or None)
-        notes = _read_notes(options["keys"], using)
+        keys, objects = options["keys"], Limit.objects.using(using)
+        limits = objects.in_use(keys or None)
+        holds = {key: until for key, until in read_holds(using).items() if key in keys or not keys}
+        rows = {limit.key: _summarize(limit) for limit in limits}
+        patterns = [key for key in objects.filter(pattern=True).values_list("pk", flat=True) if key in rows]
+        for key in patterns:
+            rows[key]["pattern"] = True
+        for key, until in holds.items():
+            row = rows.setdefault(key, dict.fromkeys(LimitInUse._fields) | {"key": key})
+            row["held_until"] = until.isoformat()
         if options["format"] == "json":
-            rows = {limit.key: _summarize(limit) for limit in limits}
-            for key, facts, _ in notes:
-                rows.setdefault(key, dict.fromkeys(LimitInUse._fields) | {"key": key}).update(facts)
             self.stdout.write(json.dumps(list(rows.values())))
         else:
             if limits:
                 self._write_table(limits)
-            for note in notes:
-                self.stdout.write(note.text)
-        if missing := set(options["keys"]) - {limit.key for limit in limits} - {note.key for note in notes}:
+            for key in patterns:
+                self.stdout.write(f"{printable(key)}: a pattern; its row shows the busiest key")
+            for key, until in holds.items():
+                self.stdout.write(_describe_hold(key, until))
+        if missing := set(keys) - rows.keys():
             raise CommandError(f"there is no limit for {', '.join(map(printable, sorted(missing)))}")
-        if not (limits or notes) and options["format"] == "text":
+        if not rows and options["format"] == "text":
             self.stdout.write("No key has a limit.")
 
     def _write_table(self, limits: Sequence[LimitInUse]) -> None:
@@ -121,18 +118,6 @@ class Command(DurableCommand):
     def _lift(self, using: str, options: dict[str, Any]) -> None:
         was_held = Limit.objects.using(using).lift(options["key"])
         self.stdout.write(f"{printable(options['key'])}: {'hold lifted' if was_held else 'was not on hold'}")
-
-
-def _read_notes(keys: Sequence[str], using: str) -> list[Note]:
-    """Return the notes about these keys, or about all keys if there are none."""
-    chosen = Q(pk__in=keys) if keys else Q()
-    holds = LimitHold.objects.using(using).filter(chosen, until__gt=ClockTimestamp()).order_by("key")
-    patterns = Limit.objects.using(using).filter(chosen, pattern=True).values_list("pk", flat=True)
-    text = "a pattern; running and starts are those of its busiest key"
-    return [Note(key, {"pattern": True}, f"{printable(key)}: {text}") for key in patterns] + [
-        Note(hold.key, {"held_until": aware(hold.until).isoformat()}, _describe_hold(hold.key, hold.until))
-        for hold in holds
-    ]
 
 
 def _describe_hold(key: str, until: datetime) -> str:

@@ -11,8 +11,8 @@ WITH first AS MATERIALIZED (
     LIMIT %(most)s
 ), gone AS (
     DELETE FROM durable_rate_waiter AS t
-    WHERE t.key = %(key)s AND t.id < (SELECT max(first.id) FROM first) AND t.call <> %(call)s
-        AND NOT {{waiter_may_return}}
+    WHERE t.key = %(key)s AND t.call <> %(call)s AND NOT {{waiter_may_return}}
+        AND t.id < coalesce((SELECT max(first.id) FROM first HAVING count(*) = %(most)s), 9223372036854775807)
 )
 SELECT first.call, first.cost, extract(epoch FROM greatest(
     first.due_at, (SELECT w.wake_at FROM durable_workflow_status AS w WHERE w.id = first.workflow_id)
