@@ -39,7 +39,7 @@ def parse_arguments() -> argparse.Namespace:
 def keep_to_one_core(number: int) -> None:
     """Only one thread acts at a time, so handing the turn to another core, or preempting, only wastes time.
 
-    This saves a third of the CPU time on Linux. A server that is started afterwards inherits it.
+    A server that is started afterwards inherits this.
     """
     if sys.platform == "linux":
         cores = sorted(os.sched_getaffinity(0))

@@ -28,6 +28,7 @@ from tests.simulation.server import AlwaysRepeated, Server, Session
 CLOCK_LAG = 0.002  # seconds by which the server's clock may be behind
 LOCK_TIMEOUT = 10.0
 READS = ("select_", "set_", "notify_", "SELECT", "SAVEPOINT", "RELEASE", "COMMIT", "ROLLBACK")
+ROLES = ("heartbeat", "poller", "maintenance")
 LEASES = ("INSERT durable_executor", "UPDATE durable_executor")
 BLOCKERS = """
     SELECT json_build_array(
@@ -127,7 +128,9 @@ class Network:
         if self.scheduler.now < self.down_until:
             self.scheduler.log("cannot connect")
             raise psycopg.OperationalError("connection refused")
-        self.connections.append(Connection(self, self.server.take_session(), params))
+        role = self.scheduler.current.name.partition(" ")[2]
+        session = self.server.take_session(role if role in ROLES else "")
+        self.connections.append(Connection(self, session, params))
         return self.connections[-1]
 
     def cut(self, connections: list[Connection]) -> None:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import math
 import re
+from collections import defaultdict
 from collections.abc import Iterator
 from contextlib import contextmanager
 from itertools import count
@@ -31,7 +32,7 @@ SESSION_SETTINGS = {
 }
 OWN_TABLES = {"ledger": "run, label, token", "item": "id, is_wanted", "visit": "run, label, token, item"}
 UNUSED = ("durable_schedule", "durable_app_version")
-VACUUM_EVERY = 25  # seeds; a vacuum invalidates the plans of all sessions
+VACUUM_EVERY = 50  # seeds; a vacuum invalidates the plans of all sessions
 
 
 class AlwaysRepeated(dict):
@@ -44,7 +45,8 @@ class AlwaysRepeated(dict):
 class Session:
     """A server process. Connecting and planning cost more than a whole seed, so both are done once."""
 
-    def __init__(self, conninfo: str) -> None:
+    def __init__(self, conninfo: str, role: str = "") -> None:
+        self.role = role
         self.pgconn = pq.PGconn.connect(conninfo.encode())
         if self.pgconn.status != pq.ConnStatus.OK:
             raise psycopg.OperationalError(self.pgconn.get_error_message())
@@ -70,7 +72,7 @@ class Server:
     def __init__(self, conninfo: str) -> None:
         options = " ".join(f"-c {name}={value}" for name, value in SESSION_SETTINGS.items())
         self._conninfo = make_conninfo(conninfo, options=options)
-        self._free: list[Session] = []
+        self._free: defaultdict[str, list[Session]] = defaultdict(list)
         self._resets = count()
         self.failovers = 0
         self.control = Session(self._conninfo)
@@ -93,7 +95,7 @@ class Server:
             "PREPARE set_clock AS SELECT setval('clock', greatest($1, pg_sequence_last_value('clock')))"
         )
         for table in self.tables:
-            self.control.ask(f"ALTER TABLE {table} SET (autovacuum_enabled = false)")
+            self.control.ask(f"ALTER TABLE {table} SET (autovacuum_enabled = false), SET UNLOGGED")
         prepared.LIFETIME = math.inf
 
     def reset(self) -> None:
@@ -108,11 +110,13 @@ class Server:
         time = EPOCH * 1_000_000 + round(now * 1e6)
         self.control.ask(f"EXECUTE set_clock ({time})")
 
-    def take_session(self) -> Session:
-        return self._free.pop() if self._free else Session(self._conninfo)
+    def take_session(self, role: str) -> Session:
+        """Return a session that threads of this role have used, so that it has their plans."""
+        free = self._free[role]
+        return free.pop() if free else Session(self._conninfo, role)
 
     def return_session(self, session: Session) -> None:
-        self._free.append(session)
+        self._free[session.role].append(session)
 
     def replicate(self) -> list[tuple[str, str]]:
         """Return the statements that bring back what is committed now."""
