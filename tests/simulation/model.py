@@ -316,7 +316,7 @@ class Model:
             yield "Planned"
         if run.name == "django_durable.undo":
             yield "StepRetriesExhausted"
-            if run.subject not in self.state.runs:
+            if run.subject not in self.state.runs or run.forked_from:
                 yield "Fail"
         if self.may_quarantine:
             yield "WorkflowParked"

@@ -2,15 +2,68 @@
 
 from __future__ import annotations
 
+import inspect
+import textwrap
+from typing import Any, NamedTuple
+
 import pytest
 
+from django_durable import sql
+from django_durable.claims import rates
 from django_durable.database import statements
+from django_durable.models import limit
+from django_durable.runs import turns
 from django_durable.runs.ownership import Witnesses
 from django_durable.worker.services import poller
+from django_durable.workflows import follow_ups
 from django_durable.workflows.calls import events
 from django_durable.workflows.calls.base import build_change, write_unrecorded
 from django_durable.workflows.runtime.context import current
-from tests.mutants import in_python, in_sql
+from django_durable.workflows.steps import batches, call, limits
+from django_durable.workflows.steps.attempts import StepCall
+from tests.mutants import Break, in_every_statement, in_python, in_sql
+
+EXTRA_RECORD = """
+    INSERT INTO durable_step_output (
+        workflow_id, step, name, serialization, attempts, started_at, completed_at
+    )
+    SELECT %(id)s::text, -1000 - count(*), 'durable.extra', 'json', 1, now(), now() FROM durable_step_output
+"""
+
+
+class Mutant(NamedTuple):
+    break_it: Break
+    symptom: str  # a regular expression for the failure
+    features: tuple[str, ...] = ()  # Seeds that draw these find it sooner.
+
+
+def in_source(function: Any, old: str, new: str) -> Break:
+    """Change the source code of a function that has no closure."""
+
+    def break_it(monkeypatch: pytest.MonkeyPatch) -> None:
+        source = textwrap.dedent(inspect.getsource(function))
+        assert old in source, f"{old!r} is not in {function.__qualname__}"
+        defined: dict[str, Any] = {}
+        exec(source.replace(old, new), function.__globals__, defined)
+        monkeypatch.setattr(function, "__code__", defined[function.__name__].__code__)
+
+    return break_it
+
+
+def in_triggers(name: str, old: str, new: str) -> Break:
+    """Change a script of the migrations."""
+
+    def break_it(monkeypatch: pytest.MonkeyPatch) -> None:
+        right, script = sql.load_schema, f"create_{name}_triggers"
+        assert old in right(script), f"{old!r} is not in {script}"
+        wrong = right(script).replace(old, new)
+        monkeypatch.setattr(sql, "load_schema", lambda name: wrong if name == script else right(name))
+
+    return break_it
+
+
+def both(first: Break, second: Break) -> Break:
+    return lambda monkeypatch: (first(monkeypatch), second(monkeypatch))
 
 
 def fenced_only_in_steps(context, statement, params, topic):
@@ -21,14 +74,139 @@ def fenced_only_in_steps(context, statement, params, topic):
 
 
 MUTANTS = {
-    "hole": in_python(Witnesses, "find", lambda *_: {}),
-    "stays-pending": in_python(poller, "adopt_stray_runs", lambda *_: []),
-    "unfenced-progress": in_python(events, "write_unrecorded", fenced_only_in_steps),
-    "lost-wake-up": in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""),
-    "no-token-check": in_sql("insert_steps_alone", " AND owned.claim_token = s.token", ""),
+    "hole": Mutant(in_python(Witnesses, "find", lambda *_: {}), "is missing|without a record"),
+    "stays-pending": Mutant(
+        in_python(poller, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
+    ),
+    "unfenced-progress": Mutant(
+        in_python(events, "write_unrecorded", fenced_only_in_steps), "without holding its claim"
+    ),
+    "lost-wake-up": Mutant(in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""), "already happened"),
+    "no-token-check": Mutant(
+        in_sql("insert_steps_alone", " AND owned.claim_token = s.token", ""), "without holding its claim"
+    ),
+    "cancel-not-handled": Mutant(
+        in_triggers("follow_up", "NOT IN ('SUCCESS',", "NOT IN ('SUCCESS', 'CANCELLED',"),
+        "handlers were enqueued",
+        ("on_failure",),
+    ),
+    "follow-up-does-not-wait": Mutant(
+        in_triggers("turn", " OR w.executor_id IS NOT NULL", ""),
+        "overlaps with its follow-up",
+        ("undo",),
+    ),
+    "handler-before-undo": Mutant(
+        in_triggers("follow_up", "previous := new_id;", ""),
+        "before its undo had ended",
+        ("undo", "on_failure"),
+    ),
+    "undo-in-order": Mutant(
+        in_source(follow_ups.undo_steps, '"-id"', '"id"'), "was undone before", ("undo",)
+    ),
+    "undo-not-stored": Mutant(
+        in_python(call.RecordedStepCall, "_store_undo", lambda *_: None),
+        "nothing undoes|succeeded without",
+        ("undo",),
+    ),
+    "restart-after-undo": Mutant(
+        in_triggers("follow_up", "NEW.completed_at IS NULL AND OLD.headers ? 'undo'", "false"),
+        "on top of its undo",
+        ("undo",),
+    ),
+    "fork-after-undo": Mutant(
+        both(
+            in_sql("insert_forks", "u.step < %(step)s", "false"),
+            in_python(call, "check_not_copied", lambda *_: None),
+        ),
+        "which was undone",
+        ("undo",),
+    ),
+    "batch-repeated": Mutant(
+        in_python(batches.BatchCall, "has_committed", lambda _: False),
+        "has changed the rows",
+        ("in_batches",),
+    ),
+    "batch-skips-a-row": Mutant(
+        in_source(batches.BatchLoop.run, "len(found) <= size", "len(found) <= size + 1"),
+        "succeeded, but",
+        ("in_batches",),
+    ),
+    "batches-without-end": Mutant(
+        in_source(batches.MatchingRows.read_keys, "pk__lte=cursor.last, ", ""),
+        "has changed the rows",
+        ("in_batches",),
+    ),
+    "history-per-batch": Mutant(
+        in_sql("insert_cursor", "WITH ", f"WITH extra AS ({EXTRA_RECORD}), "),
+        "grows with the batches",
+        ("in_batches",),
+    ),
+    "follow-keeps-arguments": Mutant(
+        in_sql("update_follower", "WHERE w.id = %(id)s", "WHERE w.id = %(id)s AND false"),
+        "a change is missed|no run has started",
+        ("follow",),
+    ),
+    "follow-always-enqueues": Mutant(
+        in_source(turns.resolve_duplicate, 'on_duplicate == "follow"', 'on_duplicate == ""'),
+        "all wait to follow",
+        ("follow",),
+    ),
+    "replace-does-not-cancel": Mutant(
+        in_python(turns, "_cancel_others", lambda *_: None), "replaces the others", ("replace",)
+    ),
+    "turn-ends-at-cancel": Mutant(
+        in_triggers("turn", " OR NEW.executor_id IS NOT NULL", ""), "had stopped|overlaps with", ("replace",)
+    ),
+    "newest-first": Mutant(
+        in_sql("update_turns", "ORDER BY t.state, t.position", "ORDER BY t.state, t.position DESC"),
+        "overtook",
+        ("ordered",),
+    ),
+    "one-turn-for-all-keys": Mutant(
+        in_triggers("turn", "'limit ' || NEW.limit_key", "'limit ' || left(NEW.limit_key, 3)"),
+        "nothing has moved",
+        ("ordered",),
+    ),
+    "pattern-ignored": Mutant(
+        in_every_statement("p.pattern AND starts_with", "false AND starts_with"),
+        "in flight, but customer",
+        ("pattern",),
+    ),
+    "retry-not-counted": Mutant(
+        in_source(
+            StepCall.run, "self.step.limit_key is not None", "self.step.limit_key and not self.failures"
+        ),
+        "exceed . starts",
+        ("step_rate",),
+    ),
+    "cost-ignored": Mutant(
+        in_source(rates.take_start, "] * request.cost}", "]}"), "exceed . starts", ("step_rate",)
+    ),
+    "wait-keeps-slot": Mutant(
+        in_source(limits.wait_in_body, "+ settings().suspend_after", "+ 5"), "kept its slot", ("step_rate",)
+    ),
+    "wait-costs-attempt": Mutant(
+        in_source(call.RecordedStepCall.wait_for_limit, "yield from", "self.failures += 1; yield from"),
+        "has cost",
+        ("step_rate",),
+    ),
+    "steps-ignore-hold": Mutant(
+        in_source(rates._schedule, "limit.held_until or ", ""), "began during a hold", ("hold",)
+    ),
+    "hold-rolled-back": Mutant(
+        in_source(limit._write_hold, "after_attempt.get()", "None"), "began during a hold", ("hold",)
+    ),
+    "claims-ignore-hold": Mutant(
+        in_every_statement(
+            "SELECT h.key FROM durable_limit_hold AS h WHERE",
+            "SELECT h.key FROM durable_limit_hold AS h WHERE false AND",
+        ),
+        "claimed during a hold",
+        ("hold",),
+    ),
 }
 
 
 def break_engine(name: str) -> None:
     """Break the engine for the life of this process."""
-    MUTANTS[name](pytest.MonkeyPatch())
+    MUTANTS[name].break_it(pytest.MonkeyPatch())

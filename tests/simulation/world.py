@@ -39,6 +39,7 @@ COMMANDS = ("cancel", "retry", "resume", "rewind", "fork", "debounce", "pause", 
 FAULTS = ("kill", "freeze", "stop", "cut", "lose_answer", "fail_over")
 FAMILIES = (FollowUps, Batches, Turns, Limits)
 FEATURES = [feature for family in FAMILIES for feature in family.features]
+FEATURE_COUNTS = [0] * 10 + [1] * 7 + [2, 2, 3]
 
 
 class World(logging.Handler):
@@ -52,7 +53,7 @@ class World(logging.Handler):
         self.model = Model(server.control)
         self.network = Network(scheduler, server, self._observe)
         self.events = self._draw(COMMANDS) + self._draw(FAULTS)
-        self.features = {*features, *self.rng.sample(FEATURES, self.rng.choice([0, 0, 0, 1, 1, 1, 2, 2, 3]))}
+        self.features = {*features, *self.rng.sample(FEATURES, self.rng.choice(FEATURE_COUNTS))}
         # The families may change these, and add events.
         self.settings: dict[str, object] = {}
         self.last_kind: str | None = None  # the operation with which the first run ends
@@ -66,7 +67,7 @@ class World(logging.Handler):
         self.changes = 0  # commits that changed a run; commands and faults are timed by them
         self.logged: list[tuple[float, str, str]] = []
         self._changed_at = 0.0
-        self._span = 0  # about how many changes the runs will make
+        self.span = 0  # about how many changes the runs will make
         self._workers: dict[Process, StopRequests] = {}
         self._numbers = count(1)
         self._pending: list[Actor] = []  # the end waits for them
@@ -170,7 +171,8 @@ class World(logging.Handler):
     def _enqueue_run(self, name: str, kinds: list[str], last_kind: str | None = None) -> None:
         """Enqueue a random program that includes these kinds of operation."""
         rng, generator = self.rng, self.generator
-        program = generator.program(max(rng.randint(1, 3) - len(kinds), 0)) + generator.program_of(kinds)
+        length = rng.choice([1, 1, 2] if self.features else [1, 2, 3])  # Features add enough work.
+        program = generator.program(max(length - len(kinds), 0)) + generator.program_of(kinds)
         rng.shuffle(program)
         if len(program) > 1 and kinds and rng.random() < 0.15:
             program = generator.in_branches(program)
@@ -187,7 +189,7 @@ class World(logging.Handler):
             options |= family.choose_options()
         traits = {trait: options.pop(trait, False) for trait in ("is_ordered", "has_handler")}
         enqueuer = programs.workflow_for(program, is_async=rng.random() < 0.15, **traits).using(**options)
-        self._span += 3 + 2 * len(list(programs.operations(program, of_children=True)))
+        self.span += 3 + 2 * len(list(programs.operations(program, of_children=True)))
         self._enqueue(enqueuer, program)
 
     def _set_up(self) -> None:
@@ -207,10 +209,12 @@ class World(logging.Handler):
             family.set_up()
         limits_queue = is_limited or "limit" in self.events
         may_outwait = self.has_customers and not limits_queue and rng.random() < 0.2
-        self._enqueue_run("runA", self._kinds + ["outwait"] * may_outwait, self.last_kind)
-        counts = (
-            [1, 2] if limits_queue or self.has_limits else [0, 0, 1] if self.families else [0, 0, 0, 1, 1, 2]
-        )
+        if self._kinds or not self.span or len(self.features) > 1:  # Otherwise a family has its own runs.
+            self._enqueue_run("runA", self._kinds + ["outwait"] * may_outwait, self.last_kind)
+        if self.features:
+            counts = [1, 1, 2] if self.has_limits else [1] if limits_queue else [0, 0, 0, 1]
+        else:
+            counts = [1, 2] if limits_queue else [0, 0, 0, 1, 1, 2]
         for name in "BC"[: rng.choice(counts)]:
             self._enqueue_run(f"run{name}", [])
         for _ in range(rng.choice([1, 1, 2])):
@@ -218,7 +222,7 @@ class World(logging.Handler):
         acts = [(kind, getattr(self, f"_{kind}")) for kind in self.events]
         acts += [("operator", command) for family in self.families for command in family.commands]
         for name, act in acts:
-            self._later(name, act, after=self.changes + rng.randint(1, self._span))
+            self._later(name, act, after=self.changes + rng.randint(1, self.span))
 
     def _later(self, name: str, act: Callable[[], object], after: int = 0) -> None:
         """Do something in a process of its own, once `after` changes are committed or all runs have ended."""
@@ -294,11 +298,14 @@ class World(logging.Handler):
             if is_needed() and not self._attempt(send_it):
                 self.scheduler.sleep(programs.LONG)
 
-    def command(self, command: Callable, statuses: Collection[str], **options: object) -> None:
-        """Wait for a run in one of these statuses, and apply a command to it."""
+    def command(
+        self, command: Callable, statuses: Collection[str], only: str | None = None, **options: object
+    ) -> None:
+        """Wait for a run in one of these statuses, and apply a command to it. `only` names the run."""
 
         def found() -> list[str]:
-            return [run.id for run in self.model.state.runs.values() if run.status in statuses]
+            runs = self.model.state.runs.values()
+            return [run.id for run in runs if run.status in statuses and only in (None, run.id)]
 
         self.scheduler.wait(lambda: found() or self.model.state.is_at_rest)
         if runs := found():

@@ -19,7 +19,7 @@ from tests.simulation.features.base import Family
 from tests.simulation.model import Run, State
 from tests.simulation.programs import LONG, SHORT, Planned, attempting
 
-WANTED, UNWANTED = [2, 3, 7, 8], [1, 5, 9]
+WANTED, UNWANTED = [2, 3, 7], [1, 5, 9]
 LATE = 20  # a row that is inserted at a random moment
 
 
@@ -115,7 +115,7 @@ class Batches(Family):
         self.memory: dict[tuple[str, str], Pass] = {}
         self.mailed: defaultdict[str, set[int]] = defaultdict(set)
         self.kinds.append(rng.choice(["fill", *STEPS]))
-        self.size, self.pause = rng.choice([1, 2, 2, 3]), rng.choice([0, 0, 0, SHORT, LONG])
+        self.size, self.pause = rng.choice([1, 2, 2]), rng.choice([0, 0, 0, SHORT, LONG])
         self._answers = rng.choice([[], [], [False, True]])
         self._grown_at = math.inf
         batches.LONGEST_TURN, batches.BREAK, batches.RECHECK_AFTER = rng.choice([0.0, 30, 30, 30]), LONG, LONG

@@ -112,10 +112,9 @@ class FollowUps(Family):
             self.kinds += rng.choices(list(UNDOABLE), k=2)
         self._end = rng.choice(["doom"] * 4 + ["cancel"] * 4 + ["timeout"] * 2 + ["expiry", "crash"])
         if self._end == "cancel":
-            world.events.append(rng.choice(["cancel", "resume"]))
+            world.events.append("cancel")
         elif self._end == "doom":
             world.last_kind = "doom"
-            world.events += rng.choice([[], ["retry"], ["rewind"], ["fork"]])
         elif self._end == "crash":
             world.last_kind = "crash"
             world.settings["MAX_RECOVERY_ATTEMPTS"] = 1
@@ -123,6 +122,8 @@ class FollowUps(Family):
             self.commands.append(
                 lambda: world.command(rng.choice([control.cancel, control.resume]), [PARKED])
             )
+        if rng.random() < 0.4:
+            self.commands.append(self.restart)
         if "on_failure" in self.drawn:
             world.has_handlers = rng.random() < 0.6
 
@@ -133,6 +134,20 @@ class FollowUps(Family):
         elif self._end == "expiry":
             options |= {"expires_in": SHORT, "delay": self.rng.choice([None, SHORT / 2])}
         return options
+
+    def restart(self) -> None:
+        """Try to continue the first run after its bad end, either at once or after its follow-ups."""
+        command, statuses, options = self.rng.choice(
+            [
+                (control.retry, ["ERROR"], {}),
+                (control.resume, ["CANCELLED"], {}),
+                (control.rewind, BAD, {"to_step": self.rng.choice([1, 2])}),
+                (control.fork, BAD, {"from_step": self.rng.choice([1, 2, 3])}),
+            ]
+        )
+        if command is control.fork or self.rng.random() < 0.3:
+            self.scheduler.wait(lambda: self.model.state.is_at_rest)
+        self.world.command(command, statuses, "runA", **options)
 
     def check_commit(self, before: State, after: State) -> Iterator[str]:
         memory = self.memory
@@ -172,7 +187,7 @@ class FollowUps(Family):
     def check_attempt(self, attempt: Attempt) -> Iterator[str]:
         if attempt.claim in self.model.claims_before_failover:
             return
-        if attempt.label.startswith(("charge", "decline", "book")):
+        if attempt.label.startswith(("charge", "decline", "book", "call_charge")):
             self.memory.started[attempt.run].setdefault(attempt.label, attempt.began_at)
         elif attempt.label.startswith("undo "):
             _, label, owner = attempt.label.split()
@@ -223,7 +238,7 @@ class FollowUps(Family):
     def _undone_too_often(self, state: State, undo_label: str) -> Iterator[str]:
         _, label, owner = undo_label.split()
         effects = _count_effects(state)
-        is_repeated = {"rewind", "fork"} & self.model.commanded[self.memory.undo_runs.get(owner, "")]
+        is_repeated = "rewind" in self.model.commanded[self.memory.undo_runs.get(owner, "")]
         if effects[undo_label] > effects[owner, label] and owner in state.runs and not is_repeated:
             yield f"{label} of {owner} was undone more often than it took effect"
 

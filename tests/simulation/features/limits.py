@@ -12,6 +12,7 @@ from django_durable import step
 from django_durable.models import Limit
 from tests.simulation import programs
 from tests.simulation.features.base import Family
+from tests.simulation.features.follow_ups import refund
 from tests.simulation.model import Attempt, Claim, State
 from tests.simulation.network import CLOCK_LAG
 from tests.simulation.programs import CUSTOMERS, LONG, SHORT, attempting
@@ -55,6 +56,11 @@ def call_inside(label):
     return call(label)
 
 
+@step(limit_key=KEY, undo=refund)
+def call_charge(label, run):
+    return programs.plain.__wrapped__(label)
+
+
 def _be_throttled(label: str) -> list[str]:
     with attempting(label) as (result, calls):
         if calls == 1:
@@ -79,6 +85,7 @@ CALLS = (call, call_atomic, call_flaky, call_async, call_inside)
 THROTTLED = (call_throttled, call_throttled_atomic)
 for _step in CALLS + THROTTLED:
     programs.add_step(_step.__name__, _step)
+programs.add_step("call_charge", call_charge, lambda label: (label, durable.workflow_id()))
 programs.ATOMIC.add("call_atomic")
 
 
@@ -119,6 +126,8 @@ class Limits(Family):
             if "throttled" not in self.kinds[-1] or rng.random() < 0.3:
                 self.commands.append(self.hold)
             self.commands += [self.lift] * (rng.random() < 0.3)
+        if self.kinds and "undo" in self.world.features:
+            self.kinds.append("call_charge")
 
     def set_up(self) -> None:
         if "pattern" in self.drawn:

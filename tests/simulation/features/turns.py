@@ -86,7 +86,7 @@ class Turns(Family):
         self._asked: dict[str, int] = {}  # by program: the number of the last commit before its enqueue
         rng = self.rng
         for mode in sorted(self.drawn):
-            self.commands += [partial(self.enqueue, mode)] * rng.choice([1, 2, 2])
+            self.commands += [partial(self.enqueue, mode)] * rng.choice([1, 2])
             if rng.random() < 0.25:
                 self.kinds.append("in_order" if mode == "ordered" else mode)
         if "ordered" in self.drawn:
@@ -100,6 +100,7 @@ class Turns(Family):
     def set_up(self) -> None:
         for mode in sorted(self.drawn - {"ordered"}):
             self.enqueue(mode)
+            self.world.span += 6
 
     def enqueue(self, mode: str) -> None:
         """Enqueue as a view would, often in a transaction that stays open for a while."""
