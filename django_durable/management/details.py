@@ -31,6 +31,8 @@ from django_durable.management.output import (
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.payloads.errors import restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
+from django_durable.runs.commands import list_follow_ups
+from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 from django_durable.workflows.history import (
     GIVEN_UP,
     LAST_STEP,
@@ -88,6 +90,9 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         label = "worker" if run.executor_id else "last worker"
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_reasons(reasons)
+    for follow_up in list_follow_ups(run):
+        kind = "undo" if follow_up.name == UNDO_WORKFLOW else f"failure handler {follow_up.name}"
+        yield printable(f"{kind}: {follow_up.pk}, {LABELS[Status(follow_up.status)].lower()}")
     yield from _format_payloads(run)
     retrying = _read_retries(history)
     yield from _format_steps(history, retrying)

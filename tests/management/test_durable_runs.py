@@ -67,6 +67,32 @@ def test_a_run_shows_its_steps_and_its_error(bill):
     assert told.rstrip().endswith("ValueError: too dear")
 
 
+@step
+def release_stock(): ...
+
+
+def test_show_lists_the_follow_ups_and_a_retry_says_that_an_undo_prevents_it():
+    @step(undo=release_stock)
+    def reserve_stock(): ...
+
+    @workflow(name="shop.alert")
+    def alert(run):
+        raise ConnectionError
+
+    @workflow(on_failure=alert)
+    def buy():
+        reserve_stock()
+        raise ValueError("declined")
+
+    run = buy.enqueue()
+    drain()
+    undo, handler = run.follow_ups()
+    told = command("show", run.id)
+    assert f"undo: {undo.id}, succeeded" in told
+    assert f"shop.alert: {handler.id}, failed" in told
+    assert re.search("1 skipped: .*undo", command("retry", "--error", "ValueError"))
+
+
 def test_show_names_a_step_that_is_retrying_and_ends_with_its_last_error():
     told = command("show", run_in(Status.WAITING, does=back_off).pk)
     assert re.search(r"1  call_carrier .* in progress, 1 failed attempt", told)

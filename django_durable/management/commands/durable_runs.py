@@ -135,7 +135,7 @@ class Command(DurableCommand):
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
         if (left := total - changed) > 0:  # A cascade can change more runs than were selected.
-            skipped = f"{left:,} skipped: the runs do not exist, or their status does not allow it"
+            skipped = f"{left:,} skipped: the runs do not exist, or their status or an undo does not allow it"
             if chosen.ids and not changed:
                 raise CommandError(skipped)
             self.stderr.write(skipped, self.style.WARNING)
