@@ -2,7 +2,7 @@
 retry_at timestamptz := clock_timestamp()
         + least(greatest((clock_timestamp() - OLD.created_at) / 10, interval '5 seconds'), interval '10 minutes');
 BEGIN
-    IF EXISTS (SELECT FROM durable_executor AS e WHERE e.id = NEW.executor_id AND e.format >= required) THEN
+    IF required = 0 OR EXISTS (SELECT FROM durable_executor AS e WHERE e.id = NEW.executor_id AND e.format >= required) THEN
         RETURN NEW;
     ELSIF EXISTS (
         SELECT FROM durable_executor AS e
