@@ -130,11 +130,11 @@ class Claim:
 
     @property
     def woken(self) -> list[Run]:
-        """The runs that `add_woken` has claimed."""
+        """The runs that `add_woken` has claimed, in the order of their enqueue."""
         if self._woken is None:
             return []
         self.send()
-        return _to_runs(self._woken)
+        return sorted(_to_runs(self._woken), key=lambda run: (run.rank, run.seq or 0))
 
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim the first unlocked runs of the queue. Return None if the claim needs a plan."""
