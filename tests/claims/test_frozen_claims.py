@@ -28,6 +28,12 @@ ASKED = {
     "lock_behind_other_claims": {"queue": QUEUE, "peer_timeout": "1s"},
     "select_queue_limits": {"queue": QUEUE},
 }
+NOT_IN_A_CLAIM = {
+    "delete_starts_taken_back",  # sent after a claim
+    "lock_limit_for_step",  # sent in bounded_transaction(), which sets the timeout
+    "update_waiters_earlier",  # likewise
+    "update_woken_by_limit",  # sent by a change of a limit
+}
 
 
 def rests() -> str:
@@ -64,8 +70,7 @@ def test_these_tests_cover_every_locking_statement_of_a_claim():
     folder = Path(sql.__path__[0], "claims")
     locks = ("FOR NO KEY UPDATE", "pg_advisory_xact_lock")
     locking = {path.stem for path in folder.glob("*.sql") if any(lock in path.read_text() for lock in locks)}
-    # The first of these is sent after a claim. The second locks nothing, but may follow a batch.
-    assert locking - {"delete_starts_taken_back"} == set(ASKED) - {"select_queue_limits"}
+    assert locking - NOT_IN_A_CLAIM == set(ASKED) - {"select_queue_limits"}  # It may follow a batch's locks.
 
 
 def test_a_drain_sets_no_idle_timeout_on_the_transaction_of_a_test(db):
