@@ -138,7 +138,8 @@ def test_a_demo_that_is_stopped_stops_its_workers(shop: Shop, number: signal.Sig
     assert_nobody_left(seen)
 
 
-@pytest.mark.parametrize("lines", size([1], thorough=[1, 8]))
+@pytest.mark.skipif(not IS_THOROUGH, reason="starts a demo for each case: run with THOROUGH=1")
+@pytest.mark.parametrize("lines", [1, 8])
 def test_the_demo_exits_silently_when_its_output_pipe_is_closed(shop: Shop, lines: int) -> None:
     complaints = shop.files / "complaints"
     with complaints.open("wb") as stderr:

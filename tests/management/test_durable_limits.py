@@ -17,6 +17,7 @@ from django.db import connections
 from django_durable.management.output import table
 from django_durable.models import Limit
 from tests.factories import QueueFactory
+from tests.sizes import size
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready
 
@@ -163,7 +164,7 @@ execute_from_command_line(["manage.py", "durable_limits", "list", "--format", %r
 """
 
 
-@pytest.mark.parametrize("form", ["text", "json"])
+@pytest.mark.parametrize("form", size(["text"], thorough=["text", "json"]))
 @pytest.mark.parametrize("count", [5, 5000], ids=["one buffer", "many"])
 def test_a_closed_output_pipe_ends_the_command_silently(form, count):
     reads, writes = os.pipe()

@@ -13,6 +13,7 @@ from django_durable import Status, control
 from django_durable.admin.runs import detail
 from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
+from tests.sizes import size
 
 
 def count(status, **filters):
@@ -174,7 +175,7 @@ def test_the_keyboard_retries_a_step_and_the_page_follows_the_attempt(hands, mon
     hands.sees("attempt 3 of 8")
 
 
-@pytest.mark.parametrize("width", [390, 1440])
+@pytest.mark.parametrize("width", size([390], thorough=[390, 1440]))
 def test_no_page_is_wider_than_the_screen(hands, width):
     WorkflowStatus.objects.filter(pk="billing-december").update(name="shop." + "long_name" * 9)
     hands.page.set_viewport_size({"width": width, "height": 900})
