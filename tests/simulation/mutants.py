@@ -155,7 +155,15 @@ MUTANTS = {
         in_python(turns, "_cancel_others", lambda *_: None), "replaces the others", ("replace",)
     ),
     "turn-ends-at-cancel": Mutant(
-        in_triggers("turn", " OR NEW.executor_id IS NOT NULL", ""), "had stopped|overlaps with", ("replace",)
+        both(
+            in_triggers("turn", " OR NEW.executor_id IS NOT NULL", ""),
+            # The engine's own invariant would notice it before the model can.
+            in_sql(
+                "select_broken_invariants", "FROM broken\n", "FROM broken WHERE invariant <> 'wrong_turn'\n"
+            ),
+        ),
+        "had stopped|overlaps with",
+        ("replace",),
     ),
     "newest-first": Mutant(
         in_sql("update_turns", "ORDER BY t.state, t.position", "ORDER BY t.state, t.position DESC"),
