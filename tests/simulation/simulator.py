@@ -10,7 +10,6 @@ import random
 import sys
 import warnings
 from collections.abc import Sequence
-from itertools import count
 from typing import NamedTuple
 
 from django_durable.worker.services import base
@@ -21,8 +20,6 @@ from tests.simulation.runtime import Runtime
 from tests.simulation.scheduler import Scheduler
 from tests.simulation.server import Server
 from tests.simulation.world import World
-
-FULL_COLLECTION_EVERY = 25  # seeds
 
 Line = tuple[float, str, str]  # when, who, what
 
@@ -46,7 +43,6 @@ class Simulator:
 
     def __init__(self, server: Server) -> None:
         self.server = server
-        self._runs = count(1)
         self.runtime = Runtime((base.cut, lambda connection: connection.network.cut([connection])))
         # These take time, and change nothing in so short a life.
         for job in (Prune, ReportOldWorkers, ReportUnservedQueues):
@@ -78,5 +74,5 @@ class Simulator:
         )
         world.network.close()
         scheduler.close()
-        gc.collect(2 if next(self._runs) % FULL_COLLECTION_EVERY == 0 else 1)
+        gc.collect()
         return result
