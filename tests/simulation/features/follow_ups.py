@@ -246,7 +246,13 @@ class FollowUps(Family):
         """A fork has the records of its original, so this looks at who made each record."""
         if run.status not in BAD and self.memory.undo_runs:
             for label, token in state.results(run.id).items():
-                owners = [owner for owner in self.memory.undo_runs if (owner, token) in self.model.claims]
+                # The runs of one claim share its token, so a run may have made the record itself.
+                makers = [run.id] if (run.id, token) in self.model.claims else self.memory.undo_runs
+                owners = [
+                    each
+                    for each in makers
+                    if each in self.memory.undo_runs and (each, token) in self.model.claims
+                ]
                 if any(label in self.memory.undone[owner] for owner in owners):
                     yield f"{run.id} is {run.status} on top of {label}, which was undone"
 
