@@ -185,7 +185,9 @@ class FollowUps(Family):
             yield from self._built_on_undone_steps(run, after)
 
     def check_attempt(self, attempt: Attempt) -> Iterator[str]:
-        if attempt.claim in self.model.claims_before_failover:
+        stored = self.model.state.runs.get(attempt.run)
+        is_live_undo = attempt.label.startswith("undo ") and stored and stored.token == attempt.token
+        if attempt.claim in self.model.claims_before_failover and not is_live_undo:
             return
         if attempt.label.startswith(("charge", "decline", "book", "call_charge")):
             self.memory.started[attempt.run].setdefault(attempt.label, attempt.began_at)
