@@ -56,7 +56,8 @@ def test_a_run_that_a_transition_receiver_enqueues_is_not_a_child_of_the_body(dr
     drain()
     assert run.status == Status.SUCCESS
     assert WorkflowStatus.objects.get(pk="notice").parent_id is None
-    assert list(StepOutput.objects.values_list("name", flat=True)) == ["durable.status", "durable.cancel"]
+    names = list(StepOutput.objects.order_by("step").values_list("name", flat=True))
+    assert names == ["durable.status", "durable.cancel"]
 
 
 def test_a_run_that_a_workflow_enqueued_receiver_enqueues_is_not_a_child_of_the_body(drain, connect):

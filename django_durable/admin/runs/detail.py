@@ -116,7 +116,8 @@ class PublishedValues:
     def read_pending(self) -> list[PublishedValue]:
         """Return the pending messages, and the ignored arguments of later enqueues with the same id."""
         values = []
-        for row in self._select(Message, "payload", "-id", consumed_step__isnull=True):
+        # Ordered by id alone, PostgreSQL might walk the primary key through the messages of all runs.
+        for row in self._select(Message, "payload", "-sent_at", "-id", consumed_step__isnull=True):
             step: str | None = RECV
             if row.topic == enqueue.DROPPED_ARGUMENTS:
                 what, step = _("Ignored arguments of a later call with the same id"), None
