@@ -178,8 +178,10 @@ class Claimer:
     def can_claim_ahead(self, queue: str) -> bool:
         """Return whether the next claim may take more runs than there are free slots."""
         hints = self.hints[queue]
-        if hints.limits is None or hints.needs_plan or hints.waits_for_peers:
+        if hints.limits is None or hints.waits_for_peers:
             return False
+        if hints.needs_plan:
+            return hints.limits.is_only_fair and hints.has_woken is False
         # A woken run that is released would lose its slot in the limit of its key.
         return not (hints.limits.any_keys and (hints.has_woken or self.cursors.is_used_for(queue)))
 
@@ -335,7 +337,8 @@ class Claimer:
             return ClaimResult([])
         if limits.opening != expected.opening:
             return self._plan(reader, request, oldest, limits)
-        if request.count_slots is not None:
+        # If the queue has just got a limit, this also drops the runs that were to be claimed ahead.
+        if request.count_slots is not None and not (request.is_ahead and limits.is_only_fair):
             request.slots = request.count_slots()
         counter = UsageCounter(
             queue,

@@ -79,6 +79,11 @@ class QueueLimits(NamedTuple):
         return not (self.fair or self.has_fleet_budget or self.limits_partitions or self.worker_concurrency)
 
     @property
+    def is_only_fair(self) -> bool:
+        """Whether the queue is fair, and nothing can hold its runs back."""
+        return self.fair and not (self.paused or self.any_keys) and self._replace(fair=False).is_plain
+
+    @property
     def counts_in_flight(self) -> bool:
         return self.fair or self.has_fleet_concurrency or self.has_worker_limit
 

@@ -99,6 +99,25 @@ def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full,
     assert len(full.taken) > SLOTS
 
 
+def test_a_fair_queue_is_claimed_ahead_until_it_gets_a_limit(monkeypatch, clock, settings):
+    settings.DURABLE = {"CURSORS": "never"}
+    Queue.objects.set("default", fair=True)
+    full = Full()
+    ahead(full, monkeypatch, clock)
+    assert len(full.taken) > SLOTS
+
+    ready(3 * SLOTS)
+    Queue.objects.set("default", concurrency=1000)
+    full.poller.expect_work("default")
+    while full.pool.unstarted:
+        full.end(1)
+    for _ in range(3):
+        full.end(ENOUGH)
+        full.tick()
+        full.tick()
+    assert len(full.taken) == SLOTS
+
+
 @pytest.mark.parametrize("sender", [WorkflowStatus, None])
 def test_a_receiver_does_not_keep_the_worker_from_claiming_ahead(full, monkeypatch, clock, sender):
     def receiver(**_):
