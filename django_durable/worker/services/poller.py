@@ -359,8 +359,10 @@ class Poller:
             for name in names:
                 states[name].record_poll(now, jitter, has_work=name in found)
                 if (seconds := claimer.hints[name].wakes_in) is not None:
-                    instant = now + max(seconds, SHORTEST_INTERVAL)
-                    states[name].poll_by(instant if name in found else self.backoff.schedule(instant))
+                    if name in found:
+                        states[name].poll_by(now + max(seconds, SHORTEST_INTERVAL))
+                    else:
+                        states[name].poll_by(self.backoff.schedule(now + seconds))
             self._follow_up()
         return [state for name, state in states.items() if state.has_backlog or name in found]
 
