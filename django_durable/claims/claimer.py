@@ -58,7 +58,7 @@ REJECTED_DELAY = "5 seconds"
 MOST_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
 
 # The duration of a claim decides whether to use cursors, but a batch would distort it. So after this many
-# planned claims with a batch, one is sent alone. While cursors are on trial, every other one is.
+# planned claims with a batch, one is sent alone. Until cursors have proved faster, every other one is.
 MOST_UNTIMED = 15
 # The duration of a larger claim is scaled down to this many runs. Otherwise it would look like a slow read.
 USUAL_CLAIM_SIZE = 20

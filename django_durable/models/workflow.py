@@ -130,7 +130,7 @@ class Claim:
 
     @property
     def woken(self) -> list[Run]:
-        """The runs that `add_woken` has claimed, in the order of their enqueue."""
+        """The runs that `add_woken` has claimed, by priority and then by position."""
         if self._woken is None:
             return []
         self.send()
