@@ -109,6 +109,10 @@ class Request:
     count_slots: Callable[[], int] | None = None
     waits: bool = False  # whether it first waits for its peers
 
+    def falls_back(self, unplanned: ClaimResult) -> bool:
+        """Return whether to make a plan now. A claim with a batch, or ahead, leaves that to the next one."""
+        return unplanned.has_more and not (unplanned.runs or self.batch or self.is_ahead)
+
 
 class Claimer:
     """Claims runs for one executor."""
@@ -239,27 +243,14 @@ class Claimer:
         return self._claim(queue, Request(slots))
 
     def _claim(self, queue: str, request: Request) -> ClaimResult:
-        hints, batch, commits_by_itself = self.hints[queue], request.batch, self._commits_by_itself()
+        hints, batch = self.hints[queue], request.batch
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
         stopwatch = Stopwatch()
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
-        needs_plan = hints.needs_plan or (isinstance(reader, CursorReader) and reader.cursors.by_group)
-        if hints.has_woken is not False and hints.limits and hints.limits.any_keys and not batch:
-            needs_plan = True  # Once woken runs are committed, it would be too late to fall back to a plan.
-        result = ClaimResult([], has_more=True)
-        if commits_by_itself and not needs_plan:
-            result = self._take_first(reader, request)
-        may_plan = needs_plan or not (batch or request.is_ahead)
-        if not commits_by_itself or (may_plan and result.has_more and not result.runs):
-            oldest = self.numbers.refresh() if hints.limits and hints.limits.counts else OldestInFlight()
-            with transaction(self.using, durable=True):
-                # The planner settings must not stay in force for the queries of signal receivers.
-                with statements.setting_once(self.using) if commits_by_itself else nullcontext():
-                    if not (commits_by_itself or needs_plan):
-                        result = self._take_first(reader, request)
-                    if may_plan and result.has_more and not result.runs:
-                        result = self._take_planned(reader, request, oldest)
-                self._announce(result)
+        if self._needs_plan(reader, request):
+            result = self._claim_planned(reader, request)
+        else:
+            result = self._claim_unplanned(reader, request)
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)
         if arrivals:
@@ -287,6 +278,43 @@ class Claimer:
             return CursorReader(claim, cursors), claim.add_all(self.cursors.build_poll())
         cursors = self.cursors.load(claim.queue, limits)
         return FrontReader(claim) if cursors is None else CursorReader(claim, cursors), []
+
+    def _needs_plan(self, reader: Reader, request: Request) -> bool:
+        hints = self.hints[reader.claim.queue]
+        if hints.needs_plan or (isinstance(reader, CursorReader) and reader.cursors.by_group):
+            return True
+        # Once woken runs are committed, it would be too late to fall back to a plan.
+        has_keys = hints.limits is not None and hints.limits.any_keys
+        return has_keys and hints.has_woken is not False and not request.batch
+
+    def _claim_unplanned(self, reader: Reader, request: Request) -> ClaimResult:
+        """Claim the first runs. Fall back to a plan if the statements find that the queue needs one."""
+        if self._commits_by_itself():
+            result = self._take_first(reader, request)
+            return self._claim_planned(reader, request) if request.falls_back(result) else result
+        oldest = self._find_oldest(reader.claim.queue)
+        with transaction(self.using, durable=True):
+            result = self._take_first(reader, request)
+            if request.falls_back(result):
+                result = self._take_planned(reader, request, oldest)
+            self._announce(result)
+        return result
+
+    def _claim_planned(self, reader: Reader, request: Request) -> ClaimResult:
+        """Plan and claim in one transaction."""
+        oldest = self._find_oldest(reader.claim.queue)
+        # The planner settings must not stay in force for the queries of signal receivers.
+        settings = statements.setting_once(self.using) if self._commits_by_itself() else nullcontext()
+        with transaction(self.using, durable=True):
+            with settings:
+                result = self._take_planned(reader, request, oldest)
+            self._announce(result)
+        return result
+
+    def _find_oldest(self, queue: str) -> OldestInFlight:
+        """Return where the counts of a planned claim start. Call this before its transaction."""
+        limits = self.hints[queue].limits
+        return self.numbers.refresh() if limits and limits.counts else OldestInFlight()
 
     def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs and then the first queued ones, in one round trip."""
