@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from datetime import timedelta
-from operator import attrgetter, itemgetter
+from operator import itemgetter
 from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
@@ -134,12 +134,12 @@ class Claim:
         if self._woken is None:
             return []
         self.send()
-        return sorted(_to_runs(self._woken), key=lambda run: (run.rank, run.seq or 0))
+        return _sort_runs(self._woken)
 
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim the first unlocked runs of the queue. Return None if the claim needs a plan."""
         rows = self._fetch("update_claimed_from_front", slots=slots if self._woken is None else None)
-        return sorted(_to_runs(rows), key=attrgetter("rank", "seq")) if rows else None
+        return _sort_runs(rows) if rows else None
 
     def take_after(self, cursor: Cursor, slots: int) -> tuple[list[Run], list[Candidate]]:
         """Claim the first unlocked runs after a cursor. Return them, and all the rows that were read."""
@@ -214,6 +214,11 @@ class Claim:
 
 def _to_runs(rows: Rows) -> list[Run]:
     return [Run(*row) for row in rows if row[0] is not None]
+
+
+def _sort_runs(rows: Rows) -> list[Run]:
+    """Return the claimed runs by priority, and then by position."""
+    return sorted(_to_runs(rows), key=lambda run: (run.rank, run.seq or 0))
 
 
 def _to_columns(cursors: Sequence[Cursor]) -> dict[str, str]:
