@@ -19,6 +19,8 @@ from django.db import connection
 from django_durable import Status, asleep, workflow
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.options import WorkerOptions
+from django_durable.worker.pool import slots
+from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.services.poller import FullPoll
 from django_durable.worker.services.timing import LISTENING_INTERVAL
 from django_durable.worker.signals import StopRequests
@@ -193,6 +195,49 @@ def test_a_run_that_outlasts_the_shutdown_timeout_is_released():
         let_go.set()
         assert supervisor.threads.slots.join(time.monotonic() + LONGEST)
     assert run.status == Status.ENQUEUED
+
+
+def test_runs_claimed_ahead_in_a_fair_queue_take_turns_and_are_released_at_shutdown(monkeypatch):
+    # However slow the machine is, the worker finds its runs quick, and releases none for being stalled.
+    monkeypatch.setattr(Throughput, "record", lambda self, ended, now: setattr(self, "per_second", 100))
+    monkeypatch.setattr(slots, "STALLED", 10 * LONGEST)
+    monkeypatch.setattr(slots, "LONGEST_AHEAD", 10 * LONGEST)
+    Queue.objects.set("default", fair=True)
+    requests, let_go, entered = StopRequests(), threading.Event(), threading.Event()
+    worker = Worker(WorkerOptions(using="default", slots=1), requests)
+    claimed = WorkflowStatus.objects.filter(status=Status.PENDING)
+    executed, in_flight = [], []
+
+    @workflow(name="test.fair", partition_key="{tenant}")
+    def job(tenant: str, number: int) -> None:
+        executed.append((tenant, number))
+        if let_go.is_set():
+            in_flight.append(claimed.filter(partition_key=tenant).count())
+        elif len(executed) >= 30 and worker.threads.slots.unstarted:
+            entered.set()
+            assert let_go.wait(LONGEST)
+
+    calls = [(tenant, number) for tenant in "abc" for number in range(25)]
+    job.enqueue_many([(call, {}) for call in calls])
+    thread = threading.Thread(target=worker.run)
+    thread.start()
+    try:
+        assert entered.wait(LONGEST)
+        assert claimed.filter(executor=Executor.objects.get()).count() > 1
+        requests.stop()
+        until(lambda: claimed.count() == 1)  # The others are released while this one is still running.
+    finally:
+        requests.stop()
+        let_go.set()
+        thread.join(LONGEST)
+    assert all(sum(tenant == each for tenant, _ in executed[:30]) >= 7 for each in "abc")
+    assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == len(executed)
+    assert WorkflowStatus.objects.filter(status=Status.ENQUEUED, claims=0).count() == 75 - len(executed)
+
+    Queue.objects.set("default", partition_concurrency=1)
+    burst()
+    assert set(in_flight) == {1}
+    assert sorted(executed, key=lambda call: call[0]) == calls  # each once, in its tenant's order
 
 
 def test_a_job_thread_that_died_is_started_again(caplog):
