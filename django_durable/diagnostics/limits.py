@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Sequence
+from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from functools import cached_property
 from typing import Any, NamedTuple
@@ -10,6 +11,7 @@ from uuid import UUID
 
 from django.db.models import Count, Q, QuerySet
 from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
 
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.claims.usage import OldestInFlight, UsageCounter
@@ -150,7 +152,9 @@ class FullLimits:
             return _zero(scope.name, scope.names)
         words = {"count": count, "most": most, "name": scope.name}
         facts: dict[str, Any] = {"used": count, "limit": most, **scope.names}
-        if _blocks_itself(scope):
+        running = scope.runs.filter(claim_seq__isnull=False)
+        holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
+        if _blocks_itself(scope, holders):
             return Reason(
                 cause=Cause.LIMIT_BLOCKS_ITSELF,
                 text=_("Deadlock: the runs that fill the limit of %(name)s wait for runs that it blocks.")
@@ -160,11 +164,14 @@ class FullLimits:
                 **facts,
             )
         text = _("Concurrency limit reached for %(name)s (%(count)s of %(most)s running).") % words
-        latest = scope.runs.filter(claim_seq__isnull=False).order_by("-claim_seq")
+        waiting = sum(holder["status"] == Status.WAITING for holder in holders)
+        if waiting:
+            more = ngettext("%(count)s of these is waiting.", "%(count)s of these are waiting.", waiting)
+            text += " " + more % {"count": f"{waiting}{'+' if len(holders) > MOST_EXAMINED else ''}"}
         return Reason(
             cause=Cause.LIMIT_FULL,
             text=text,
-            since=latest.values_list("started_at", flat=True).first(),
+            since=running.order_by("-claim_seq").values_list("started_at", flat=True).first(),
             holders=_longest(scope.runs),
             **facts,
         )
@@ -179,7 +186,9 @@ def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reas
     for waiter in first:
         limit, due = limits[waiter.key], aware(waiter.due_at)
         if limit.held_until is not None:
-            reason = _explain_hold(limit.key, limit.held_until)
+            hold = _explain_hold(limit.key, limit.held_until)
+            text = _("Step %(step)s is waiting.") % {"step": waiter.step}
+            reason = replace(hold, text=f"{text} {hold.text}")
         elif limit.rate is not None and due.timestamp() > limit.now:
             words = {"step": waiter.step, "key": limit.key, "rate": format_rate(*limit.rate)}
             text = _("Step %(step)s is waiting for the rate limit of key '%(key)s' (%(rate)s).") % words
@@ -220,13 +229,11 @@ def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
     return tuple(running.order_by("claim_seq").values_list("pk", flat=True)[:MOST_HOLDERS])
 
 
-def _blocks_itself(scope: Scope) -> bool:
+def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
     """Return whether the runs that hold a limit's slots are deadlocked.
 
     That is the case if each of them waits only for runs that also hold a slot, or that need one to start.
     """
-    running = scope.runs.filter(claim_seq__isnull=False)
-    holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
     if not 0 < len(holders) <= MOST_EXAMINED:
         return False
     awaited = Q()

@@ -57,7 +57,7 @@ class Cause(StrEnum):
 class Reason:
     """One reason why a run is not running, as a sentence and as separate fields.
 
-    `todo` says what a person has to do. If it is empty, the wait ends by itself, at `until` if that is known.
+    `todo` says what a person has to do. Otherwise the wait can end by itself, at `until` if that is known.
     `holders` are the ids of the runs that hold the limit, oldest first. `runs` are the ids of the runs that
     this one waits for, and `because` says why the first of them is waiting.
     """
@@ -106,7 +106,10 @@ class Reason:
         return " ".join(filter(None, [self.text, since, self.ending]))
 
 
-BY_OTHERS = frozenset({Cause.MESSAGE, Cause.EVENT, Cause.RUN, Cause.TURN})
+# These waits depend on a message or on other runs, so nothing guarantees that they end.
+BY_OTHERS = frozenset(
+    {Cause.MESSAGE, Cause.EVENT, Cause.RUN, Cause.TURN, Cause.LIMIT_FULL, Cause.WORKERS_FULL, Cause.IN_LINE}
+)
 
 
 def format_time(instant: datetime) -> str:
