@@ -26,6 +26,7 @@ from django.utils.translation import gettext_lazy
 from django_durable.conf import settings
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
+from django_durable.diagnostics.waiting import has_missed_heartbeats
 from django_durable.models import Executor, Message
 from django_durable.models.history import StepOutput
 from django_durable.runs.checkpoints import CURSOR
@@ -140,7 +141,8 @@ class Call:
 class Durations(NamedTuple):
     """How a run has spent its time. `working` and `waiting` are None if its history is too long to read.
 
-    `unknown` covers the time before its last continue_as_new(), and from its last record to a cancellation.
+    `unknown` covers the time before its last continue_as_new(), from its last record to a cancellation, and
+    from the last sign of life of a lost worker to the recovery.
     """
 
     queued: timedelta | None
@@ -172,6 +174,7 @@ class History:
         self._periods: list[Period] = []
         self._ready_at: list[datetime] = []  # when a wait ended, so that the run needed a worker again
         self._reached: dict[str, datetime] = {}  # when the last call of each branch ended
+        self.is_worker_silent = False
         self._build_calls()
         if run.status == Status.PENDING and self.has_end:
             self._add_running_steps()
@@ -229,15 +232,25 @@ class History:
 
     def _add_running_steps(self) -> None:
         """Add the steps that the worker reported with its last heartbeat, unless they now have a record."""
-        worker = Executor.objects.using(self.using).filter(pk=self.run.executor_id)
-        heartbeat_at, steps = worker.values_list("heartbeat_at", "steps").first() or (self.now, None)
-        for number, name, seconds in (steps or {}).get(self.run.pk, ()):
-            begin = to_utc(heartbeat_at) - timedelta(seconds=seconds)
-            is_of_this_claim = to_utc(heartbeat_at) >= self.claimed_at
+        workers = Executor.objects.using(self.using).filter(pk=self.run.executor_id)
+        if (worker := workers.values_list("heartbeat_at", "steps", named=True).first()) is None:
+            return
+        heartbeat_at = to_utc(worker.heartbeat_at)
+        if has_missed_heartbeats(worker, self.run.clock):
+            self.is_worker_silent = True
+            self._periods.append(self._find_silence(heartbeat_at, self.end))
+        for number, name, seconds in (worker.steps or {}).get(self.run.pk, ()):
+            begin = heartbeat_at - timedelta(seconds=seconds)
+            is_of_this_claim = heartbeat_at >= self.claimed_at
             if is_of_this_claim and self.lacks_record(number):
                 call = Call(number=number, name=name, begin=begin, is_first_attempt=True)
                 insort(self.calls, call, key=lambda call: call.number)
                 self._periods.append(Period(begin, self.end, State.WORKING))
+
+    def _find_silence(self, heartbeat_at: datetime | None, end: datetime) -> Period:
+        """Return the period from a worker's last heartbeat, claim or record until `end`."""
+        signs = [heartbeat_at or end, *self._claims, *(record.completed_at for record in self.records)]
+        return Period(max((sign for sign in signs if sign < end), default=end), end, State.UNKNOWN)
 
     def lacks_record(self, number: int) -> bool:
         """Return whether the step is in the part of the history that was read, and has no record there."""
@@ -395,7 +408,7 @@ class History:
     @property
     def last_progress(self) -> datetime:
         """Return the last time at which the run is known to have made progress."""
-        ends = [min(reached, self.end) for reached in self._reached.values()]
+        ends = [reached for reached in self._reached.values() if reached < self.end]  # not unfinished sleeps
         return max([self._first_due, *ends, *(record.completed_at for record in self.records)])
 
     def measure(self) -> Durations:
@@ -421,6 +434,7 @@ class History:
                 yield Period(stopped_at or at, at, State.WAITING)
             if at and entry.get("event") == "recover":
                 yield Period(parse_time(entry.get("started_at")) or at, at, State.WORKING)
+                yield self._find_silence(parse_time(entry.get("heartbeat_at")), at)
         for attempt in self.failed_attempts:
             if ended_at := parse_time(attempt.get("ended_at") or attempt.get("started_at")):
                 yield Period(

@@ -37,7 +37,7 @@ from django_durable import (
 )
 from django_durable.admin.runs import steps
 from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
-from django_durable.models import Executor, Message, Queue, WorkflowStatus
+from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
 from django_durable.workflows import history
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
@@ -95,6 +95,15 @@ class TestTheReason:
         assert addresses[holder.pk] == page(holder)
         held = admin_client.get(addresses["View running"]).context["cl"].result_list
         assert [row.pk for row in held] == [holder.pk]
+
+    def test_a_wait_behind_other_runs_is_not_promised_to_end_by_itself(self, admin_client):
+        ExecutorFactory()
+        LimitFactory(key="acme", max_running=1)
+        run_in(Status.WAITING, limit_key="acme")
+        _ahead, run = (run_in(Status.ENQUEUED, limit_key="acme") for _ in range(2))
+        full, position = shown(admin_client, run)["reasons"]
+        assert "1 of these is waiting" in full.text
+        assert (full.ending, position.ending) == ("", "")
 
     def test_the_page_of_a_waiting_parent_shows_why_its_child_waits(self, admin_client):
         QueueFactory(name="mail", paused_at=Now())
@@ -445,6 +454,45 @@ class TestSteps:
         Executor.objects.renew(worker.pk, timedelta(hours=1), {run.pk: [(2, "upload", 1300)]})
         recover_all()
         assert shown(admin_client, run)["problems"][0].title.endswith("died in step upload")
+
+    def test_the_time_after_the_last_heartbeat_of_a_lost_worker_is_not_work(self, admin_client):
+        worker = ExecutorFactory()
+        run = run_in(Status.PENDING, worker=worker)
+        shift(timedelta(minutes=22))
+        Executor.objects.renew(worker.pk, timedelta(0), {run.pk: [(1, "upload", 1300)]})
+        Executor.objects.update(heartbeat_at=Now() - timedelta(minutes=9, seconds=50))
+        wanted = {"Working": 12, "Not recorded": 9, "Total so far": 22}
+        assert (times(admin_client, run), shown(admin_client, run)["headline"]) == (wanted, "")
+        recover_all()
+        assert times(admin_client, run) == wanted
+
+    def test_a_step_that_waits_for_its_limit_key_is_not_shown_as_queued(self, admin_client):
+        Limit.objects.hold("stripe", until=600)
+        run = run_in(Status.WAITING, does=lambda: call_step("charge", limit_key="stripe"))
+        found = shown(admin_client, run)
+        assert [(row.title, row.detail) for row in found["steps"].rows] == [("Wait for limit key", "stripe")]
+        assert "Step charge" in found["reasons"][-1].text
+        shift(timedelta(minutes=13))
+        assert [(row.title, row.duration[:5]) for row in rows(admin_client, run)] == [("Queued", "3 min")]
+
+    def test_no_attempt_is_promised_while_the_key_of_a_failed_step_is_on_hold(self, admin_client):
+        @step(limit_key="stripe", max_attempts=2, interval=0)
+        def charge():
+            Limit.objects.hold("stripe", until=600)
+            raise ConnectionError("429")
+
+        (problem,) = shown(admin_client, run_in(Status.WAITING, does=charge))["problems"]
+        assert problem.outlook == ""
+
+    def test_a_wait_beside_a_sleep_has_its_true_length(self, admin_client):
+        @workflow(name="shop.remind")
+        async def remind():
+            await asyncio.gather(asleep(timedelta(hours=1)), arecv("paid"))
+
+        run = remind.enqueue()
+        drain()
+        shift(timedelta(minutes=20))
+        assert [row.duration[:6] for row in rows(admin_client, run)] == ["20 min", "20 min"]
 
     def test_the_times_cover_the_steps_that_the_page_did_not_read(self, admin_client, monkeypatch):
         monkeypatch.setattr(history, "RECORDS_READ", 2)

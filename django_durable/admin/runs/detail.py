@@ -281,6 +281,8 @@ class RunPage:
             return describe_crashes(run.claims, last.get("event"))
         if run.status in FINAL:
             return _("%(ago)s ago, at %(time)s") % {**words, "ago": length(history.now - history.end)}
+        if history.is_worker_silent:
+            return ""  # The run has probably stopped. Its reason says so.
         if call := next((call for call in history.calls if call.is_first_attempt), None):
             words = {"step": describe_call(call.name)[0], "duration": length(history.now - call.begin)}
             return _("step %(step)s for %(duration)s") % words
@@ -344,6 +346,8 @@ class RunPage:
         if due is not None and due > now:
             words = {"time": format_time(due), "duration": length(due - now)}
             return _("Next attempt at %(time)s, in %(duration)s.") % words
+        if self._current.is_worker_silent or any(reason.limit_key for reason in self.run.reasons):
+            return ""  # The reason below says what holds it up.
         if self.run.status == Status.PENDING:
             return _("A worker is retrying it now.")
         return _("The next attempt starts when a worker is free.")

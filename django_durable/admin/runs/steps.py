@@ -305,6 +305,7 @@ class Steps:
         """Describe the time since the last record, unless another row already covers it."""
         history, status = self.history, self.run.status
         begin = history.last_progress
+        detail = self._find_awaited("message") or self._find_awaited("event") or ""
         if status == Status.PENDING:
             if any(row.is_in_progress and row.kind != "child" for row in rows):
                 return None
@@ -314,7 +315,15 @@ class Steps:
         elif status == Status.WAITING and not self.run.wait_topic:
             if any(row.is_in_progress and row.kind != "child" for row in rows):
                 return None
-            title, kind, bar, note = _("Queued"), "wait", "waiting", ""  # Its sleep is over.
+            kind, bar, note = "wait", "waiting", ""
+            woken_at = to_utc(self.run.wake_at or history.now)
+            if woken_at <= history.now:
+                title, begin = _("Queued"), max(begin, woken_at)
+            else:  # A wait for a limit key and a pause between batches leave no record.
+                detail = next((reason.limit_key for reason in self.run.reasons if reason.limit_key), "")
+                title = _("Wait for limit key") if detail else _("Wait")
+                note = _("Until %(time)s") % {"time": format_time(woken_at)}
+                begin = max(begin, history.claimed_at or begin)
         elif status == Status.WAITING:
             if not (title := self._name_unrecorded_wait(rows) or ""):
                 return None
@@ -337,7 +346,7 @@ class Steps:
         return StepRow(
             number=None,
             title=title,
-            detail=self._find_awaited("message") or self._find_awaited("event") or "",
+            detail=detail,
             kind=kind,
             note=note,
             begin=begin,

@@ -12,7 +12,8 @@ WITH owned AS MATERIALIZED (
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
 ), lost AS (
-    SELECT format(' (process %%s on %%s)', e.pid, e.hostname) AS place, e.hostname || ':' || e.pid AS name, e.steps
+    SELECT format(' (process %%s on %%s)', e.pid, e.hostname) AS place, e.hostname || ':' || e.pid AS name, e.steps,
+        e.heartbeat_at
     FROM durable_executor AS e
     WHERE e.id = %(executor)s
 ), parked AS (
@@ -41,7 +42,8 @@ WITH owned AS MATERIALIZED (
     UPDATE durable_workflow_status AS w
     SET {{enqueued_columns}}, started_at = NULL, expires_at = NULL, claim_seq = NULL, {{unclaimed_columns}},
         activity = {{earlier_activity}} || jsonb_build_object(
-            'event', 'recover', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost)
+            'event', 'recover', 'at', clock_timestamp(), 'started_at', w.started_at, 'worker', (SELECT lost.name FROM lost),
+            'heartbeat_at', (SELECT lost.heartbeat_at FROM lost)
         )
     FROM place
     WHERE w.id = place.id
