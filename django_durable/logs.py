@@ -226,6 +226,8 @@ def _describe_wait(wait: Wait) -> str:
     awaited += [f"event {key!r} of run {run}" for run, key in wait.events]
     if wait.runs:
         awaited.append(f"run {wait.runs[0]}" if len(wait.runs) == 1 else f"{len(wait.runs)} runs")
+    if wait.purpose:
+        awaited.append(wait.purpose)
     until = f" until {wait.until.isoformat(timespec='seconds')}" if wait.until else ""
     return f"waiting for {' or '.join(awaited)}{until}" if awaited else f"sleeping{until}"
 

@@ -90,6 +90,7 @@ class Wait(NamedTuple):
     events: tuple[tuple[str, str], ...] = ()  # (workflow id, key)
     runs: tuple[str, ...] = ()
     children_only: bool = False
+    purpose: str = ""  # for the log: what happens at `until`, unless that is a timeout or the end of sleep()
 
     @property
     def is_sleep(self) -> bool:
@@ -124,8 +125,11 @@ class Wait(NamedTuple):
     @classmethod
     def joined(cls, waits: Sequence[Wait]) -> Wait:
         """Combine the waits of concurrent branches into one that ends when the first of them ends."""
+        timers = [(wait.until, wait.purpose) for wait in waits if wait.until is not None]
+        until, purpose = min(timers, default=(None, ""))
         return cls(
-            until=min((wait.until for wait in waits if wait.until is not None), default=None),
+            until=until,
+            purpose=purpose,
             mailboxes=tuple(sorted({topic for wait in waits for topic in wait.mailboxes})),
             events=tuple(sorted({event for wait in waits for event in wait.events})),
             runs=tuple(sorted({run for wait in waits for run in wait.runs})),

@@ -16,7 +16,7 @@ from pathlib import Path
 import pytest
 from django.core.management import CommandError, call_command
 
-from django_durable import logs, step, workflow
+from django_durable import Status, logs, step, workflow
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -32,6 +32,7 @@ from django_durable.payloads.errors import describe
 from django_durable.worker.options import add_arguments, build_child_arguments, build_options, get_child_file
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.supervisor import ProcessSupervisor, build_command
+from tests.admin.runs import back_off, run_in
 
 BASE = {"verbosity": 1, "settings": None, "pythonpath": None}
 
@@ -229,6 +230,14 @@ def test_each_outcome_is_logged_in_one_line(lines, outcome, level, words):
     assert f"workflow: shop.fulfil w1 {words}" in line
     assert line.endswith("12 ms")
     assert "secret" not in line
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(("does", "awaited"), [(back_off, "the next attempt of step call_carrier")])
+def test_the_line_of_a_suspended_step_says_what_it_waits_for(lines, does, awaited):
+    stream = lines()
+    run_in(Status.WAITING, does=does)
+    assert f"suspended: waiting for {awaited} until " in stream.getvalue()
 
 
 def test_a_line_of_json_carries_its_facts(lines):

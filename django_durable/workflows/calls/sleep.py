@@ -44,7 +44,7 @@ def wait_for(
         suspends = context is not None and left > settings().suspend_after
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None
         suspension = expected._replace(until=wake_at) if suspends and expected is not None else None
-        found = Wait() if poll is None else poll(suspension)
+        found = (expected or Wait()) if poll is None else poll(suspension)
         if not isinstance(found, Wait):
             return found
         if left <= 0:
@@ -55,9 +55,9 @@ def wait_for(
             yield Pause(left if poll is None else min(POLL_BACKOFF.delay(attempt), left))
 
 
-def sleep_until(context: WorkflowContext, until: float) -> Operation:
+def sleep_until(context: WorkflowContext, until: float, purpose: str = "") -> Operation:
     """Wait until a Unix time on the database's clock."""
-    yield from wait_for(context, None, until)
+    yield from wait_for(context, None, until, Wait(purpose=purpose))
 
 
 def _count_seconds_left(context: WorkflowContext | None, until: float) -> float:

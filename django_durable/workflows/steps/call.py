@@ -224,14 +224,17 @@ class RecordedStepCall(StepCall):
             yield Pause(seconds)
             check_run(context)
         else:
-            yield from sleep_until(context, until)
+            yield from self._await_next_attempt(until)
 
     def _resume(self, state: dict[str, Any]) -> Operation:
         """Restore what `back_off` recorded, and wait for the rest of the delay."""
         self.failures = state.get("failures", len(state["errors"]))  # Older releases kept all errors instead.
         self._recorded_errors = tuple(state["errors"][-KEPT_ERRORS:])
         self.errors = [restore(record) for record in self._recorded_errors]
-        yield from sleep_until(self.context, state["until"])
+        yield from self._await_next_attempt(state["until"])
+
+    def _await_next_attempt(self, until: float) -> Operation:
+        return sleep_until(self.context, until, f"the next attempt of step {self.step.name}")
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         """Hand the checkpoint to the writer, and return the result as a replay would."""
