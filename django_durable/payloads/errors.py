@@ -324,9 +324,11 @@ def _format_traceback(error: BaseException) -> str:
     except Exception as fault:
         text = f"<no traceback: rendering it raised {type_name(type(fault))}>"
     recorded = vars(error).get(RECORDED_TRACEBACK)
-    return (
-        f"{recorded}\nThe recorded error was raised again:\n\n{text}" if isinstance(recorded, str) else text
-    )
+    if not isinstance(recorded, str):
+        return text
+    if error.__traceback__ is None and recorded.endswith(text):  # The package has only passed it on.
+        return recorded
+    return f"{recorded}\nThe recorded error was raised again:\n\n{text}"
 
 
 def _minimal_record(error: BaseException, fault: Exception) -> str:

@@ -440,6 +440,11 @@ def test_a_restored_error_that_fails_the_workflow_shows_where_it_first_came_from
     assert "raised again" in summary(second).traceback
 
 
+def test_a_restored_error_that_is_only_passed_on_keeps_its_traceback():
+    first = describe(caught(ValueError("why")))
+    assert summary(describe(restore(first))).traceback == summary(first).traceback
+
+
 @pytest.mark.parametrize(
     "text",
     [
