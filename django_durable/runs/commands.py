@@ -23,7 +23,7 @@ from typing import Any
 from django.db import IntegrityError
 
 from django_durable.core.options import Options
-from django_durable.core.states import TRANSITIONS, Status, sources
+from django_durable.core.states import LABELS, TRANSITIONS, Status, sources
 from django_durable.core.validators import LARGEST_INTEGER, check_identifier, check_integer
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
@@ -146,7 +146,8 @@ def explain_refusal(verb: str, workflow_id: str, using: str) -> Exception:
         return WorkflowNotFound(workflow_id)
     if run.status in sources(verb) and is_undone(run):
         return TransitionRefused(verb, workflow_id, run.status, BEING_UNDONE if verb == "delete" else UNDONE)
-    return TransitionRefused(verb, workflow_id, run.status)
+    reason = f"its status is {LABELS[Status(run.status)].lower()} ({run.status})"
+    return TransitionRefused(verb, workflow_id, run.status, reason)
 
 
 def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:

@@ -305,3 +305,14 @@ def test_show_takes_the_start_of_an_id_and_follows_a_parent_to_its_child(bill):
         command("show", "o")
     assert "Succeeded" in command("show", "ot")
     assert "Queue 'nowhere' does not exist" in command("show", "order-7")
+
+
+def test_a_refusal_names_the_status_as_the_list_does():
+    with pytest.raises(CommandError, match="succeeded"):
+        command("retry", run_in(Status.SUCCESS).pk)
+
+
+def test_a_dry_run_warns_that_resuming_runs_does_not_resume_their_queue():
+    run_in(Status.ENQUEUED)
+    control.pause("default")
+    assert "durable_queues resume" in command("resume", "--queue", "default", "--dry-run")

@@ -123,11 +123,14 @@ class Command(DurableCommand):
         count = sum(chosen.rows.using(alias).count() for alias in databases)
         if not count:
             reject_misspelt_names(options, using)
+        is_mistaken = verb == "resume" and self._warn_about_paused_queue(options["queue"] or [], using)
         if options["dry_run"]:
             self.stdout.write(f"{count:,} would be {done}")
             return
-        if count:
-            self._ask_first(verb, count, using, options)
+        if count and verb == "delete":
+            self.confirm(f"Permanently delete {pluralize(count, 'run')}, including the history?", options)
+        elif count and is_mistaken:
+            self.confirm(f"Resume {pluralize(count, 'run')}?", options)
         total, changed = len(chosen.ids) or count, 0
         with ProgressBar(total, self.stderr) as progress:
             for ids in chosen.batches():
@@ -140,16 +143,14 @@ class Command(DurableCommand):
                 raise CommandError(skipped)
             self.stderr.write(skipped, self.style.WARNING)
 
-    def _ask_first(self, verb: str, count: int, using: str, options: dict[str, Any]) -> None:
-        runs = pluralize(count, "run")
-        if verb == "delete":
-            self.confirm(f"Permanently delete {runs}, including the history?", options)
-        elif verb == "resume" and options["queue"]:
-            paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
-            if set(paused) & set(options["queue"]):
-                hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
-                self.stderr.write(hint, self.style.WARNING)
-                self.confirm(f"Resume {runs}?", options)
+    def _warn_about_paused_queue(self, queues: list[str], using: str) -> bool:
+        """Warn if one of the queues is paused, and return whether that is so."""
+        paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
+        is_paused = bool(queues) and not set(paused).isdisjoint(queues)
+        if is_paused:
+            hint = "This resumes runs, not the paused queue. For that, use `durable_queues resume`."
+            self.stderr.write(hint, self.style.WARNING)
+        return is_paused
 
     def _change_batch(self, verb: str, ids: list[str], options: dict[str, Any]) -> int:
         more = {"reason": options["reason"], "cascade": options["cascade"]} if verb == "cancel" else {}
