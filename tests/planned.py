@@ -328,6 +328,7 @@ SCHEDULES = {
 }
 ADMIN = {
     "select_recent_ends": Wanted({"whole": 3600, "seconds": 120, "most": 500}, 1000, sorts=True),
+    "select_open_retries": Wanted({"ids": IDS}, 200, sorts=True),
     "select_attention_counts": Wanted(
         {"topic": "message approval ", "after_topic": "message approval z", "event": "approval", "most": 100}
     ),

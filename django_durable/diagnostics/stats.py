@@ -7,15 +7,16 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import NamedTuple
 
-from django.db.models import Exists, F, OuterRef, Q, Subquery
+from django.db.models import BooleanField, F, Func, OuterRef, Q, Subquery
 from django.db.models.lookups import In
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
+from django_durable import sql
 from django_durable.core.states import PARKED, Status
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
-from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief, retrying_steps, why_queue_waits
+from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief, why_queue_waits
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 
@@ -40,12 +41,21 @@ INDEX_HINTS = {
 }
 
 
+class IsRetryingStep(Func):
+    """Whether the run with this id has a step that has failed and does not have an outcome yet."""
+
+    template = (
+        "EXISTS (SELECT FROM durable_step_output AS s "
+        f"WHERE s.workflow_id = %(expressions)s AND {sql.load_fragment('is_open_retry')})"
+    )
+    output_field = BooleanField()
+
+
 def has_status(status: str) -> Q:
     """Build a filter for the runs that have a status or a label."""
     if status == RETRYING:
-        in_step = Exists(retrying_steps().filter(workflow_id=OuterRef("pk")))
         begun = has_status(Status.PENDING) | has_status(Status.WAITING) & Q(wake_at__isnull=False)
-        return Q(status=Status.DELAYED, attempt__gt=0) | begun & Q(in_step)
+        return Q(status=Status.DELAYED, attempt__gt=0) | begun & Q(IsRetryingStep("pk"))
     if status == TIMED_OUT:
         return Q(status=Status.CANCELLED, deadline__lte=F("completed_at"))
     if status == WITHOUT_CODE:

@@ -23,7 +23,7 @@ from django_durable.conf import settings
 from django_durable.core.durations import in_words
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
-from django_durable.database.statements import ClockTimestamp, aware
+from django_durable.database.statements import ClockTimestamp, aware, text_array
 from django_durable.diagnostics.limits import FullLimits, explain_waiting_steps
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.exceptions import WorkflowNotFound
@@ -44,7 +44,11 @@ SLOTS = 100
 MOST_AHEAD = 10_000  # the maximum number of runs to count ahead of a queued run
 MOST_LEFT = 10_000  # the maximum number of rows that `count_stranded_runs` reads
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
-NOT_READ = ("input", "output", "attributes", "headers")
+EXPLAINING_FIELDS = (
+    *("name", "status", "queue", "partition_key", "limit_key", "app_version", "executor", "error"),
+    *("seq", "rank", "line", "attempt", "max_attempts"),
+    *("delay_until", "expires_at", "wake_at", "wait_topic", "wait_topics"),
+)
 
 
 def why_delayed(run: Any) -> Reason:
@@ -77,12 +81,6 @@ def why_held(run: Any, using: str) -> Reason:
         return Reason(cause=Cause.DELAYED, text=_("Due, and waiting for a worker to queue it."))
     text = _("Waiting for its turn. Run %(id)s goes first.") % {"id": first}
     return Reason(cause=Cause.TURN, text=text, runs=(first,), limit_key=run.limit_key)
-
-
-def retrying_steps() -> QuerySet[Any]:
-    """Return the retry records of steps that have failed and do not have an outcome yet."""
-    outcome = StepOutput.objects.filter(workflow_id=OuterRef("workflow_id"), step=-OuterRef("step"))
-    return StepOutput.objects.filter(~Exists(outcome), step__lt=0, name="durable.retries")
 
 
 def why_retrying(run: Any, record: str | None) -> Reason:
@@ -250,6 +248,7 @@ class WhyWaiting:
     def __init__(self, runs: Sequence[Any], using: str, *, in_brief: bool = False, depth: int = 0) -> None:
         """Prepare to explain the runs. `in_brief` omits queue positions and the reasons of awaited runs."""
         self.runs = [run for run in runs if run.status not in FINAL]
+        self._begun = [run.pk for run in runs if run.status in BEGUN]
         self.using = using
         self.in_brief = in_brief
         self.depth = depth
@@ -272,25 +271,23 @@ class WhyWaiting:
     @cached_property
     def retries(self) -> dict[str, str | None]:
         """The latest retry record of each run that is retrying a step, by the id of the run."""
-        begun = [run.pk for run in self.runs if run.status in BEGUN]
-        if not begun:
-            return {}
-        records = retrying_steps().using(self.using).filter(workflow_id__in=begun).order_by("completed_at")
-        return dict(records.values_list("workflow_id", "output"))
+        return dict(statements.fetch("select_open_retries", {"ids": text_array(self._begun)}, self.using))
 
     @cached_property
     def waiting_steps(self) -> dict[str, list[Reason]]:
         """Why steps wait for their limit keys, by the id of the run."""
-        return explain_waiting_steps([run.pk for run in self.runs if run.status in BEGUN], self.using)
+        return explain_waiting_steps(self._begun, self.using)
+
+    def _explain_steps(self, run: Any) -> list[Reason]:
+        retrying = [why_retrying(run, self.retries[run.pk])] if run.pk in self.retries else []
+        return retrying + self.waiting_steps.get(run.pk, [])
 
     def _reasons(self, run: Any) -> Iterator[Reason]:
-        of_steps = [why_retrying(run, self.retries[run.pk])] if run.pk in self.retries else []
-        of_steps += self.waiting_steps.get(run.pk, [])
         if run.status == Status.PENDING:
             silent = check_worker(run, self.workers)
             if silent is not None:
                 yield silent
-            yield from of_steps
+            yield from self._explain_steps(run)
             return
         obstacles = list(self._obstacles(run))
         yield from obstacles
@@ -301,6 +298,7 @@ class WhyWaiting:
         elif run.status == Status.DELAYED:
             yield why_delayed(run)
         else:
+            of_steps = self._explain_steps(run)
             yield from of_steps
             wait = self._add_cause(why_suspended(run, self.using))
             if wait.cause == Cause.SLEEPING and not (of_steps or self.in_brief):
@@ -403,5 +401,5 @@ def _explain_position(queue: str, count: int, since: str) -> Reason:
 
 
 def _readable(runs: QuerySet[Any]) -> QuerySet[Any]:
-    readable: QuerySet[Any] = runs.defer(*NOT_READ).annotate(clock=ClockTimestamp())
+    readable: QuerySet[Any] = runs.only(*EXPLAINING_FIELDS).annotate(clock=ClockTimestamp())
     return readable
