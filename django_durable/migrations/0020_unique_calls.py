@@ -34,5 +34,13 @@ class Migration(migrations.Migration):
                 name="durable_failed_cause",
             ),
         ),
+        AddIndexBesideWrites(
+            model_name="workflowstatus",
+            index=models.Index(
+                fields=["-completed_at", "-id"],
+                condition=models.Q(deadline__lte=models.F("completed_at"), status="CANCELLED"),
+                name="durable_timed_out",
+            ),
+        ),
         RemoveIndexConcurrently(model_name="workflowstatus", name="durable_failed_alike"),
     ]

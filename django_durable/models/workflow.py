@@ -330,6 +330,11 @@ INDEXES = [
         name="durable_failed_cause",
     ),
     models.Index(
+        fields=["-completed_at", "-id"],
+        condition=Q(status=Status.CANCELLED, deadline__lte=models.F("completed_at")),
+        name="durable_timed_out",
+    ),
+    models.Index(
         fields=["partition_key", "-created_at", "-id"],
         condition=Q(partition_key__isnull=False),
         name="durable_partition",

@@ -11,6 +11,7 @@ from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from django_durable import Status, sql
+from django_durable.admin.runs import changelist
 from django_durable.admin.runs import filters as filters_module
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.errors import describe
@@ -162,3 +163,15 @@ class TestFewRunsOfAQueueOrWorkflow:
     def test_an_invalid_since_parameter_finds_no_runs(self, admin_client, since):
         WorkflowFactory(queue="rare")
         assert self.rows(admin_client, queue="rare", since=since)[0] == []
+
+    def test_runs_that_timed_out_are_found_and_counted_behind_many_cancelled_runs(
+        self, admin_client, monkeypatch
+    ):
+        monkeypatch.setattr(filters_module, "MOST_SEARCHED", 2)
+        monkeypatch.setattr(changelist, "MOST_ROWS", 2)
+        past = timezone.now() - timedelta(days=9)
+        self.old(10, id="late", status=Status.CANCELLED, deadline=past, completed_at=past)
+        WorkflowFactory.create_batch(4, status=Status.CANCELLED)
+        shown, response = self.rows(admin_client, status="timed_out")
+        counts = {str(tab.label): str(tab.runs) for tab in response.context["cl"].tabs}
+        assert (shown, counts["Timed out"], counts["Cancelled"]) == (["late"], "1", "2+")

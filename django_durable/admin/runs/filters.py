@@ -338,7 +338,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     """Return a lower bound for `created_at` if these filters would otherwise scan too many ended runs."""
     status, (kind, _colon, text) = filters.get("status"), filters.get("q", "").partition(":")
     error = text if kind == "error" else filters.get("error")
-    slow = (filters.keys() | {kind, status}) & {*SCANNED, "version", TIMED_OUT}
+    slow = (filters.keys() | {kind}) & {*SCANNED, "version"}
     if error and ":" not in error and slow <= {"error", *CHEAP}:
         return None  # The cause has an index, so a retry of all runs with one error leaves none out.
     is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute")
@@ -347,7 +347,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
         return None
     indexed = {name: filters[name] for name in filters.keys() & {"created", *END_FILTERS, *RANGE_FILTERS}}
     if status in BY_END or "error" in slow:
-        indexed["status"] = Status.CANCELLED if status == TIMED_OUT else status or Status.ERROR
+        indexed["status"] = status or Status.ERROR
     rows = ChosenRuns(indexed, at).of_these(WorkflowStatus.objects.using(using))
     rows = rows.order_by("-completed_at" if indexed.keys() & END_FILTERS else "-created_at")
     most = MOST_SCANNED if slow <= CHEAP else MOST_SEARCHED

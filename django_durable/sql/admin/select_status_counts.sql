@@ -1,7 +1,7 @@
 -- Count the runs of each status and label. At most `most` runs of each status are examined.
 -- diagnostics/stats has the same conditions as filters for the ORM.
 --   rides on   durable_line, durable_owned, durable_wake, durable_wake_into_line, durable_due, durable_settled,
---              durable_failed, durable_step_output_pkey
+--              durable_failed, durable_timed_out, durable_step_output_pkey
 --   locks      nothing
 --   returns    status or label, count, whether there are runs that were not examined
 WITH begun AS MATERIALIZED (
@@ -23,9 +23,7 @@ WITH begun AS MATERIALIZED (
     -- One scan for an array of ids is much faster than a lookup for each run.
     SELECT count(DISTINCT s.workflow_id) AS retrying
     FROM durable_step_output AS s
-    WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry))
-        AND s.step < 0 AND s.name = 'durable.retries'
-        AND (SELECT true FROM durable_step_output AS ended WHERE ended.workflow_id = s.workflow_id AND ended.step = -s.step) IS NULL
+    WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry)) AND {{is_open_retry}}
 ), of_delayed AS (
     SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
         count(*) FILTER (
@@ -36,11 +34,16 @@ WITH begun AS MATERIALIZED (
         WHERE w.status = 'DELAYED' ORDER BY w.delay_until LIMIT %(most)s
     ) AS w
 ), of_cancelled AS (
-    SELECT count(*) AS total, count(*) FILTER (WHERE cancelled.deadline <= cancelled.completed_at) AS timed_out
+    SELECT count(*) AS total
     FROM (
-        SELECT w.deadline, w.completed_at FROM durable_workflow_status AS w
-        WHERE w.status = 'CANCELLED' ORDER BY w.completed_at DESC LIMIT %(most)s
+        SELECT FROM durable_workflow_status AS w WHERE w.status = 'CANCELLED' ORDER BY w.completed_at DESC LIMIT %(most)s
     ) AS cancelled
+), of_timed_out AS (
+    SELECT count(*) AS total
+    FROM (
+        SELECT FROM durable_workflow_status AS w
+        WHERE w.status = 'CANCELLED' AND w.deadline <= w.completed_at ORDER BY w.completed_at DESC LIMIT %(most)s
+    ) AS timed_out
 ), of_finished AS (
     -- Successful runs have no index of their own, so they are what is left of twice as many finished runs.
     SELECT count(*) AS total, min(finished.completed_at) AS since
@@ -71,7 +74,7 @@ WITH begun AS MATERIALIZED (
     ) AS parked
 )
 SELECT counts.label, counts.total, counts.examined >= %(most)s
-FROM of_begun, of_steps, of_delayed, of_cancelled, of_finished, of_unsuccessful, of_queued, of_failed, of_parked,
+FROM of_begun, of_steps, of_delayed, of_cancelled, of_timed_out, of_finished, of_unsuccessful, of_queued, of_failed, of_parked,
 LATERAL (
     VALUES ('ENQUEUED', of_queued.total, of_queued.total),
         ('PENDING', of_begun.running, of_begun.running),
@@ -82,6 +85,6 @@ LATERAL (
         ('SUCCESS', greatest(of_finished.total - of_unsuccessful.total, 0), of_finished.total / 2),
         ('ERROR', of_failed.total, of_failed.total),
         ('CANCELLED', of_cancelled.total, of_cancelled.total),
-        ('timed_out', of_cancelled.timed_out, of_cancelled.total),
+        ('timed_out', of_timed_out.total, of_timed_out.total),
         ('MAX_RECOVERY_ATTEMPTS_EXCEEDED', of_parked.total, of_parked.total)
 ) AS counts (label, total, examined)
