@@ -9,7 +9,7 @@ from datetime import datetime, timedelta
 from functools import cache, wraps
 from typing import Any
 from urllib.parse import quote as percent_encode
-from urllib.parse import urlencode
+from urllib.parse import quote_plus
 
 from django import forms
 from django.contrib.admin.utils import quote
@@ -252,13 +252,15 @@ class Links:
     def __init__(self, site: str) -> None:
         self.site = site
         self._routes: dict[tuple[str, str], list[str]] = {}
+        self._encode = cache(quote_plus)  # A page has hundreds of links, which share most of their values.
 
     def to(self, model: str, *keys: object, page: str = "", **query: object) -> str:
         """Return the URL of a change list, or of a row if a key is given. `query` adds query parameters."""
         address = self.build_path(model, page or ("change" if keys else "changelist"), *keys)
         if alias := routing.pinned():
             query = {**query, DATABASE: alias}
-        return f"{address}?{urlencode(query)}" if query else address
+        pairs = [f"{name}={self._encode(str(value))}" for name, value in query.items()]
+        return f"{address}?{'&'.join(pairs)}" if pairs else address
 
     def build_path(self, model: str, page: str, *keys: object) -> str:
         """Return the path of a page. Each route is reversed only once, with placeholders for its keys."""

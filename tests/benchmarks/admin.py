@@ -184,6 +184,7 @@ def _fill(count: int) -> None:
             cursor.execute(definition)
         cursor.execute("VACUUM ANALYZE durable_workflow_status")
         cursor.execute("VACUUM ANALYZE durable_step_output")
+        cursor.execute("CHECKPOINT")  # Otherwise, the rows are written to disk while the pages are timed.
 
 
 def _milliseconds(client: Client, address: str) -> float:

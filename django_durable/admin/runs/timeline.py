@@ -7,8 +7,9 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
-from django.utils.html import format_html, format_html_join
 from django.utils.safestring import SafeString
+
+from django_durable.admin.display import fill_html
 
 FULL_WIDTH = 1000.0
 HEIGHT = 12
@@ -18,6 +19,7 @@ SHORT = timedelta(seconds=2)
 WORK_SHARE = 0.7  # the fraction of the width that work may take if idle periods are shortened
 
 BUSY = frozenset({"work", "bad", "open"})
+RECTANGLE = '<rect class="durable-timeline-{}" x="{}" width="{}" y="{}" height="{}"></rect>'
 
 
 class TimeRange(NamedTuple):
@@ -92,13 +94,12 @@ def draw_timeline(scale: TimeScale, bars: Iterable[TimelineBar]) -> SafeString:
         left = scale.locate(bar.begin)
         width = max(scale.locate(bar.end) - left, MIN_BAR_WIDTH)
         top, height = (0, HEIGHT) if bar.is_busy else (4, 4)
-        shapes.append((bar.kind, f"{min(left, FULL_WIDTH - width):.1f}", f"{width:.1f}", top, height))
-    return format_html(
+        left = min(left, FULL_WIDTH - width)
+        shapes.append(fill_html(RECTANGLE, bar.kind, f"{left:.1f}", f"{width:.1f}", top, height))
+    return fill_html(
         '<svg class="durable-timeline" viewBox="0 0 {} {}" preserveAspectRatio="none" aria-hidden="true">'
         "{}</svg>",
         f"{FULL_WIDTH:.0f}",
         HEIGHT,
-        format_html_join(
-            "", '<rect class="durable-timeline-{}" x="{}" width="{}" y="{}" height="{}"></rect>', shapes
-        ),
+        SafeString("".join(shapes)),
     )

@@ -5,7 +5,9 @@
 SELECT binned.queue, round(date_part('epoch', statement_timestamp() - binned.since) / %(seconds)s)::int - 1,
     binned.total, binned.failed
 FROM (
-    SELECT ended.queue, date_bin(make_interval(secs => %(seconds)s), ended.completed_at, statement_timestamp()) AS since,
+    -- As subqueries, the length and the origin of the buckets are computed once, and not for each run.
+    SELECT ended.queue,
+        date_bin((SELECT make_interval(secs => %(seconds)s)), ended.completed_at, (SELECT statement_timestamp())) AS since,
         count(*) AS total, count(*) FILTER (WHERE ended.status = 'ERROR') AS failed
     FROM (
         SELECT w.queue, w.status, w.completed_at
