@@ -9,7 +9,7 @@ import pytest
 from django.contrib.auth.models import Permission, User
 
 from django_durable import Status, workflow
-from tests.admin.runs import altered, run_in
+from tests.admin.runs import altered, back_off, call_step, run_in
 from tests.factories import QueueFactory
 
 pytestmark = pytest.mark.django_db
@@ -120,3 +120,26 @@ def test_a_time_range_is_read_in_the_current_zone_and_applies_to_bulk_commands(a
     assert find(admin_client, ended_after="soon") == find(admin_client, ended_after="0001-01-01T00:00") == []
     admin_client.post(admin_client.get(f"{LIST}ask/retry/", outage).context["address"])
     assert find(admin_client, status="ENQUEUED") == ["05", "39"]
+
+
+@pytest.mark.parametrize(
+    ("term", "found"),
+    [
+        ("ConnectionError", ["carrier", "whole"]),
+        ("call_carrier", ["carrier"]),
+        ("KeyError", ["other"]),
+        ("Error", ["whole"]),  # Text is searched in the error of a run, but not in those of its steps.
+        ("(\\", []),
+    ],
+)
+def test_retrying_runs_are_found_by_their_step_and_their_error(admin_client, term, found):
+    def fail_twice():
+        call_step("earlier", raised=ConnectionError(), max_attempts=2, interval=0)
+        call_step("look_up", raised=KeyError(), max_attempts=2, interval=1800)
+
+    run_in(Status.WAITING, id="carrier", does=back_off)
+    run_in(Status.WAITING, id="other", does=fail_twice)
+    failed = run_in(Status.ERROR, raised=ConnectionError())
+    altered(run_in(Status.DELAYED, id="whole"), attempt=1, max_attempts=2, error=failed.error)
+    runs = admin_client.get(LIST, {"q": term, "status": "retrying"}).context["cl"].result_list
+    assert sorted(run.pk for run in runs) == found

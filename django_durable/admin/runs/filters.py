@@ -29,12 +29,13 @@ from django_durable.diagnostics.payloads import list_parameters
 from django_durable.diagnostics.reasons import format_error_type, format_time
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, has_status
 from django_durable.exceptions import InvalidOption
-from django_durable.models import Event, Message, Queue, WorkflowStatus
+from django_durable.models import Event, Message, Queue, StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
+from django_durable.workflows.history import RETRIES
 
 # In all common collations, this character sorts after any that may follow a prefix in an id.
 LAST_LETTER = "\u9fa5"
@@ -189,6 +190,21 @@ def _has_error(name: str) -> Q:
     return stored if name == RETRIES_EXHAUSTED else cause & stored  # Only the cause has an index.
 
 
+def _is_retrying(name: str) -> Q:
+    """Match the runs that are retrying a step with this name, or after an error of this class."""
+    # A retry record holds each error as a JSON string, in which the quotes are escaped.
+    error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{re.escape(name)}\\"'
+    outcome = StepOutput.objects.filter(workflow_id=OuterRef("workflow_id"), step=-OuterRef("step"))
+    records = StepOutput.objects.filter(
+        Q(output__regex=error) | Q(output__contains=f'"step": {json.dumps(name)}'),
+        ~Exists(outcome),
+        workflow_id=OuterRef("pk"),
+        step__lt=0,
+        name=RETRIES,
+    )
+    return Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED) | Q(Exists(records))
+
+
 def _has_argument(name: str, value: str) -> Q:
     """Match an argument with a scalar value, whether it was passed by name or by position."""
     value = value.strip("'\"")
@@ -316,6 +332,10 @@ class ChosenRuns:
         for name, value in self.filters.items():
             known = statements.is_storable(value)
             condition = FILTERS[name].condition(value, self.at, rows.db) if known else None
+            if name == "q" and known and self.filters.get("status") == RETRYING:
+                kind, _colon, text = value.partition(":")
+                if kind in ("error", "contains", "text") and text.strip():
+                    condition = Q(condition) | _is_retrying(text.strip())
             rows = rows.none() if condition is None else rows.filter(condition)
         return rows
 
