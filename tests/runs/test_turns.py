@@ -18,6 +18,7 @@ from django_durable.signals import transition
 from django_durable.testing import assert_survives, drain, eager, shift
 from django_durable.testing.assertions import UNFINISHED
 from django_durable.worker.services.maintenance import MaintenanceTimer
+from django_durable.workflows.runtime.context import step_number
 from tests.races.executions import end, owner, recover
 from tests.testapp.workflows import echo, two_steps
 from tests.worker_jobs import claim_ready, free_slot
@@ -479,26 +480,53 @@ def test_options_that_cannot_work_are_rejected(call, message):
     assert not WorkflowStatus.objects.exists()
 
 
-@pytest.mark.parametrize("child", [ordered, follow])
+@pytest.mark.parametrize("place", ["body", "step"])
+@pytest.mark.parametrize(
+    ("own", "child"),
+    [
+        (ordered, ordered),
+        (follow, follow),
+        # This run takes turns only from the moment that it is followed.
+        (echo.using(deduplication_id="d"), follow),
+        (echo.using(deduplication_id="d"), replace),
+    ],
+)
 @pytest.mark.parametrize(
     "wait",
     [
-        lambda child: child(),
-        lambda child: child.enqueue().result(),
-        lambda child: gather(echo.enqueue(), child.enqueue()),
+        lambda child: child.enqueue().result() if step_number() else child(),
+        lambda child: child.enqueue().result(timeout=5),
+        lambda child: gather("ended", child.enqueue()),
         lambda child: wait_first(child.enqueue()),
     ],
 )
-def test_waiting_for_a_run_behind_oneself_is_an_error(child, wait):
+def test_waiting_for_a_run_behind_oneself_is_an_error(own, child, wait, place):
     @workflow(name="test.blocks_itself")
     def parent():
-        return wait(child)
+        return step(name="waits")(lambda: wait(child))() if place == "step" else wait(child)
 
-    options = {name: getattr(child.options, name) for name in ("limit_key", "ordered", "deduplication_id")}
-    run = parent.using(**options, on_duplicate=child.options.on_duplicate).enqueue()
+    echo.using(id="ended").enqueue()
+    drain()
+    options = {name: getattr(own.options, name) for name in ("limit_key", "ordered", "deduplication_id")}
+    run = parent.using(**options, on_duplicate=own.options.on_duplicate).enqueue()
     drain()
     with pytest.raises(InvalidOption, match="forever"):
-        run.result()
+        run.result(timeout=0)
+
+
+def test_an_async_step_cannot_wait_for_a_run_behind_its_own():
+    @step
+    async def waits():
+        return await (await follow.aenqueue()).aresult()
+
+    @workflow(name="test.blocks_itself")
+    async def parent():
+        return await waits()
+
+    run = parent.using(deduplication_id="d").enqueue()
+    drain()
+    with pytest.raises(InvalidOption, match="forever"):
+        run.result(timeout=0)
 
 
 def test_the_error_of_such_a_wait_is_replayed_and_other_waits_work():

@@ -96,6 +96,8 @@ def enqueue_unrecorded(
     given, context = enqueue_runs.encoded(name, call), enclosing_workflow()
     insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
     caller = None if context is None else context.run.id
+    if context is not None and options.follows_or_replaces:
+        context.may_be_followed = True
     return guarded(
         lambda: resolve_duplicate(insert, name, options, given, headers=headers, caller=caller),
         own_row_first=not options.follows_or_replaces,
@@ -116,6 +118,8 @@ def enqueue_from_body(
     It is a child, unless it follows: such a run stands in for many callers, so it must not end with one.
     """
     given, run = enqueue_runs.encoded(name, call), context.run
+    if options.follows_or_replaces:
+        context.may_be_followed = True
     if options.on_duplicate == "follow":
         kept["using"] = routing.for_enqueue(options.queue, from_body=True)
         insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)

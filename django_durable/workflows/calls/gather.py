@@ -38,7 +38,7 @@ from django_durable.workflows.calls.results import (
 )
 from django_durable.workflows.calls.sleep import wait_for
 from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current
+from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
 
 WAIT_FIRST = "durable.wait_first"
 HANDLES = "handles or ids of runs, not their results"
@@ -156,6 +156,8 @@ def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:
 
 
 def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
+    if len(behind := find_runs_behind(enclosing_workflow(), [run.id for run in runs])) == len(runs):
+        raise behind[runs[0].id]
     groups = by_database(runs)
 
     def poll(_: Wait | None) -> Handle | Wait:
@@ -170,18 +172,19 @@ def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
     located = [RunAddress(run.id, using) for run, using in zip(runs, find_databases(runs), strict=True)]
-    groups = by_database(located)
+    behind = find_runs_behind(enclosing_workflow(), [run.id for run in runs])
+    groups = by_database([run for run in located if run.id not in behind])
 
     def poll(_: Wait | None) -> list[RunResult | None] | Wait:
         found = {using: read_results(ids, using) for using, ids in groups.items()}
         for using, ids in () if return_exceptions else groups.items():
             check_found(ids, found[using], HINT)
-        results = [found[run.using or ""].get(run.id) for run in located]
+        results = [found.get(run.using or "", {}).get(run.id) for run in located]
         return results if all(run is None or run.has_ended for run in results) else _keep_waiting(groups)
 
     results = yield from wait_for(None, poll, None)
     values = [
-        Raised(WorkflowNotFound(run.id, HINT)) if result is None else result.outcome()
+        Raised(behind.get(run.id) or WorkflowNotFound(run.id, HINT)) if result is None else result.outcome()
         for run, result in zip(located, results, strict=True)
     ]
     return _all(values, return_exceptions)

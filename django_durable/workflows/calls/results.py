@@ -37,7 +37,7 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.calls.base import explained, read_in_batch
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, required
+from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, required
 
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
@@ -118,14 +118,19 @@ def check_not_own_run(context: WorkflowContext, ids: Sequence[str], call: str) -
         )
 
 
-def find_runs_behind(context: WorkflowContext, ids: Sequence[str]) -> dict[str, InvalidOption]:
-    """Find the runs that wait for their turn behind the body's own run. Return an error for each, by id."""
+def find_runs_behind(context: WorkflowContext | None, ids: Sequence[str]) -> dict[str, InvalidOption]:
+    """Find the runs that wait for their turn behind the caller's run. Return an error for each, by id."""
+    if context is None:
+        return {}
+    # The headers are those of the claim. An ordinary run gets its turn later, when another one follows it.
     headers = context.run.headers
-    if TURN_HEADER not in headers or (key := json.loads(headers).get(TURN_HEADER)) is None:
+    if not (context.may_be_followed or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))):
         return {}
     context.await_children()
-    places = Turn.objects.using(context.using).filter(
-        key=key, state="waiting", workflow_id__in=list(filter(statements.is_storable, ids))
+    turns = Turn.objects.using(context.using)
+    own_key = turns.filter(workflow_id=context.run.id, state="current").values("key")
+    places = turns.filter(
+        key__in=own_key, state="waiting", workflow_id__in=list(filter(statements.is_storable, ids))
     )
     behind = retry_on_outage(lambda: list(places.values_list("workflow_id", flat=True)), context.using)
     return {run: InvalidOption(BEHIND % run) for run in behind}
@@ -147,6 +152,8 @@ def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: fl
 
     `using` returns the run's database. It may run a query, so it isn't called until the operation is driven.
     """
+    if behind := find_runs_behind(enclosing_workflow(), [workflow_id]):
+        raise behind[workflow_id]
     explain_at = time.monotonic() + SILENT_FOR
 
     def poll(_: Wait | None) -> RunResult | Wait:

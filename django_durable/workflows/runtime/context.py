@@ -214,6 +214,7 @@ class WorkflowContext:
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
     stopping: threading.Event | None = None  # is set once the worker shuts down
     batches_children: bool = True  # False once a batch has rejected children of this run
+    may_be_followed: bool = False  # whether it has followed or replaced a deduplication id, perhaps its own
 
     @cached_property
     def lost_connections(self) -> UserCodeRetryState:
