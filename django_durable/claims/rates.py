@@ -10,7 +10,7 @@ because a run was cancelled. So a changed limit needs to wake only the first wai
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Collection, Mapping, Sequence
 from typing import NamedTuple
 
 from django_durable.core.run import Fence
@@ -36,6 +36,7 @@ MOST_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a re
 FAR_BACK_DELAY = 2.0  # the least seconds until such a waiter asks again, unless it is moved up
 TIE_BREAK = 0.00001
 LEAST_GAIN = 0.05  # A waiter is moved up only if it gains this many seconds.
+READ_LIMIT = ("lock_limit_for_step", "select_limits_of_keys")
 
 
 class StartRequest(NamedTuple):
@@ -83,7 +84,7 @@ def take_start(request: StartRequest, using: str) -> Answer:
     Raise InvalidLimit if the rate could never allow its cost.
     """
     params = {**request._asdict(), "keys": text_array([request.key]), "most": MOST_SCHEDULED}
-    reads = ("lock_limit_for_step", "select_limits_of_keys", "select_first_waiters")
+    reads = (*READ_LIMIT, "select_first_waiters")
     with bounded_transaction(using):
         _, (row,), waiters = statements.fetch_all([(name, params) for name in reads], using)
         limit = KeyLimit(*row)
@@ -96,10 +97,7 @@ def take_start(request: StartRequest, using: str) -> Answer:
         dues = {call: time + TIE_BREAK * index for index, (call, time) in enumerate(times.items())}
         earlier = {call: dues[call] for call, _, due in waiters if dues[call] < due - LEAST_GAIN}
         earlier.pop(request.call, None)
-        if earlier:
-            moved = {"calls": text_array(earlier), "dues": list(earlier.values())}
-            if statements.fetch("update_waiters_earlier", moved, using):
-                notify_workers(using)
+        _move_up(earlier, using)
         due, is_far_back = dues[request.call], len(costs) > MOST_SCHEDULED
         if times[request.call] > limit.now or (is_far_back and limit.rate is not None):
             params |= {"due": due, "gap": None}
@@ -114,6 +112,25 @@ def take_start(request: StartRequest, using: str) -> Answer:
         if writes:
             statements.send(writes, using)
         return Answer(None, limit)
+
+
+def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
+    """Wake the suspended run of these waiters, unless the key's rate and hold are still as they were `seen`.
+
+    The lock makes this wait for a change that has not committed yet.
+    """
+    params = {"key": key, "keys": text_array([key])}
+    with bounded_transaction(using):
+        _, (row,) = statements.fetch_all([(name, params) for name in READ_LIMIT], using)
+        limit = KeyLimit(*row)
+        if any((each.rate, each.held_until) != (limit.rate, limit.held_until) for each in seen):
+            _move_up(dict.fromkeys(calls, limit.now), using)
+
+
+def _move_up(dues: Mapping[str, float], using: str) -> None:
+    params = {"calls": text_array(dues), "dues": list(dues.values())}
+    if dues and statements.fetch("update_waiters_earlier", params, using):
+        notify_workers(using)
 
 
 def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:

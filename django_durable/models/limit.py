@@ -202,9 +202,12 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 
     def lift(self, key: str) -> bool:
         """End the hold on a key, and return whether it was on hold."""
-        using = self.here.db
-        hold = LimitHold.objects.using(using).filter(pk=check_identifier("limit key", key))
-        if not hold.filter(until__gt=ClockTimestamp()).delete()[0]:
+        key, using = check_identifier("limit key", key), self.here.db
+        hold = LimitHold.objects.using(using).filter(pk=key, until__gt=ClockTimestamp())
+        if connections[using].in_atomic_block:
+            # Lock the limit before the hold, as steps do, or a later set() could deadlock with one of them.
+            list(Limit.objects.using(using).filter(pk__in=hold).select_for_update(no_key=True))
+        if not hold.delete()[0]:
             return False
         _wake_waiters([key], using)
         notify_workers(using)

@@ -59,6 +59,7 @@ from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.guards import warn_once
+from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
 
 DEADLINE = "deadline"
 SNOOZED_AFTER_REPLAY = (
@@ -121,10 +122,11 @@ def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:
     """Suspend the run. Return None if its wait turns out to be over."""
     wait = suspended.wait
     mark_suspended(context)
-    if wait.is_sleep:
+    if wait.is_sleep and not get_waiting_calls(context):
         return Waiting(wait)
     if not (suspended.is_written or context.commit(Ending(context.fence, Waiting(wait)))):
         return None
+    recheck_limits(context)
     retry_on_outage(lambda: warn_about_starvation(context.run, wait.runs, context.using), context.using)
     return Waiting(wait, is_written=True)
 

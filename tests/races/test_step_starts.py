@@ -6,8 +6,11 @@ from contextlib import closing
 
 import pytest
 
+from django_durable import step, workflow
 from django_durable.claims.rates import StartRequest, take_start
 from django_durable.models import Limit, RateStart
+from django_durable.testing import drain
+from django_durable.workflows.steps import limits
 from tests.factories import QueueFactory
 from tests.queue_world import HERE
 from tests.race import LONGEST, Side
@@ -46,3 +49,34 @@ def test_a_claim_leaves_the_key_to_a_step_that_is_taking_a_start(sides):
     claims = claim()
     first.commit()
     assert (ids(claims), claims.peer_at_work, ids(claim())) == ([], True, [])
+
+
+def test_a_hold_that_is_lifted_in_an_open_transaction_wakes_a_run_that_suspends_meanwhile(race, monkeypatch):
+    call = step(name="call", limit_key="k")(lambda: None)
+    run = workflow(name="test.held")(lambda: call()).enqueue()
+    Limit.objects.hold("k", 3600)
+    lifter = race.side()
+    lifter.begin()
+
+    def lift_afterwards(request, using):
+        answer = take_start(request, using)
+        lifter.do(Limit.objects.lift, "k")
+        return answer
+
+    monkeypatch.setattr(limits, "take_start", lift_afterwards)
+    drained = race.blocked(drain)
+    assert run.status == "WAITING"
+    lifter.commit()
+    drained.result(LONGEST)
+    assert run.status == "SUCCESS"
+
+
+def test_a_step_does_not_deadlock_with_a_transaction_that_lifts_a_hold_and_sets_the_limit(sides):
+    first, second = sides
+    Limit.objects.hold("k:1", 3600)
+    first.begin()
+    first.do(Limit.objects.lift, "k:1")
+    due = second.blocked(ask, "step")
+    first.do(Limit.objects.set, "k:1", max_starts=2, per=3600)
+    first.commit()
+    assert due.result(LONGEST) is None

@@ -170,6 +170,27 @@ def test_a_raised_limit_moves_the_waiters_up(charge, calls, change):
     assert sorted(calls) == list(range(12))
 
 
+@pytest.mark.parametrize("change", ["lift", "clear", "set"])
+def test_a_change_between_the_request_and_the_suspension_wakes_the_run(any_charge, monkeypatch, change):
+    if change == "lift":
+        Limit.objects.hold("stripe", HOUR)
+    else:
+        Limit.objects.set("stripe", max_starts=1, per=HOUR)
+        any_charge.enqueue(0)
+        drain()
+
+    def change_afterwards(request, using):
+        answer = rates.take_start(request, using)
+        if answer.due is not None:
+            getattr(Limit.objects, change)("stripe", **({"max_starts": 2} if change == "set" else {}))
+        return answer
+
+    monkeypatch.setattr(limits, "take_start", change_afterwards)
+    run = any_charge.enqueue(1)
+    drain()
+    assert run.status == Status.SUCCESS
+
+
 def test_a_cancelled_run_leaves_its_turn_to_the_next(charge, calls):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     runs = [charge.enqueue(order) for order in range(4)]

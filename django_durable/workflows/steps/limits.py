@@ -17,14 +17,14 @@ from weakref import WeakKeyDictionary, WeakValueDictionary
 
 from django.db import connections, transaction
 
-from django_durable.claims.rates import Answer, StartRequest, take_start
+from django_durable.claims.rates import Answer, StartRequest, take_start, wake_if_changed
 from django_durable.conf import settings
 from django_durable.core.run import Wait
 from django_durable.database import routing
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import aware
 from django_durable.exceptions import DeadlinePassed, InsideTransaction, Superseded
-from django_durable.models.limit import RateWaiter
+from django_durable.models.limit import KeyLimit, RateWaiter
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.sleep import database_time
@@ -42,6 +42,7 @@ class WaitingCalls:
 
     dues: dict[str, float] = field(default_factory=dict)
     expires: float = -math.inf
+    limits: set[KeyLimit] = field(default_factory=set)  # those that the times were computed from
 
     def get_due(self, call: str) -> float:
         return self.dues.get(call, 0.0) if time.monotonic() < self.expires else 0.0
@@ -60,23 +61,40 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
     while True:
         due: float | None = known.get_due(request.call)
         if not due or due <= database_time(context):
-            if (due := _ask(request, using).due) is None:
+            due, limit = _ask(request, using)
+            if due is None:
+                known.dues.pop(request.call, None)
                 known.expires = -math.inf  # The request may have moved the other waiters up.
                 return
             if not is_gated:
                 context.commit(Change(context.fence, "update_added_headers", {"headers": FORMAT_HEADER}))
                 is_gated = True
-            if context.is_async:
-                known.dues[request.call] = due
-                if time.monotonic() >= known.expires:
-                    known.dues = retry_on_outage(partial(_read_dues, request, using), using)
-                    known.expires = time.monotonic() + RECHECK
+            known.dues[request.call] = due
+            known.limits.add(limit._replace(now=0.0))
+            if context.is_async and time.monotonic() >= known.expires:
+                known.dues = retry_on_outage(partial(_read_dues, request, using), using)
+                known.expires = time.monotonic() + RECHECK
         left = due - database_time(context)
         if time.monotonic() + left > suspends_at:
             yield Wait(datetime.fromtimestamp(due, UTC))
         else:
             yield Pause(min(max(left, 0.0), RECHECK))
             check_run(context)
+
+
+def get_waiting_calls(context: WorkflowContext) -> dict[str, WaitingCalls]:
+    """Return the calls of this execution that are still waiting, by key."""
+    return {key: known for key, known in _waiting.get(context, {}).copy().items() if known.dues}
+
+
+def recheck_limits(context: WorkflowContext) -> None:
+    """Wake a run that was just suspended if a limit has changed since its steps asked.
+
+    A change wakes only the runs that are already suspended, so it may have missed this one.
+    """
+    for key, known in get_waiting_calls(context).items():
+        wake = partial(wake_if_changed, key, list(known.dues), list(known.limits), context.using)
+        retry_on_outage(wake, context.using)
 
 
 def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
