@@ -8,11 +8,13 @@ import sys
 from collections import Counter
 from contextlib import contextmanager
 from decimal import Decimal
+from uuid import uuid4
 
 import pytest
 
 from django_durable import __version__ as TODAY
 from django_durable import control, get_event, read_stream, retrieve, send
+from django_durable.claims.claimer import Claimer
 from django_durable.core import formats
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.testing import drain, shift
@@ -129,6 +131,19 @@ def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
     shift(3600)
     drain()
     assert {run.result() for run in (woken, *newer)} == {TODAY}
+
+
+def test_a_worker_whose_row_was_lost_postpones_no_run():
+    woken = waits.enqueue()
+    drain()
+    send(woken, None)
+    runs = [woken, once.enqueue()]
+    for run in runs:
+        require(run, formats.current())
+    assert Claimer(uuid4(), "default").claim("default", 5).runs == []
+    assert (runs[1].status, runs[1].record.error) == ("ENQUEUED", None)
+    drain()
+    assert {run.status for run in runs} == {"SUCCESS"}
 
 
 def test_a_run_of_a_newer_format_is_not_postponed_while_a_live_worker_could_take_it():

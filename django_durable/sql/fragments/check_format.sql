@@ -4,6 +4,9 @@ retry_at timestamptz := clock_timestamp()
 BEGIN
     IF required = 0 OR EXISTS (SELECT FROM durable_executor AS e WHERE e.id = NEW.executor_id AND e.format >= required) THEN
         RETURN NEW;
+    ELSIF NOT EXISTS (SELECT FROM durable_executor AS e WHERE e.id = NEW.executor_id) THEN
+        -- A failover or recovery has removed the worker's row, so its format is unknown until it registers again.
+        RETURN NULL;
     ELSIF EXISTS (
         SELECT FROM durable_executor AS e
         WHERE e.format >= required AND e.is_worker AND e.lease_expires_at > clock_timestamp()
