@@ -103,8 +103,9 @@ def find_existing(
     )
     if holder is None and call_hash is not None:
         holder = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True).first()
-    if holder is None and options.deduplication_id is not None:
-        holder = next(iter(list_runs_in_turn(_build_turn_key(queue, options.deduplication_id), using)), None)
+    for turn_id in (options.deduplication_id, call_hash):
+        if holder is None and turn_id is not None:
+            holder = next(iter(list_runs_in_turn(_build_turn_key(queue, turn_id), using)), None)
     if holder is not None and options.on_duplicate != "return_existing":
         raise Deduplicated(queue, str(options.deduplication_id), holder)
     return holder

@@ -161,7 +161,10 @@ class DurableBackend(BaseBackend):
         on_duplicate: OnDuplicate = self.option(task, "on_duplicate") or "return_existing"
         own_call = (args, kwargs) if unique is True else (unique,)
         if unique is True and on_duplicate in ("follow", "replace"):
-            own_call = (hash_call(task, args, kwargs),)  # Equal calls must have one id to take turns.
+            # Equal calls must have one id to take turns. Other calls look it up by their CALL_HEADER.
+            deduplication_id: str | None = hash_call(task, args, kwargs)
+        else:
+            deduplication_id = build_deduplication_id(task, *own_call) if unique else None
         return Options(
             id=self._generate_id(),
             queue=task.queue_name,
@@ -172,7 +175,7 @@ class DurableBackend(BaseBackend):
             timeout=self._get_run_timeout(task),
             limit_key=keys["limit_key"],
             partition_key=keys["partition_key"],
-            deduplication_id=build_deduplication_id(task, *own_call) if unique else None,
+            deduplication_id=deduplication_id,
             on_duplicate=on_duplicate if unique else "return_existing",
         )
 

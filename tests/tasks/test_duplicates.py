@@ -5,6 +5,7 @@ from __future__ import annotations
 import pytest
 
 from django_durable import workflow
+from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.races.executions import end
@@ -37,6 +38,18 @@ def test_equal_calls_take_turns_however_they_are_written(jobs):
     claim_only(bill.enqueue(7))
     assert bill.enqueue(7, region="eu").id == bill.enqueue(7, "eu").id
     assert claim() == []
+
+
+@pytest.mark.parametrize("policy", ["follow", "replace"])
+def test_a_plain_unique_call_is_a_duplicate_of_a_running_one_that_takes_turns(jobs, policy):
+    bill = jobs.bill.using(unique=True)
+    running = claim_only(bill.using(on_duplicate=policy).enqueue(7))
+    assert bill.enqueue(7, region="eu").id == running.id
+    with pytest.raises(Deduplicated, match=running.id):
+        bill.using(on_duplicate="reject").enqueue(7)
+    assert bill.enqueue(8).id != running.id
+    end(running, "complete")
+    assert bill.enqueue(7).id != running.id
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])

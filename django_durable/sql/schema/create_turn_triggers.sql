@@ -8,8 +8,12 @@ CREATE FUNCTION durable_hold_new_run() RETURNS trigger LANGUAGE plpgsql SET enab
 BEGIN
     IF NOT NEW.headers ? 'turn' THEN
         -- A run that follows or replaces gives up its deduplication id when it starts, but the id remains in use.
+        -- For a task with unique=True, that id is the hash of the call.
         PERFORM FROM durable_turn AS t
-        WHERE t.key = 'deduplication ' || NEW.queue || E'\x1f' || NEW.deduplication_id AND t.state <> 'left' AND (
+        WHERE t.key IN (
+            'deduplication ' || NEW.queue || E'\x1f' || NEW.deduplication_id,
+            'deduplication ' || NEW.queue || E'\x1f' || (NEW.headers ->> 'unique_call')
+        ) AND t.state <> 'left' AND (
             SELECT w.completed_at IS NULL AND NOT w.headers ? 'after'
             FROM durable_workflow_status AS w
             WHERE w.id = t.workflow_id
