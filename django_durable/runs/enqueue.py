@@ -131,6 +131,17 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
     return {TURN_HEADER: key, "min_format": TURNS_FORMAT}
 
 
+def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
+    """Return the headers that put a new run at the back of the key that a run with these headers has.
+
+    They are empty if that run takes turns only for the sake of a failure handler or an undo.
+    """
+    key = headers.get(TURN_HEADER, "")
+    if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
+        return {}
+    return {TURN_HEADER: key, "min_format": TURNS_FORMAT}
+
+
 def _build_turn_key(queue: str, deduplication_id: str) -> str:
     return f"deduplication {queue}\x1f{deduplication_id}"  # as in create_turn_triggers.sql
 

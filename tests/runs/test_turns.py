@@ -403,6 +403,23 @@ def test_an_async_body_can_wait_for_the_run_that_it_follows():
     assert get_arguments(control.handle(parent.result())) == [2]
 
 
+@pytest.mark.parametrize("policy", [follow, replace])
+def test_a_run_started_again_in_the_admin_goes_to_the_back_and_changes_no_other_run(policy, admin_client):
+    first = policy.enqueue(1)
+    end(claim_only(first), "fail")
+    running = claim_only(policy.enqueue(2))
+    waiting = follow.enqueue(3)
+    address = f"/admin/durable/workflowstatus/{first.id}/again/"
+    admin_client.post(address, {"arguments": '{"args": [4], "kwargs": {}}'})
+    assert claim() == []
+    end(running, "complete")
+    end(claim_only(waiting), "complete")
+    (again,) = claim()
+    assert [get_arguments(run) for run in (waiting, control.handle(again.id))] == [[3], [4]]
+    follow.enqueue(5)
+    assert claim() == []
+
+
 # Replacing
 
 

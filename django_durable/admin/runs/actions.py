@@ -33,10 +33,11 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
-from django_durable.models.queue import BY_LIMIT_KEY, TURN_HEADER
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 from django_durable.runs.commands import acting_as, end_back_off, record_activity
+from django_durable.runs.enqueue import copy_turn_headers
+from django_durable.workflows.calls.children import enqueue_unrecorded
 from django_durable.workflows.history import LAST_STEP, History
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
@@ -435,16 +436,17 @@ class RunCommands:
         return self._render("again", _("Run again with edited arguments"), form=form)
 
     def _start_again(self, arguments: str) -> HttpResponse:
-        args, kwargs = serializer.decode_call(arguments, self.run.serialization)
+        call = serializer.decode_call(arguments, self.run.serialization)
         kept = {name: getattr(self.run, name) for name in KEPT}
-        ordered = self.run.headers.get(TURN_HEADER) == f"{BY_LIMIT_KEY} {self.run.limit_key}"
-        options = Options(**kept, attributes=self.run.attributes, ordered=ordered)
-        new = api.enqueue_by_name(self.run.name, *args, options=options, **kwargs)
+        options = Options(**kept, attributes=self.run.attributes)
+        # The new run takes its turn as a fork does. To follow or replace would discard another caller's run.
+        new = enqueue_unrecorded(self.run.name, options, call, copy_turn_headers(self.run.headers))
+        using = routing.for_enqueue(options.queue)
         self._record("again", run=new.id)
-        original, self.run = self.run, WorkflowStatus.objects.using(new.using).get(pk=new.id)
+        original, self.run = self.run, WorkflowStatus.objects.using(using).get(pk=new.id)
         messages.success(self.request, _("The new run is queued."))
         # The queue may have moved to another database.
-        with routing.DatabaseScope(new.using, pinned=True):
+        with routing.DatabaseScope(using, pinned=True):
             self._record("edited", run=original.pk)
             return redirect(self.links.run(new.id))
 
