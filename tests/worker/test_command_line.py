@@ -28,11 +28,12 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.instrumentation import Span, report
+from django_durable.models import Limit
 from django_durable.payloads.errors import describe
 from django_durable.worker.options import add_arguments, build_child_arguments, build_options, get_child_file
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.supervisor import ProcessSupervisor, build_command
-from tests.admin.runs import back_off, run_in
+from tests.admin.runs import back_off, call_step, run_in
 
 BASE = {"verbosity": 1, "settings": None, "pythonpath": None}
 
@@ -233,8 +234,15 @@ def test_each_outcome_is_logged_in_one_line(lines, outcome, level, words):
 
 
 @pytest.mark.django_db
-@pytest.mark.parametrize(("does", "awaited"), [(back_off, "the next attempt of step call_carrier")])
+@pytest.mark.parametrize(
+    ("does", "awaited"),
+    [
+        (back_off, "the next attempt of step call_carrier"),
+        (lambda: call_step("charge", limit_key="stripe"), "limit key 'stripe' in step charge"),
+    ],
+)
 def test_the_line_of_a_suspended_step_says_what_it_waits_for(lines, does, awaited):
+    Limit.objects.hold("stripe", until=600)
     stream = lines()
     run_in(Status.WAITING, does=does)
     assert f"suspended: waiting for {awaited} until " in stream.getvalue()

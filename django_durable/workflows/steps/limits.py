@@ -76,7 +76,8 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
                 known.expires = time.monotonic() + RECHECK
         left = due - database_time(context)
         if time.monotonic() + left > suspends_at:
-            yield Wait(datetime.fromtimestamp(due, UTC))
+            purpose = f"limit key {request.key!r} in step {request.step}"
+            yield Wait(datetime.fromtimestamp(due, UTC), purpose=purpose)
         else:
             yield Pause(min(max(left, 0.0), RECHECK))
             check_run(context)
