@@ -13,7 +13,7 @@ from django.db.models.functions import Now
 from django.urls import reverse
 from django.utils import timezone
 
-from django_durable import Status, enqueue_by_name, set_event, step, workflow, write_stream
+from django_durable import Options, Status, enqueue_by_name, set_event, step, workflow, write_stream
 from django_durable.admin.runs import changelist, steps
 from django_durable.core.states import LABELS, sources
 from django_durable.models import Schedule, WorkflowStatus
@@ -437,3 +437,12 @@ def test_an_anonymous_visitor_is_redirected_to_the_login_page(client):
     response = client.get(LIST)
     assert response.status_code == 302
     assert response.headers["Location"].startswith("/admin/login/")
+
+
+def test_a_run_that_waits_for_its_turn_cannot_be_started_early(admin_client):
+    _first, second = (enqueue_by_name("any", options=Options(limit_key="k", ordered=True)) for _ in range(2))
+    (row,) = admin_client.get(LIST, {"q": second.id}).context["cl"].result_list
+    assert "Start now" not in row.button
+    address = reverse("admin:durable_workflowstatus_do", args=[second.id, "start_now"])
+    assert "1 run was skipped" in admin_client.post(address, follow=True).text
+    assert not second.record.activity

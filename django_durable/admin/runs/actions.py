@@ -33,6 +33,7 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
+from django_durable.models.queue import HELD_UNTIL
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 from django_durable.runs.commands import acting_as, end_back_off, record_activity
@@ -102,6 +103,13 @@ def _cancel(ids: list[str], given: CommandInput) -> list[str]:
     return _record("cancel", control.cancel(ids, reason=reason, cascade=True), reason=given.reason or None)
 
 
+def _start_now(ids: list[str], given: CommandInput) -> list[str]:
+    """End the delay of these runs. Those that wait for their turn would not start, so they are skipped."""
+    runs = WorkflowStatus.objects.using(routing.current()).filter(pk__in=ids, delay_until=HELD_UNTIL)
+    held = set(runs.values_list("pk", flat=True))
+    return _record("start_now", control.set_delay([each for each in ids if each not in held], delay=0))
+
+
 def _record(event: str, ids: list[str], **details: object) -> list[str]:
     """Add an entry to the activity of these runs, for a command that does not record itself."""
     entries, using = {each: {"event": event, **details} for each in ids}, routing.current()
@@ -156,7 +164,7 @@ COMMANDS = {
             effect=gettext_lazy("Each run is queued immediately, without waiting for its start time."),
             button=ngettext_lazy("Start %(count)s run now", "Start %(count)s runs now", "number"),
             sources=frozenset({Status.DELAYED}),
-            act=lambda ids, given: _record("start_now", control.set_delay(ids, delay=0)),
+            act=_start_now,
         ),
         RunCommand(
             name="fork",

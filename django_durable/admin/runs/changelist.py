@@ -401,7 +401,9 @@ class ListRows:
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
         is_retrying = any(reason.cause == Cause.RETRY and reason.until for reason in run.reasons)
-        names = ("retry_now", *OFFERED) if is_retrying else OFFERED
+        names: Sequence[str] = ("retry_now", *OFFERED) if is_retrying else OFFERED
+        if any(reason.cause == Cause.TURN for reason in run.reasons):
+            names = ("cancel",)  # It cannot be started before its turn.
         offered = (self.commands[name] for name in names if name in self.commands)
         command = next((command for command in offered if command.allows(run.status)), None)
         if command is None:
