@@ -50,7 +50,7 @@ from django_durable.runs.waits import wake_waiters
 LONGEST_ACTIVITY_TEXT = 1_000
 PARENT_CANCELLED = "its parent was cancelled"
 
-_actor: ContextVar[str | None] = ContextVar("django_durable_actor", default=None)
+_signature: ContextVar[Mapping[str, str | None]] = ContextVar("django_durable_signature")
 
 RUNS_PER_STATEMENT = 1000
 DROPPED_STEPS = (
@@ -69,19 +69,19 @@ Origins = Mapping[str, FailureOrigin | None]
 
 
 @contextmanager
-def acting_as(user: str) -> Iterator[None]:
-    """Attribute the activity that is recorded inside the block to this user."""
-    token = _actor.set(user)
+def acting_as(user: str, reason: str = "") -> Iterator[None]:
+    """Attribute the activity that is recorded inside the block to this user, who may give a reason."""
+    token = _signature.set({"by": user, "reason": reason or None})
     try:
         yield
     finally:
-        _actor.reset(token)
+        _signature.reset(token)
 
 
 def record_activity(entries: Mapping[str, Mapping[str, object]], using: str) -> None:
     """Append an entry to the activity of each run, by id. Every entry needs the key "event"."""
     if entries:
-        signed = [{**entry, "by": _actor.get()} for entry in entries.values()]
+        signed = [{**_signature.get({}), **entry} for entry in entries.values()]
         texts = [
             json.dumps({key: _make_storable(value) for key, value in entry.items() if value is not None})
             for entry in signed

@@ -194,6 +194,13 @@ class TestCommands:
             assert shown(admin_client, run)["headline"].startswith("by admin at ")
             assert shown(admin_client, run)["activity"][0].reason == "duplicate"
 
+    def test_the_reason_for_a_fork_is_recorded(self, admin_client):
+        run = run_in(Status.ERROR)
+        assert 'name="reason"' in admin_client.get(command(run, "fork")).text
+        admin_client.post(command(run, "fork"), {"reason": "wrong address"})
+        (entry,) = shown(admin_client, run)["activity"]
+        assert (entry.by, entry.reason) == ("admin", "wrong address")
+
     def test_a_delayed_run_starts_now(self, admin_client):
         run = run_in(Status.DELAYED)
         admin_client.post(shown(admin_client, run)["buttons"][0].address)

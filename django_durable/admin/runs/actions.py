@@ -100,7 +100,7 @@ class RunCommand:
 
 def _cancel(ids: list[str], given: CommandInput) -> list[str]:
     reason = ": ".join(filter(None, [f"cancelled in the admin by {given.by}", given.reason]))
-    return _record("cancel", control.cancel(ids, reason=reason, cascade=True), reason=given.reason or None)
+    return _record("cancel", control.cancel(ids, reason=reason, cascade=True))
 
 
 def _start_now(ids: list[str], given: CommandInput) -> list[str]:
@@ -216,7 +216,7 @@ def apply_command(command: RunCommand, ids: Sequence[str], given: CommandInput, 
     for start in range(0, len(ids), BATCH):
         batch = ids[start : start + BATCH]
         allowed = set(runs.filter(pk__in=batch, status__in=command.sources).values_list("pk", flat=True))
-        with acting_as(given.by):
+        with acting_as(given.by, given.reason):
             _apply_to_batch(command, [each for each in batch if each in allowed], given, using, result)
     others = list(set(ids).difference(result.ids, result.failed))
     result.skipped.update(runs.filter(pk__in=others).values_list("status", flat=True))
@@ -370,7 +370,7 @@ class RunCommands:
         from_step = int(step) if step.isdecimal() and len(step) < 11 and 0 < int(step) <= LAST_STEP else 1
         form = ReasonForm(self.request.POST if self.request.method == "POST" else None)
         if not form.is_valid():
-            return self._confirm_fork(from_step) if name == "fork" else self._confirm_cancel(form)
+            return self._confirm_fork(form, from_step) if name == "fork" else self._confirm_cancel(form)
         given = CommandInput(by=str(self.request.user), from_step=from_step, **form.cleaned_data)
         result = self.admin.apply_command(self.request, COMMANDS[name], [self.run.pk], given)
         if result.skipped and name == "fork":
@@ -390,12 +390,13 @@ class RunCommands:
             children=children.count(),
         )
 
-    def _confirm_fork(self, from_step: int) -> HttpResponse:
+    def _confirm_fork(self, form: ReasonForm, from_step: int) -> HttpResponse:
         history = History(self.run, self.using, around=from_step)
         repeated = [call for call in history.calls if call.number >= from_step]
         return self._render(
             "fork",
             _("Fork this run from step %(number)s?") % {"number": from_step},
+            form=form,
             from_step=from_step,
             rows=Steps(history, self.links, with_payloads=False).build_rows(repeated[:STEPS_PER_PAGE]),
             has_more=len(repeated) > STEPS_PER_PAGE or not history.has_end,
