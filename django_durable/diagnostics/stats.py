@@ -42,12 +42,16 @@ INDEX_HINTS = {
 
 
 class IsRetryingStep(Func):
-    """Whether the run with this id has a step that has failed and does not have an outcome yet."""
+    """Whether the run with this id has a step that has failed and does not have an outcome yet.
+
+    An optional second argument is a regular expression that the step's retry record has to match.
+    """
 
     template = (
         "EXISTS (SELECT FROM durable_step_output AS s "
         f"WHERE s.workflow_id = %(expressions)s AND {sql.load_fragment('is_open_retry')})"
     )
+    arg_joiner = " AND s.output ~ "
     output_field = BooleanField()
 
 

@@ -143,3 +143,9 @@ def test_retrying_runs_are_found_by_their_step_and_their_error(admin_client, ter
     altered(run_in(Status.DELAYED, id="whole"), attempt=1, max_attempts=2, error=failed.error)
     runs = admin_client.get(LIST, {"q": term, "status": "retrying"}).context["cl"].result_list
     assert sorted(run.pk for run in runs) == found
+
+
+def test_a_waiting_run_is_found_by_its_topic(admin_client):
+    for topic in ("payment", "signature"):
+        run_in(Status.WAITING, id=f"run-{topic[0]}", topic=topic)
+    assert find(admin_client, q="payment") == find(admin_client, q="contains:payment") == ["run-p"]

@@ -27,15 +27,14 @@ from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import statements
 from django_durable.diagnostics.payloads import list_parameters
 from django_durable.diagnostics.reasons import format_error_type, format_time
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, has_status
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, IsRetryingStep, has_status
 from django_durable.exceptions import InvalidOption
-from django_durable.models import Event, Message, Queue, StepOutput, WorkflowStatus
+from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.models.history import APPROVAL_EVENT
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
-from django_durable.workflows.history import RETRIES
 
 # In all common collations, this character sorts after any that may follow a prefix in an id.
 LAST_LETTER = "\u9fa5"
@@ -160,15 +159,15 @@ def parse_search(term: str, using: str) -> SearchResult:
         case "argument":
             return SearchResult(_("argument %(term)s") % words, _has_argument(key, value))
         case "contains" if text:
-            return SearchResult(_("id or workflow contains '%(term)s'") % words, _is_named_like(text))
+            return SearchResult(_("id, workflow or topic contains '%(term)s'") % words, _is_named_like(text))
         case "text" if text:
-            described = _("id, workflow, arguments, attributes or error contain '%(term)s'")
+            described = _("id, workflow, topic, arguments, attributes or error contain '%(term)s'")
             return SearchResult(described % words, _is_named_like(text) | _has_text(text))
     return SearchResult(_("id '%(term)s'") % words, Q(pk=text))
 
 
 def _is_named_like(text: str) -> Q:
-    return Q(pk__contains=text) | Q(name__contains=text)
+    return Q(pk__contains=text) | Q(name__contains=text) | Q(status=Status.WAITING, wait_topic__contains=text)
 
 
 def _has_text(text: str) -> Q:
@@ -194,15 +193,9 @@ def _is_retrying(name: str) -> Q:
     """Match the runs that are retrying a step with this name, or after an error of this class."""
     # A retry record holds each error as a JSON string, in which the quotes are escaped.
     error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{re.escape(name)}\\"'
-    outcome = StepOutput.objects.filter(workflow_id=OuterRef("workflow_id"), step=-OuterRef("step"))
-    records = StepOutput.objects.filter(
-        Q(output__regex=error) | Q(output__contains=f'"step": {json.dumps(name)}'),
-        ~Exists(outcome),
-        workflow_id=OuterRef("pk"),
-        step__lt=0,
-        name=RETRIES,
-    )
-    return Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED) | Q(Exists(records))
+    step = re.escape(f'"step": {json.dumps(name)}')
+    in_step = IsRetryingStep("pk", Value(f"{error}|{step}"))
+    return Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED) | Q(in_step)
 
 
 def _has_argument(name: str, value: str) -> Q:
