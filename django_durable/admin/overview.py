@@ -37,9 +37,7 @@ from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
 from django_durable.admin.runs.filters import (
     APPROVAL,
-    APPROVAL_TOPIC,
     IN_FLIGHT,
-    LAST_LETTER,
     SPANS,
     STATUS_NAMES,
 )
@@ -52,6 +50,7 @@ from django_durable.diagnostics.stats import (
     Problem,
     QueueAtWork,
     Tally,
+    count_attention,
     count_statuses,
     explain_queues,
     find_problems,
@@ -59,7 +58,6 @@ from django_durable.diagnostics.stats import (
     recent_failures,
 )
 from django_durable.models import WorkflowStatus
-from django_durable.models.history import APPROVAL_EVENT
 
 MOST_QUEUES = 100
 MOST_GROUPS = 12  # groups of failures shown
@@ -255,9 +253,7 @@ class Overview:
         return ProblemRow(problem, runs, format_age(problem.waited), resume)
 
     def count_approvals_and_lost_workers(self) -> tuple[LinkedCount, LinkedCount]:
-        topics = {"topic": APPROVAL_TOPIC, "after_topic": APPROVAL_TOPIC + LAST_LETTER}
-        params = {**topics, "event": APPROVAL_EVENT, "most": MOST_COUNTED + 1}
-        ((runs, workers),) = statements.fetch("select_attention_counts", params, self.using)
+        runs, workers = count_attention(self.using, MOST_COUNTED + 1)
         return self._link(runs, status=APPROVAL), LinkedCount(Tally(workers), self.links.to("executor"))
 
     def _link(

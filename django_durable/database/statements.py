@@ -67,6 +67,8 @@ NEEDS_NO_SETTINGS = frozenset({"insert_run"})
 ROWS_A_STATEMENT = 1000
 # A character may take four bytes, and PostgreSQL closes the connection if a statement exceeds 1 GiB.
 CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
+# In all common collations, this character sorts after any that may follow a prefix in an id.
+LAST_LETTER = "\u9fa5"
 
 
 class Result(NamedTuple):

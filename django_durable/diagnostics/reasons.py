@@ -72,6 +72,7 @@ class Reason:
     queue: str | None = None
     limit_key: str | None = None
     topic: str | None = None
+    error: str | None = None  # the class name of the error after which a retry waits
     holders: tuple[str, ...] = ()
     runs: tuple[str, ...] = ()
     because: tuple[Reason, ...] = ()

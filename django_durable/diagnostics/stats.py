@@ -19,6 +19,7 @@ from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
 from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief, why_queue_waits
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
+from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 
 MOST_QUEUES = 1000
 # Counting stops at this many runs per queue, so that the query stays cheap.
@@ -86,6 +87,14 @@ def count_statuses(using: str, most: int) -> dict[str, Tally]:
     """Count the runs of each status and label, up to `most` of each."""
     rows = statements.fetch("select_status_counts", {"most": most + 1}, using)
     return {label: Tally(min(count, most), is_cut or count > most) for label, count, is_cut in rows}
+
+
+def count_attention(using: str, most: int) -> tuple[int, int]:
+    """Count up to `most` runs that wait for an approval, and the workers that were lost in the last hour."""
+    topics = {"topic": APPROVAL_TOPIC, "after_topic": APPROVAL_TOPIC + statements.LAST_LETTER}
+    params = {**topics, "event": APPROVAL_EVENT, "most": most}
+    ((runs, workers),) = statements.fetch("select_attention_counts", params, using)
+    return runs, workers
 
 
 class QueueAtWork(NamedTuple):

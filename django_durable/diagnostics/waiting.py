@@ -61,8 +61,7 @@ def why_delayed(run: Any) -> Reason:
         text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
     if run.attempt:
-        text = _describe_attempt(_("Failed"), run.attempt, run.max_attempts, run.error)
-        return Reason(cause=Cause.RETRY, text=text, until=run.delay_until)
+        return _explain_retry(_("Failed"), run.attempt, run.max_attempts, run.error, run.delay_until)
     text = _("Scheduled for %(time)s.") % {"time": format_time(run.delay_until)}
     return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
 
@@ -88,17 +87,18 @@ def why_retrying(run: Any, record: str | None) -> Reason:
     state = json.loads(record or "{}")
     errors = state.get("errors") or [None]
     failed = _("Step %(step)s failed") % state if "step" in state else _("A step failed")
-    text = _describe_attempt(
-        failed, state.get("failures", len(errors)), state.get("max_attempts"), errors[-1]
-    )
+    attempt, most = state.get("failures", len(errors)), state.get("max_attempts")
     until = datetime.fromtimestamp(state.get("until", 0), UTC)
-    return Reason(cause=Cause.RETRY, text=text, until=until if until > aware(run.clock) else None)
+    return _explain_retry(failed, attempt, most, errors[-1], until if until > aware(run.clock) else None)
 
 
-def _describe_attempt(failed: str, attempt: int, most: int | None, error: str | None) -> str:
+def _explain_retry(
+    failed: str, attempt: int, most: int | None, error: str | None, until: datetime | None
+) -> Reason:
     number = _("attempt %(attempt)s of %(most)s") if most else _("attempt %(attempt)s")
-    cause = f": {format_error_type(root_cause(error).type)}" if error else ""
-    return f"{failed} ({number % {'attempt': attempt, 'most': most}}){cause}."
+    kind = format_error_type(root_cause(error).type) if error else None
+    text = f"{failed} ({number % {'attempt': attempt, 'most': most}})"
+    return Reason(cause=Cause.RETRY, text=f"{text}: {kind}." if kind else f"{text}.", error=kind, until=until)
 
 
 def why_suspended(run: Any, using: str) -> Reason:

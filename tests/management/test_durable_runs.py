@@ -270,7 +270,7 @@ def test_runs_are_selected_by_label_cause_and_end_time(bill):
     assert listed("--status", "failed", "--finished-since", "10 minutes") == ["exhausted"]
     assert listed("--finished-until", "10m", "--workflow", "shop.bill") == ["dear"]
     assert "ConnectionError" in command("list", "--status", "failed")
-    assert "Retrying" in command("list")
+    assert re.search("Retrying .* ConnectionError", command("list"))
     assert command("retry", "--error", "ConnectionError") == "1 retried\n"
 
 

@@ -195,6 +195,14 @@ def test_durable_health_fails_with_the_reason_or_prints_healthy(add):
     )
 
 
+def test_the_status_lists_open_approvals():
+    ExecutorFactory()
+    run_in(Status.WAITING, topic="approval 1")
+    run_in(Status.WAITING, topic="paid")
+    problems = json.loads(command("durable_status", "--format", "json"))["problems"]
+    assert [(each["cause"], each["runs"]) for each in problems] == [("approval", 1)]
+
+
 def test_the_status_says_what_needs_attention(add):
     assert "Nothing needs attention" in command("durable_status")
     ExecutorFactory()

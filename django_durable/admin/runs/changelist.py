@@ -42,7 +42,6 @@ from django_durable.admin.display import (
 )
 from django_durable.admin.runs.actions import COMMANDS, RunCommand
 from django_durable.admin.runs.filters import (
-    APPROVAL_TOPIC,
     FILTERS,
     RANGE_FILTERS,
     SPANS,
@@ -66,6 +65,7 @@ from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_s
 from django_durable.exceptions.messages import legible
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
+from django_durable.models.history import APPROVAL_TOPIC
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows

@@ -25,19 +25,18 @@ from django_durable.admin.display import LABELS, WORDS
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import statements
+from django_durable.database.statements import LAST_LETTER
 from django_durable.diagnostics.payloads import list_parameters
 from django_durable.diagnostics.reasons import format_error_type, format_time
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, IsRetryingStep, has_status
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
-from django_durable.models.history import APPROVAL_EVENT
+from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
 
-# In all common collations, this character sorts after any that may follow a prefix in an id.
-LAST_LETTER = "\u9fa5"
 MOST_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
 IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
@@ -53,7 +52,6 @@ KEYS = {"id", "tool", "arguments"}
 
 IN_FLIGHT = "in_flight"
 APPROVAL = "approval"
-APPROVAL_TOPIC = f"message {APPROVAL_EVENT} "  # the start of what a run that needs an approval waits for
 STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
     **LABELS,

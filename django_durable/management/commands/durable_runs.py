@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Sequence
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -11,7 +12,7 @@ from django.utils import timezone
 from django_durable import control
 from django_durable.core.states import LABELS, Status
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.reasons import format_error_type
+from django_durable.diagnostics.reasons import Reason, format_error_type
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import TransitionRefused
 from django_durable.management.arguments import (
@@ -100,7 +101,7 @@ class Command(DurableCommand):
                 (
                     *(run.name, format_status(run, reasons.get(run.pk, ())), run.queue),
                     format_age(now - run.created_at),
-                    format_error_type(run.cause) if run.status == Status.ERROR else None,
+                    _get_error(run, reasons.get(run.pk, ())),
                     run.pk,
                 )
                 for run in runs
@@ -175,6 +176,13 @@ class Command(DurableCommand):
         run = write_run(read_document(options["file"]), using, new_id=options["id"])
         status = LABELS[Status(run.status)].lower()
         self.stdout.write(f"{printable(run.pk)}: {printable(run.name)}, {status}")
+
+
+def _get_error(run: Any, reasons: Sequence[Reason]) -> str | None:
+    """Return the class name of the error that made the run fail, or after which it is retrying."""
+    if run.status == Status.ERROR:
+        return format_error_type(run.cause)
+    return next((reason.error for reason in reasons if reason.error), None)
 
 
 def _find_run(run_id: str) -> WorkflowStatus:

@@ -11,11 +11,13 @@ from typing import Any
 from django.core.management.base import CommandParser
 from django.db.models import Count
 
+from django_durable.core.states import Status
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, format_error_type
 from django_durable.diagnostics.stats import (
     Problem,
     Tally,
+    count_attention,
     count_statuses,
     explain_queues,
     find_problems,
@@ -81,7 +83,7 @@ def collect_status(using: str) -> dict[str, Any]:
     workers, queues = AbleWorkers(using), queues_at_work(using)
     reasons, counts = explain_queues(queues, workers), count_statuses(using, MOST_EXAMINED)
     failures = sorted(recent_failures(using, MOST_EXAMINED).groups, key=lambda group: -group.times)
-    problems = find_problems(queues, reasons, counts, workers, MOST_EXAMINED)
+    problems = [*find_problems(queues, reasons, counts, workers, MOST_EXAMINED), *_find_approvals(using)]
     return {
         "problems": [
             {
@@ -114,6 +116,13 @@ def collect_status(using: str) -> dict[str, Any]:
             for failed in failures[:MOST_FAILURES]
         ],
     }
+
+
+def _find_approvals(using: str) -> Iterator[Problem]:
+    count, _lost_workers = count_attention(using, MOST_EXAMINED + 1)
+    if count:
+        text, todo = "Tool calls of agents are waiting for approval.", "approve or reject them in the admin."
+        yield Problem("approval", text, todo, Tally.capped(count, MOST_EXAMINED), Status.WAITING)
 
 
 def _describe_problem(problem: Problem) -> str:
