@@ -3,11 +3,13 @@
 from __future__ import annotations
 
 import pkgutil
+import re
 import sys
 from argparse import ArgumentParser
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from importlib import import_module
+from itertools import islice
 from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured, ObjectDoesNotExist
@@ -26,6 +28,11 @@ from django_durable.models import Queue
 
 NOT_MIGRATED = (
     "the tables in the database {!r} are older than this release ({} is missing): run `manage.py migrate{}`"
+)
+# The options that Django gives every command. The first kind takes the next argument as its value.
+DJANGO_OPTION = re.compile(r"--settings|--pythonpath|--verbosity|-v")
+DJANGO_FLAG = re.compile(
+    rf"--traceback|--no-color|--force-color|--skip-checks|-v\d|({DJANGO_OPTION.pattern})=.*"
 )
 
 
@@ -80,6 +87,19 @@ def _suggest_migrate(alias: str) -> str:
     return f"; run `manage.py migrate{where}`"
 
 
+def _put_django_options_first(arguments: Sequence[str]) -> list[str]:
+    """Move options such as --settings to the front, because argparse rejects them after a subcommand."""
+    first, rest, remaining = [], [], iter(arguments)
+    for argument in remaining:
+        if DJANGO_OPTION.fullmatch(argument):
+            first += [argument, *islice(remaining, 1)]
+        elif DJANGO_FLAG.fullmatch(argument):
+            first.append(argument)
+        else:
+            rest += [argument, *remaining] if argument == "--" else [argument]
+    return first + rest
+
+
 class EscapedOutput(OutputWrapper):
     """Escapes control characters, which stored text may contain. Colours and `ending` are not escaped."""
 
@@ -101,7 +121,7 @@ class DurableCommand(BaseCommand):
 
     def run_from_argv(self, argv: list[str]) -> None:
         self._has_terminal = sys.stdin is not None and sys.stdin.isatty()
-        super().run_from_argv(argv)
+        super().run_from_argv([*argv[:2], *_put_django_options_first(argv[2:])])
 
     def handle(self, *args: Any, **options: Any) -> None:
         self.stdout, self.stderr = EscapedOutput(self.stdout), EscapedOutput(self.stderr)

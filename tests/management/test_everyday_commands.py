@@ -292,3 +292,13 @@ def test_an_age_without_a_clear_unit_is_not_taken_from_a_person(shell):
     assert WorkflowStatus.objects.exists()
     assert "means seconds" in shell("durable_prune --older-than 30", None)
     assert not WorkflowStatus.objects.exists()
+
+
+@pytest.mark.parametrize(
+    "options", ["--no-color", "--settings tests.settings -v 2", "--verbosity=0 --traceback"]
+)
+def test_the_options_of_django_can_follow_a_subcommand(shell, options):
+    queue = QueueFactory(name="mail")
+    assert shell(f"durable_queues pause {options} mail", None) == ""
+    queue.refresh_from_db()
+    assert queue.paused_at is not None
