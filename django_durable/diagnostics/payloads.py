@@ -154,7 +154,9 @@ def _name_parameters(workflow: str, count: int) -> list[str]:
 
 def format_value(value: Any, depth: int = 0) -> str:
     """Format stored JSON for reading. Tagged values are written as in Python, but are never decoded."""
-    if depth > DEEPEST and isinstance(value, list | dict):
+    if not isinstance(value, list | dict):
+        return ENCODER.encode(value)
+    if depth > DEEPEST:
         return "…"
     inner = partial(format_value, depth=depth + 1)
     match value:
@@ -182,9 +184,7 @@ def format_value(value: Any, depth: int = 0) -> str:
             return f"{tag}({inner(data)})"
         case dict():
             return _enclose("{", [f"{inner(key)}: {inner(item)}" for key, item in value.items()], "}")
-        case list():
-            return _enclose("[", [*map(inner, value)], "]")
-    return ENCODER.encode(value)
+    return _enclose("[", [*map(inner, value)], "]")
 
 
 def _enclose(opening: str, items: list[str], closing: str) -> str:

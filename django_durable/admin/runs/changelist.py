@@ -3,18 +3,20 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Iterator, Sequence
+from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cache
 from itertools import islice
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import TYPE_CHECKING, Any
+from urllib.parse import quote_plus
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.contrib.admin.templatetags.admin_list import result_headers
+from django.contrib.admin.templatetags.admin_list import ResultList, result_headers
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import DateTimeField, F, Func, QuerySet, TextField
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import get_template
@@ -53,7 +55,7 @@ from django_durable.admin.runs.filters import (
     may_search_payloads,
 )
 from django_durable.core.states import PARKED, Status
-from django_durable.database import routing
+from django_durable.database import routing, statements
 from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
     Cause,
@@ -63,7 +65,7 @@ from django_durable.diagnostics.reasons import (
 )
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
-from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
 from django_durable.payloads.errors import root_cause
@@ -80,15 +82,14 @@ ROW_FIELDS = (
     *("name", "status", "queue", "claims", "wait_topic"),
     *("created_at", "started_at", "completed_at", "deadline", "timeout"),
 )
+FIRST_STEP_AT = "SELECT started_at FROM durable_step_output WHERE workflow_id = %(expressions)s AND step = 1"
 ROW_EXCERPTS: dict[str, Any] = {
     "input_start": Left("input", LONGEST_INPUT),
     "error_start": Left("error", LONGEST_ERROR),
     "shown_attributes": F("attributes"),
     "cause": ErrorCause("error"),
-    "first_step_at": Subquery(
-        StepOutput.objects.filter(workflow_id=OuterRef("pk"), step=1).values("started_at")
-    ),
-    "last_event": F("activity__-1__event"),
+    "first_step_at": Func("pk", template=f"({FIRST_STEP_AT})", output_field=DateTimeField()),
+    "last_event": Func("activity", template="%(expressions)s -> -1 ->> 'event'", output_field=TextField()),
 }
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
@@ -124,7 +125,8 @@ class BoundedPaginator(Pages):
         return self.tally.number
 
 
-class StatusTab(NamedTuple):
+@dataclass(frozen=True, slots=True)
+class StatusTab:
     """A link to the runs of a status or a label. `runs` is None if they were not counted."""
 
     label: str
@@ -164,19 +166,25 @@ class BoundedList(RowLinks):
         return {
             "headers": headers,
             "sorted": sum(bool(header["sortable"] and header["sorted"]) for header in headers),
-            "rows": [[SafeString("".join(self._render_cells(run)))] for run in self.result_list],
+            "rows": [ResultList(None, [self._render_row(run)]) for run in self.result_list],
         }
 
-    def _render_cells(self, run: Any) -> Iterator[SafeString]:
-        for name in self.list_display:
-            value = getattr(self.model_admin, f"{name}")(run)
-            if name == "run":
-                address = self.url_for_result(run)
-                address = with_query(address, self.preserved_filters) if self.preserved_filters else address
-                yield fill_html('<th class="field-run"><a href="{}">{}</a></th>', address, value)
-            else:
-                css_class = "action-checkbox" if name == "action_checkbox" else f"field-{name}"
-                yield fill_html('<td class="{}">{}</td>', css_class, value)
+    def _render_row(self, run: Any) -> SafeString:
+        address = self.url_for_result(run)
+        address = with_query(address, self.preserved_filters) if self.preserved_filters else address
+        values = {name: getattr(self.model_admin, f"{name}")(run) for name in self.list_display}
+        values["run"] = fill_html('<a href="{}">{}</a>', address, values["run"])
+        return fill_html(self._row_template, *values.values())
+
+    @cached_property
+    def _row_template(self) -> str:
+        own = {
+            "action_checkbox": '<td class="action-checkbox">{}</td>',
+            "run": '<th class="field-run">{}</th>',
+        }
+        return "".join(
+            own.get(f"{name}", f'<td class="field-{name}">{{}}</td>') for name in self.list_display
+        )
 
     def load_page(self) -> list[Any]:
         paginator: Any = self.paginator
@@ -280,6 +288,14 @@ class RunFilter(admin.SimpleListFilter):
         value = self.value()
         return choices if value is None or value in dict(choices) else [*choices, (value, value)]
 
+    def choices(self, changelist: Any) -> Iterator[Any]:
+        """Encode the list's other parameters once. Django would do that again for each choice."""
+        yield next(super().choices(changelist))  # "All"
+        others = changelist.get_query_string({self.parameter_name: None})
+        start, current = f"{others}{'' if others == '?' else '&'}{self.parameter_name}=", self.value()
+        for value, label in self.lookup_choices:
+            yield {"selected": value == current, "query_string": start + quote_plus(value), "display": label}
+
     def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
         return queryset
 
@@ -289,8 +305,8 @@ def _list_spans(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 
 def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    names = Queue.objects.using(routing.current()).values_list("name", flat=True)
-    return ((name, name) for name in names[:MOST_CHOICES])
+    rows = statements.fetch("select_queue_names", {"most": MOST_CHOICES}, routing.current())
+    return ((name, name) for (name,) in rows)
 
 
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
