@@ -27,6 +27,7 @@ from django.utils.timezone import localtime
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
+from django_durable import sql
 from django_durable.admin.base import ReadOnlyAdmin, may
 from django_durable.admin.display import (
     TONES,
@@ -82,13 +83,13 @@ ROW_FIELDS = (
     *("name", "status", "queue", "claims", "wait_topic"),
     *("created_at", "started_at", "completed_at", "deadline", "timeout"),
 )
-FIRST_STEP_AT = "SELECT started_at FROM durable_step_output WHERE workflow_id = %(expressions)s AND step = 1"
+FIRST_STEP_AT = sql.load_fragment("first_step_start").replace("{{}}", "%(expressions)s")
 ROW_EXCERPTS: dict[str, Any] = {
     "input_start": Left("input", LONGEST_INPUT),
     "error_start": Left("error", LONGEST_ERROR),
     "shown_attributes": F("attributes"),
     "cause": ErrorCause("error"),
-    "first_step_at": Func("pk", template=f"({FIRST_STEP_AT})", output_field=DateTimeField()),
+    "first_step_at": Func("pk", template=FIRST_STEP_AT, output_field=DateTimeField()),
     "last_event": Func("activity", template="%(expressions)s -> -1 ->> 'event'", output_field=TextField()),
 }
 TABS = (
