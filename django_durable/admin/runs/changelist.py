@@ -16,7 +16,7 @@ from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.templatetags.admin_list import ResultList, result_headers
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import DateTimeField, F, Func, QuerySet, TextField
+from django.db.models import F, OuterRef, QuerySet, Subquery
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse
 from django.template.loader import get_template
@@ -27,7 +27,6 @@ from django.utils.timezone import localtime
 from django.utils.translation import gettext
 from django.utils.translation import gettext_lazy as _
 
-from django_durable import sql
 from django_durable.admin.base import ReadOnlyAdmin, may
 from django_durable.admin.display import (
     TONES,
@@ -66,7 +65,7 @@ from django_durable.diagnostics.reasons import (
 )
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
-from django_durable.models import WorkflowStatus
+from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
 from django_durable.payloads.errors import root_cause
@@ -83,14 +82,15 @@ ROW_FIELDS = (
     *("name", "status", "queue", "claims", "wait_topic"),
     *("created_at", "started_at", "completed_at", "deadline", "timeout"),
 )
-FIRST_STEP_AT = sql.load_fragment("first_step_start").replace("{{}}", "%(expressions)s")
 ROW_EXCERPTS: dict[str, Any] = {
     "input_start": Left("input", LONGEST_INPUT),
     "error_start": Left("error", LONGEST_ERROR),
     "shown_attributes": F("attributes"),
     "cause": ErrorCause("error"),
-    "first_step_at": Func("pk", template=FIRST_STEP_AT, output_field=DateTimeField()),
-    "last_event": Func("activity", template="%(expressions)s -> -1 ->> 'event'", output_field=TextField()),
+    "first_step_at": Subquery(
+        StepOutput.objects.filter(workflow_id=OuterRef("pk"), step=1).values("started_at")
+    ),
+    "last_event": F("activity__-1__event"),
 }
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
