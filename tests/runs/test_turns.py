@@ -513,7 +513,7 @@ def test_options_that_cannot_work_are_rejected(call, message):
     [
         lambda child: child.enqueue().result() if step_number() else child(),
         lambda child: child.enqueue().result(timeout=5),
-        lambda child: gather("ended", child.enqueue()),
+        lambda child: gather("ended" if step_number() else echo.enqueue(), child.enqueue()),
         lambda child: wait_first(child.enqueue()),
     ],
 )

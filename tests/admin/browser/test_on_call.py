@@ -49,6 +49,7 @@ def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
     hands.sees("Concurrency limit reached")
     hands.click("link", "export-next", within="#result_list")
     hands.sees("Why this run is waiting")
+    hands.sees("Concurrency limit reached")
     hands.click("link", "export-large")
     hands.sees("step upload_invoice for 2")
     assert hands.clicks <= 3
