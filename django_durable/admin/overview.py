@@ -35,12 +35,7 @@ from django_durable.admin.display import (
 )
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
-from django_durable.admin.runs.filters import (
-    APPROVAL,
-    IN_FLIGHT,
-    SPANS,
-    STATUS_NAMES,
-)
+from django_durable.admin.runs.filters import APPROVAL, IN_FLIGHT, SPANS, STATUS_NAMES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type
@@ -50,7 +45,7 @@ from django_durable.diagnostics.stats import (
     Problem,
     QueueAtWork,
     Tally,
-    count_attention,
+    count_approvals_and_lost_workers,
     count_statuses,
     explain_queues,
     find_problems,
@@ -176,7 +171,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
     wanted = request.GET.get("failures", "")
     span = wanted if wanted in SPANS else "hour"
     failures, hidden_groups = page.list_failures(span, with_messages=may(request, "view_payload"))
-    approvals, lost_workers = page.count_approvals_and_lost_workers()
+    approvals, lost_workers = page.link_approvals_and_lost_workers()
     shown = {
         "search_url": links.runs(),
         "tabs": page.list_statuses(),
@@ -252,8 +247,8 @@ class Overview:
         )
         return ProblemRow(problem, runs, format_age(problem.waited), resume)
 
-    def count_approvals_and_lost_workers(self) -> tuple[LinkedCount, LinkedCount]:
-        runs, workers = count_attention(self.using, MOST_COUNTED + 1)
+    def link_approvals_and_lost_workers(self) -> tuple[LinkedCount, LinkedCount]:
+        runs, workers = count_approvals_and_lost_workers(self.using, MOST_COUNTED + 1)
         return self._link(runs, status=APPROVAL), LinkedCount(Tally(workers), self.links.to("executor"))
 
     def _link(

@@ -90,7 +90,8 @@ class Wait(NamedTuple):
     events: tuple[tuple[str, str], ...] = ()  # (workflow id, key)
     runs: tuple[str, ...] = ()
     children_only: bool = False
-    purpose: str = ""  # for the log: what happens at `until`, unless that is a timeout or the end of sleep()
+    # What the log says that the run is waiting for. It is empty for sleep() and for a timeout.
+    purpose: str = ""
 
     @property
     def is_sleep(self) -> bool:

@@ -72,7 +72,7 @@ class Reason:
     queue: str | None = None
     limit_key: str | None = None
     topic: str | None = None
-    error: str | None = None  # the class name of the error after which a retry waits
+    error: str | None = None  # for a retry, the class name of the last error
     holders: tuple[str, ...] = ()
     runs: tuple[str, ...] = ()
     because: tuple[Reason, ...] = ()

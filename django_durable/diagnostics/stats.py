@@ -89,7 +89,7 @@ def count_statuses(using: str, most: int) -> dict[str, Tally]:
     return {label: Tally(min(count, most), is_cut or count > most) for label, count, is_cut in rows}
 
 
-def count_attention(using: str, most: int) -> tuple[int, int]:
+def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
     """Count up to `most` runs that wait for an approval, and the workers that were lost in the last hour."""
     topics = {"topic": APPROVAL_TOPIC, "after_topic": APPROVAL_TOPIC + statements.LAST_LETTER}
     params = {**topics, "event": APPROVAL_EVENT, "most": most}

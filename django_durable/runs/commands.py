@@ -50,7 +50,7 @@ from django_durable.runs.waits import wake_waiters
 LONGEST_ACTIVITY_TEXT = 1_000
 PARENT_CANCELLED = "its parent was cancelled"
 
-_signature: ContextVar[Mapping[str, str | None]] = ContextVar("django_durable_signature")
+_attribution: ContextVar[Mapping[str, str | None]] = ContextVar("django_durable_attribution")
 
 RUNS_PER_STATEMENT = 1000
 DROPPED_STEPS = (
@@ -71,20 +71,20 @@ Origins = Mapping[str, FailureOrigin | None]
 @contextmanager
 def acting_as(user: str, reason: str = "") -> Iterator[None]:
     """Attribute the activity that is recorded inside the block to this user, who may give a reason."""
-    token = _signature.set({"by": user, "reason": reason or None})
+    token = _attribution.set({"by": user, "reason": reason or None})
     try:
         yield
     finally:
-        _signature.reset(token)
+        _attribution.reset(token)
 
 
 def record_activity(entries: Mapping[str, Mapping[str, object]], using: str) -> None:
     """Append an entry to the activity of each run, by id. Every entry needs the key "event"."""
     if entries:
-        signed = [{**_signature.get({}), **entry} for entry in entries.values()]
+        attributed = [{**_attribution.get({}), **entry} for entry in entries.values()]
         texts = [
             json.dumps({key: _make_storable(value) for key, value in entry.items() if value is not None})
-            for entry in signed
+            for entry in attributed
         ]
         statements.change("update_activity", {"ids": list(entries), "entries": texts}, using)
 

@@ -408,7 +408,8 @@ class History:
     @property
     def last_progress(self) -> datetime:
         """Return the last time at which the run is known to have made progress."""
-        ends = [reached for reached in self._reached.values() if reached < self.end]  # not unfinished sleeps
+        # A sleep that is still in progress reaches to the end, but that is not progress.
+        ends = [reached for reached in self._reached.values() if reached < self.end]
         return max([self._first_due, *ends, *(record.completed_at for record in self.records)])
 
     def measure(self) -> Durations:

@@ -157,14 +157,16 @@ def parse_search(term: str, using: str) -> SearchResult:
         case "argument":
             return SearchResult(_("argument %(term)s") % words, _has_argument(key, value))
         case "contains" if text:
-            return SearchResult(_("id, workflow or topic contains '%(term)s'") % words, _is_named_like(text))
+            return SearchResult(
+                _("id, workflow or topic contains '%(term)s'") % words, _has_name_or_topic(text)
+            )
         case "text" if text:
             described = _("id, workflow, topic, arguments, attributes or error contain '%(term)s'")
-            return SearchResult(described % words, _is_named_like(text) | _has_text(text))
+            return SearchResult(described % words, _has_name_or_topic(text) | _has_text(text))
     return SearchResult(_("id '%(term)s'") % words, Q(pk=text))
 
 
-def _is_named_like(text: str) -> Q:
+def _has_name_or_topic(text: str) -> Q:
     return Q(pk__contains=text) | Q(name__contains=text) | Q(status=Status.WAITING, wait_topic__contains=text)
 
 
@@ -321,14 +323,18 @@ class ChosenRuns:
     def of_these(self, rows: QuerySet[Any]) -> QuerySet[Any]:
         """Apply the filters to `rows`. A value that PostgreSQL cannot store matches nothing."""
         for name, value in self.filters.items():
-            known = statements.is_storable(value)
-            condition = FILTERS[name].condition(value, self.at, rows.db) if known else None
-            if name == "q" and known and self.filters.get("status") == RETRYING:
-                kind, _colon, text = value.partition(":")
-                if kind in ("error", "contains", "text") and text.strip():
-                    condition = Q(condition) | _is_retrying(text.strip())
+            condition = self._build_condition(name, value, rows.db) if statements.is_storable(value) else None
             rows = rows.none() if condition is None else rows.filter(condition)
         return rows
+
+    def _build_condition(self, name: str, value: str, using: str) -> Any:
+        """Return the condition of one filter. Among retrying runs, a search also covers the failing step."""
+        condition = FILTERS[name].condition(value, self.at, using)
+        if name != "q" or self.filters.get("status") != RETRYING:
+            return condition
+        kind, _colon, text = value.partition(":")
+        is_text = kind in ("error", "contains", "text") and text.strip()
+        return condition | _is_retrying(text.strip()) if is_text else condition
 
     def in_words(self, using: str) -> str:
         """Describe the filters for the confirmation page and the admin history."""

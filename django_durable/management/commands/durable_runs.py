@@ -124,13 +124,13 @@ class Command(DurableCommand):
         count = sum(chosen.rows.using(alias).count() for alias in databases)
         if not count:
             reject_misspelt_names(options, using)
-        is_mistaken = verb == "resume" and self._warn_about_paused_queue(options["queue"] or [], using)
+        has_warned = verb == "resume" and self._warn_about_paused_queue(options["queue"] or [], using)
         if options["dry_run"]:
             self.stdout.write(f"{count:,} would be {done}")
             return
         if count and verb == "delete":
             self.confirm(f"Permanently delete {pluralize(count, 'run')}, including the history?", options)
-        elif count and is_mistaken:
+        elif count and has_warned:
             self.confirm(f"Resume {pluralize(count, 'run')}?", options)
         total, changed = len(chosen.ids) or count, 0
         with ProgressBar(total, self.stderr) as progress:

@@ -17,7 +17,7 @@ from django_durable.diagnostics.reasons import AbleWorkers, Cause, format_error_
 from django_durable.diagnostics.stats import (
     Problem,
     Tally,
-    count_attention,
+    count_approvals_and_lost_workers,
     count_statuses,
     explain_queues,
     find_problems,
@@ -119,7 +119,7 @@ def collect_status(using: str) -> dict[str, Any]:
 
 
 def _find_approvals(using: str) -> Iterator[Problem]:
-    count, _lost_workers = count_attention(using, MOST_EXAMINED + 1)
+    count, _lost_workers = count_approvals_and_lost_workers(using, MOST_EXAMINED + 1)
     if count:
         text, todo = "Tool calls of agents are waiting for approval.", "approve or reject them in the admin."
         yield Problem("approval", text, todo, Tally.capped(count, MOST_EXAMINED), Status.WAITING)
