@@ -12,7 +12,7 @@ from django_durable.payloads.error_state import register_exception
 from django_durable.payloads.model_references import Selection
 from django_durable.schedules.declare import schedule
 
-__version__ = "0.3.0"
+__version__ = "0.4.0"
 
 old_paths.register()
 
