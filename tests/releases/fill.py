@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.2.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.3.0.sql
 """
 
 from __future__ import annotations
@@ -120,6 +120,65 @@ def fill_tasks() -> None:
     confirm.using(priority=3).enqueue("ready")
 
 
+def fill_features() -> None:
+    """Follow-ups, turns, limits and batches, in a queue of their own so that no other run is executed."""
+    from django_durable import retrieve, send
+    from django_durable.admin import enqueue_selection
+    from django_durable.models import Limit, Queue
+    from django_durable.testing import drain, fail_step, freeze
+    from tests.releases import stored_features as f
+    from tests.testapp.models import Ledger
+
+    def execute() -> None:
+        with freeze():
+            drain(f.QUEUE)
+
+    Queue.objects.set(f.QUEUE)
+    f.OUT_OF_ORDER.update({"refund undo failed", "poll snoozed", "export retrying"})
+    for order in ("undone", "undo failed"):
+        f.buy.using(id=order).enqueue(order, fails=True)
+    for order in ("undo pending", "bought", "cancelled later"):
+        f.buy.using(id=order).enqueue(order)
+
+    for number in (1, 2, 3):
+        f.hold_turn.using(id=f"ordered {number}", limit_key="account", ordered=True).enqueue(number)
+    follow = f.hold_turn.using(deduplication_id="followed", on_duplicate="follow")
+    replace = f.hold_turn.using(deduplication_id="replaced", on_duplicate="replace")
+    follow.using(id="followed").enqueue("first")
+    replace.using(id="replaced").enqueue("old")
+
+    Limit.objects.set("customer:*", max_running=1, pattern=True)
+    Limit.objects.set("mail", max_starts=1, per=CENTURY)
+    Limit.objects.hold("held", CENTURY)
+    for name in ("a 1", "a 2", "b 1"):
+        f.hold_turn.using(id=f"customer {name}", limit_key=f"customer:{name[0]}").enqueue(name)
+    f.hold_turn.using(id="held run", limit_key="held").enqueue("held")
+    for name, key in (("within rate", "mail"), ("over rate", "mail"), ("held step", "held")):
+        f.announce.using(id=name).enqueue(name, key)
+        execute()
+
+    for group in ("paused", "failed", "selected", "selected later"):
+        Ledger.objects.bulk_create(Ledger(step=group, amount=0) for _ in range(5))
+    f.count_rows.using(id="batch failed").enqueue("failed")
+    with fail_step(f.increment, ValueError("bad row")):
+        execute()
+    f.count_rows.using(id="batch paused").enqueue("paused")
+    enqueue_selection(f.count_selection.using(id="selected"), Ledger.objects.filter(step="selected"))
+
+    send(f.compare.using(id="async").enqueue(), 1, "a")
+    f.watch.using(id="snoozed").enqueue()
+    f.export.enqueue("retrying")
+    f.export.enqueue("waiting")
+    execute()
+
+    f.export.enqueue("waiting")
+    follow.using(id="follower").enqueue("second")
+    replace.using(id="replacement").enqueue("new")
+    retrieve("undo pending").cancel()
+    later = Ledger.objects.filter(step="selected later")
+    enqueue_selection(f.count_selection.using(id="selected later"), later)
+
+
 def leave_in_flight(run: Any) -> None:
     """Kill the worker that runs it, in the middle of a step."""
     from django_durable import get_event
@@ -135,12 +194,12 @@ def leave_in_flight(run: Any) -> None:
 
 
 def dump() -> str:
-    """The tables, functions and rows of the package alone."""
+    """The tables, functions and rows of the package, and the rows that its batches change."""
     from django.db import connection
 
     with connection.cursor() as cursor:
         cursor.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
-    tables = ("auth_*", "django_admin*", "django_content*", "django_session*", "testapp_*")
+    tables = ("auth_*", "django_admin*", "django_content*", "django_session*", "testapp_probe*")
     options = [
         "--no-owner",
         "--no-privileges",
@@ -165,11 +224,14 @@ def main(argument: str) -> None:
         call_command("run_queues", "--no-scheduler", "-v0")
         return
     call_command("migrate", verbosity=0)
+    from tests.releases.stored_features import DURABLE
     from tests.releases.stored_schedules import TASKS
 
     with override_settings(TASKS=TASKS):
         fill_schedules()
         fill()
+    with override_settings(TASKS=TASKS, DURABLE=DURABLE):
+        fill_features()
     Path(argument).write_text(dump())
 
 

@@ -1,6 +1,7 @@
 """Print the public names of a release, each with its parameters.
 
-In a worktree of the release, with this folder copied into its tests: python -m tests.releases.public_names
+In a worktree of the release, with this folder copied into its tests:
+DJANGO_SETTINGS_MODULE=tests.settings python -m tests.releases.public_names
 """
 
 from __future__ import annotations
@@ -16,12 +17,15 @@ from typing import Any
 from django.core.management import get_commands
 
 MODULES = ("control", "exceptions", "signals", "testing")
-EXPORTING = ("schedules", "tasks", *(["agents"] if find_spec("pydantic_ai") else []))
+EXPORTING = ("operations", "schedules", "tasks", *(["agents"] if find_spec("pydantic_ai") else []))
 DOCUMENTED = {  # modules of which only these names are public
+    "admin": ["batch_action", "enqueue_selection"],
     "health": ["problems"],
+    "payloads.supported_types": ["register_codec"],
     "run_progress": ["progress_of"],
     "views": ["HealthView", "MetricsView", "RunView"],
     "worker.in_web_server": ["BackgroundWorker", "with_worker"],
+    "workflows.calls.handle": ["Handle"],
 }
 CLASSES = (  # their members are public too
     "control.QueueAtWork",
@@ -36,6 +40,9 @@ INTERNAL = {"child", "here", "inherits_deadline", "keep", "running", "seen", "**
 INTERNAL |= {"as_json", "for_queue", "with_rate", "with_usage"}
 INTERNAL |= {"db", "do_not_call_in_templates", "get", "http_method_names"}  # Django asks for these
 INTERNAL |= {"views.HealthView.may_see", "views.MetricsView.may_see"}
+INTERNAL |= {"T", "as_view", "did_you_mean", "excerpt", "shown", "update", "upsert"}
+INTERNAL |= {"exceptions.UnknownUndo", "models.LostWorker", "models.Turn", "models.Undo"}
+WITHOUT_CONSTRUCTOR = ("Selection", "workflows.calls.handle.Handle")  # only the package creates them
 
 
 def public_names() -> dict[str, list[str]]:
@@ -58,7 +65,7 @@ def public_names() -> dict[str, list[str]]:
     for path, example in examples.items():
         names |= _own_members(path, type(example))
     names |= {f"DURABLE.{key}": [] for key in import_module("django_durable.conf").KEYS}
-    names |= _of_other_modules() | _of_commands()
+    names |= _of_other_modules() | _of_commands() | {path: [] for path in WITHOUT_CONSTRUCTOR}
     return {path: names[path] for path in sorted(names) if not {path, path.rpartition(".")[2]} & INTERNAL}
 
 

@@ -18,14 +18,16 @@ from django.db import connection
 from psycopg import sql
 
 from django_durable import control, get_event, read_stream, retrieve, schedules, send
-from django_durable.exceptions import WorkflowCancelled, WorkflowParked
+from django_durable.exceptions import TransitionRefused, WorkflowCancelled, WorkflowParked
 from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
+from tests.releases import stored_features as features
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
+from tests.testapp.models import Ledger
 
 BEGUN = ["plain", "atomic", "retried", 404, True, "child"]
 WAITING = {  # id: what it gets from its wait, and the steps that it still has to call
@@ -48,6 +50,7 @@ NEW_SERVER = (
 DUMPS = sorted(Path(__file__).parent.glob("stored-*.sql"))
 _numbers = count()
 since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=lambda path: path.stem)
+since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=lambda path: path.stem)
 
 
 def administer(statement: str, *names: str) -> None:
@@ -121,7 +124,7 @@ def test_what_runs_published_and_how_they_are_found_is_there():
 def test_queues_and_limits_hold():
     mail, closed = Queue.objects.get(name="mail"), Queue.objects.get(name="closed")
     assert (mail.concurrency, mail.rate_limit, mail.fair, closed.paused_at is None) == (2, 5, True, False)
-    (limit,) = Limit.objects.in_use()
+    (limit,) = [each for each in Limit.objects.in_use() if each.key == "stripe"]
     assert (limit.max_running, limit.max_starts, limit.starts, limit.window) == (1, 2, 1, CENTURY)
     drain()
     assert [retrieve(id).status for id in ("limited 2", "limited 3", "closed")] == [
@@ -190,3 +193,125 @@ def test_stored_tasks_have_their_results_or_go_on():
         result.refresh()
         assert result.return_value == [name, "yes"]
     assert asked == ["ready"]
+
+
+@pytest.fixture
+def effects(settings) -> list[str]:
+    settings.DURABLE = features.DURABLE
+    features.effects.clear()
+    return features.effects
+
+
+def work(*messages: str) -> None:
+    """Send a message to each of these runs, and have a worker execute all that is ready in their queue."""
+    for run in messages:
+        send(run, None)
+    call_command("run_queues", "--burst", "--no-scheduler", f"--queue={features.QUEUE}", "-v0")
+
+
+def statuses(*runs: str) -> list[str]:
+    return [retrieve(run).status for run in runs]
+
+
+def about(effects: list[str], *subjects: str) -> list[str]:
+    return [effect for effect in effects if effect.partition(" ")[2] in subjects]
+
+
+def test_the_history_of_each_unfinished_run_fits_its_code():
+    runs = [row.id for row in control.list_workflows(status=["WAITING", "DELAYED"], limit=None)]
+    assert {run: divergence for run in runs if (divergence := control.replay(run).divergence)} == {}
+
+
+@since_0_3
+def test_stored_undos_and_handlers_are_executed_once_and_in_order(effects):
+    def follow_ups(run):
+        return [each.status for each in retrieve(run).follow_ups()]
+
+    assert follow_ups("undone") == ["SUCCESS", "SUCCESS"]
+    assert follow_ups("undo failed") == ["ERROR", "SUCCESS"]
+    assert follow_ups("undo pending") == ["ENQUEUED", "DELAYED"]
+    with pytest.raises(TransitionRefused):
+        retrieve("undone").retry()
+
+    retrieve("undo failed").follow_ups()[0].retry()
+    retrieve("cancelled later").cancel()
+    work("bought")
+    drain(features.QUEUE)
+
+    for order in ("undo pending", "cancelled later"):
+        assert about(effects, order) == [f"refund {order}", f"release {order}", f"close {order}"]
+    assert about(effects, "undo failed") == ["refund undo failed", "release undo failed"]
+    assert about(effects, "bought", "undone") == ["ship bought"]
+    assert follow_ups("bought") == []
+
+
+@since_0_3
+def test_stored_runs_keep_their_turns(effects):
+    drain(features.QUEUE)
+    assert statuses("ordered 1", "ordered 2", "ordered 3") == ["WAITING", "DELAYED", "DELAYED"]
+    assert statuses("followed", "follower") == ["WAITING", "DELAYED"]
+    assert statuses("replaced", "replacement") == ["CANCELLED", "WAITING"]
+    follow = features.hold_turn.using(deduplication_id="followed", on_duplicate="follow")
+    assert follow.enqueue("third").id == "follower"
+
+    for run in ("ordered 3", "ordered 2", "ordered 1", "follower", "followed", "replacement"):
+        send(run, None)
+    drain(features.QUEUE)
+
+    assert about(effects, "1", "2", "3") == ["end 1", "begin 2", "end 2", "begin 3", "end 3"]
+    assert about(effects, "first", "second", "third") == ["end first", "begin third", "end third"]
+    assert about(effects, "old", "new") == ["begin new", "end new"]
+
+
+@since_0_3
+def test_stored_patterns_holds_and_step_limits_apply(effects):
+    held_back = ("customer a 2", "held run", "held step", "over rate")
+    work("customer b 1", "customer a 2", "held run")
+    assert statuses("customer b 1", "within rate") == ["SUCCESS", "SUCCESS"]
+    assert statuses(*held_back) == ["ENQUEUED", "ENQUEUED", "WAITING", "WAITING"]
+
+    assert Limit.objects.lift("held")
+    Limit.objects.clear("mail")
+    send("customer a 1", None)
+    drain(features.QUEUE)
+
+    assert statuses(*held_back) == ["SUCCESS"] * 4
+    assert about(effects, "a 1", "a 2") == ["end a 1", "begin a 2", "end a 2"]
+    assert about(effects, "within rate", "over rate") == ["post over rate"]
+
+
+@since_0_3
+def test_stored_batches_and_selections_change_each_row_once(effects):
+    assert Counter(Ledger.objects.values_list("amount", flat=True)) == {0: 16, 1: 4}
+    retrieve("batch failed").retry()
+    for _ in range(3):
+        shift(HOUR)
+        drain(features.QUEUE)
+    runs = ("batch paused", "batch failed", "selected", "selected later")
+    assert [retrieve(run).result_now for run in runs] == [5] * 4
+    assert set(Ledger.objects.values_list("amount", flat=True)) == {1}
+
+
+@since_0_3
+def test_an_async_run_and_a_snoozed_step_continue(effects):
+    send("async", 2, "b")
+    shift(HOUR)
+    work()
+    assert retrieve("async").result_now == ["quote first", [1, "quote a"], [2, "quote b"]]
+    assert retrieve("snoozed").result_now == (True, "poll snoozed")
+    assert sorted(about(effects, "first", "a", "b", "snoozed")) == ["poll snoozed", "quote b"]
+
+
+@since_0_3
+def test_stored_tasks_are_retried_followed_and_handled(effects):
+    rows = control.list_workflows(name=features.export.module_path, newest_first=False)
+    retrying, waiting, follower = (features.export.get_result(row.id) for row in rows)
+    retrieve(waiting.id).cancel()
+    for _ in range(2):
+        shift(HOUR)
+        drain(features.QUEUE)
+    for result in retrying, waiting, follower:
+        result.refresh()
+    assert (retrying.return_value, len(retrying.errors)) == ("retrying", 1)
+    assert (waiting.status, follower.return_value) == ("FAILED", "waiting")
+    assert about(effects, "waiting")[:2] == ["close waiting", "export waiting"]
