@@ -13,13 +13,15 @@ from __future__ import annotations
 import json
 import math
 import re
-from collections.abc import Iterable
 from datetime import date
 from decimal import Decimal
 from types import BuiltinFunctionType, FunctionType, MethodType, ModuleType
 from typing import Any, NamedTuple
 
-from django_durable.exceptions import NotSerializable, PayloadUnreadable
+from django.http import HttpRequest, HttpResponseBase
+from django.utils.datastructures import MultiValueDict
+
+from django_durable.exceptions import NotSerializable, PayloadTooLarge, PayloadUnreadable
 from django_durable.payloads.classes import Record, type_name
 from django_durable.payloads.supported_types import (
     BIG_INT,
@@ -39,6 +41,9 @@ TEXT = frozenset({str})
 
 
 def get_hint(kind: type) -> str:
+    for django_class, hint in BY_CLASS.items():
+        if issubclass(kind, django_class):
+            return hint
     for base in REPLACEABLE:
         if issubclass(kind, base):
             plain = "a plain date or datetime" if base is date else f"{base.__name__}(value)"
@@ -51,6 +56,11 @@ def get_hint(kind: type) -> str:
     return PLAIN
 
 
+BY_CLASS = {
+    HttpRequest: "a request ends with its response; pass the values that you need, such as request.user.pk",
+    HttpResponseBase: "pass the parts that you need, such as value.status_code or value.content",
+    MultiValueDict: "pass value.dict(), or dict(value.lists()) if a key can have several values",
+}
 BY_ATTRIBUTE = {
     "model_dump": "pass value.model_dump(), and rebuild the model inside the workflow",
     "__attrs_attrs__": "pass attrs.asdict(value), or declare the class as a dataclass",
@@ -62,6 +72,7 @@ BY_ATTRIBUTE = {
     "__fspath__": "pass str(value)",
     "tobytes": "pass bytes(value) or a list",
     "__await__": "await it first and pass the result",
+    "keys": "pass dict(value)",
     "__iter__": "pass list(value)",
 }
 
@@ -77,6 +88,8 @@ MAX_DEPTH = 500
 # costs as much memory and time as several scalars.
 MAX_VALUES = 8_000_000
 CONTAINER = 8
+MARGIN = 1 << 20  # A value that exceeds its limit by less is encoded, so that the error has its exact size.
+TAG_SIZE = len('{"$":"date","v":""}')
 # A Python process can limit the number of digits that it parses as an int. An int with this many bits is
 # within the lowest possible limit, so any process can read it.
 SAFE_BITS = 2_126
@@ -115,14 +128,43 @@ class ValueAtPath(NamedTuple):
 
 def to_tree(value: Any) -> Any:
     """Convert a value to JSON's own types, or raise NotSerializable with an empty `where`."""
-    return _Builder().build(value)
+    return _Builder(_Size()).build(value)
+
+
+class _Size:
+    """A lower bound of the size of a value's JSON, which refuses a value that is far too large to be stored.
+
+    A shared string is written once per reference, so encoding such a value could exhaust memory.
+    """
+
+    def __init__(self, where: str = ROOT, limit: int | None = None) -> None:
+        self.where = where
+        self.limit = limit
+        self.total = 0
+
+    def add(self, size: int) -> None:
+        self.total += size
+        if self.limit is not None and self.total > self.limit + MARGIN:
+            raise PayloadTooLarge(self.where, self.total, self.limit)
+
+    def add_members(self, members: list[Any], kinds: set[type]) -> None:
+        """Add the members that aren't containers. `kinds` are their types."""
+        for kind in kinds & SINGLE:
+            same = members if len(kinds) == 1 else [member for member in members if type(member) is kind]
+            if kind in (str, bytes, bytearray):
+                self.add(sum(map(len, same)))
+            elif kind is int:
+                self.add(sum(map(int.bit_length, same)) // 4)
+            elif kind not in SCALARS:
+                self.add(TAG_SIZE * len(same))
 
 
 class _Builder:
     """Builds the JSON tree without recursion, from a stack of values that are still to be converted."""
 
-    def __init__(self) -> None:
+    def __init__(self, size: _Size) -> None:
         self.waiting: list[tuple[ValueAtPath, Any, Any]] = []
+        self.size = size
         self.count = 0
 
     def build(self, value: Any) -> Any:
@@ -135,7 +177,7 @@ class _Builder:
 
     def _put(self, holder: Any, key: Any, node: ValueAtPath) -> None:
         if type(node.value) in SCALARS:
-            holder[key] = _convert_scalar(node.value)
+            holder[key] = self._convert_scalar(node.value)
         else:
             self.waiting.append((node, holder, key))
 
@@ -161,12 +203,24 @@ class _Builder:
         if self.count > MAX_VALUES:
             raise node.build_error(TOO_MANY)
 
+    def _convert_scalar(self, value: Any) -> Any:
+        kind = type(value)
+        if kind is str:
+            self.size.add(len(value))
+            return _convert_string(value)
+        if kind is int:
+            self.size.add(value.bit_length() // 4)
+            return value if value.bit_length() <= SAFE_BITS else _tag(BIG_INT, hex(value))
+        if kind is float:
+            return value if math.isfinite(value) else _tag(NON_FINITE, NON_FINITE.dump(value))
+        return value
+
     def _convert_list(self, node: ValueAtPath, values: list[Any]) -> list[Any]:
         written: list[Any] = [None] * len(values)
         self.count += len(values)
         for index, value in enumerate(values):
             if type(value) in SCALARS:
-                written[index] = _convert_scalar(value)
+                written[index] = self._convert_scalar(value)
             else:
                 self._put(written, index, ValueAtPath(value, node, f"[{index}]", node.depth + 1))
         return written
@@ -175,10 +229,11 @@ class _Builder:
         if MARK in values or not all(type(key) is str and _convert_string(key) is key for key in values):
             return self._convert_pairs(node, values)
         written = dict.fromkeys(values)
+        self.size.add(sum(map(len, values)))
         self.count += len(values)
         for key, value in values.items():
             if type(value) in SCALARS:
-                written[key] = _convert_scalar(value)
+                written[key] = self._convert_scalar(value)
             else:
                 self._put(written, key, ValueAtPath(value, node, f"[{_format_key(key)}]", node.depth + 1))
         return written
@@ -243,17 +298,6 @@ def _tag(codec: Codec, data: Any) -> dict[str, Any]:
     return {MARK: codec.tag, DATA: data}
 
 
-def _convert_scalar(value: Any) -> Any:
-    kind = type(value)
-    if kind is str:
-        return _convert_string(value)
-    if kind is int:
-        return value if value.bit_length() <= SAFE_BITS else _tag(BIG_INT, hex(value))
-    if kind is float:
-        return value if math.isfinite(value) else _tag(NON_FINITE, NON_FINITE.dump(value))
-    return value
-
-
 def _convert_string(value: str) -> Any:
     if value.isascii() or not SURROGATE_PAIR.search(value):
         return value
@@ -297,14 +341,17 @@ DECODER = json.JSONDecoder(object_hook=from_object)
 PLAIN_DECODER = json.JSONDecoder()
 
 
-def to_json(value: Any) -> str:
-    """Serialize a value to a JSON string, or raise NotSerializable with an empty `where`."""
+def to_json(value: Any, where: str = ROOT, limit: int | None = None) -> str:
+    """Serialize a value to a JSON string, or raise NotSerializable with an empty `where`.
+
+    Raise PayloadTooLarge as soon as it is clear that the string would be far longer than `limit`.
+    """
     if value is None:  # This is the most common result.
         return "null"
     if type(value) is int and value.bit_length() < 64:  # Primary keys and counts are common too.
         return str(value)
-    text = _encode_plain(value) if is_plain(value) else None
-    return text if text is not None else storable(_encode_tree(value))
+    text = _encode_plain(value) if _check_plain(value, _Size(where, limit)) else None
+    return text if text is not None else storable(_encode_tree(value, _Size(where, limit)))
 
 
 def flat_call_to_json(args: tuple[Any, ...], kwargs: dict[str, Any]) -> str | None:
@@ -353,8 +400,8 @@ def _encode_plain(value: Any) -> str | None:
     return text
 
 
-def _encode_tree(value: Any) -> str:
-    tree = to_tree(value)
+def _encode_tree(value: Any, size: _Size) -> str:
+    tree = _Builder(size).build(value)
     try:
         return ENCODER.encode(tree)
     except RecursionError:
@@ -364,26 +411,37 @@ def _encode_tree(value: Any) -> str:
 
 
 def is_plain(value: Any) -> bool:
-    """Return whether the encoder can take the value as it is, by checking exact types level by level."""
+    """Return whether the encoder can take the value as it is."""
+    try:
+        return _check_plain(value, _Size())
+    except NotSerializable:
+        return False
+
+
+def _check_plain(value: Any, size: _Size) -> bool:
+    """Return whether the value is plain, by checking exact types level by level. Raise if it is too large."""
     if type(value) in SINGLE:
         return True
     level, seen = [value], 0
     for _ in range(MAX_DEPTH):
-        below: list[Any] = []
+        keys: list[Any] = []
+        members: list[Any] = []
         for container in level:
-            members: Iterable[Any]
-            if type(container) is list:
-                members = container
-            elif type(container) is dict and MARK not in container and TEXT.issuperset(map(type, container)):
-                members = container.values()
-            else:
+            is_dict = type(container) is dict and MARK not in container
+            if not (is_dict or type(container) is list):
                 return False
             seen += len(container) + CONTAINER
             if seen > MAX_VALUES:
                 raise NotSerializable("", ROOT, type(value).__name__, TOO_MANY)
-            if not SINGLE.issuperset(map(type, members)):
-                below += [member for member in members if type(member) not in SINGLE]
-        if not below:
+            keys += container if is_dict else ()
+            members += container.values() if is_dict else container
+        if not TEXT.issuperset(map(type, keys)):
+            return False
+        kinds = set(map(type, members))
+        if size.limit is not None:
+            size.add(sum(map(len, keys)))
+            size.add_members(members, kinds)
+        if kinds <= SINGLE:
             return True
-        level = below
+        level = [member for member in members if type(member) not in SINGLE]
     return False
