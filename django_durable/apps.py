@@ -2,39 +2,32 @@
 
 from __future__ import annotations
 
-from importlib import import_module
 from typing import Any
 
-from django.apps import AppConfig, apps
+from django.apps import AppConfig
 from django.conf import settings
-from django.core.exceptions import ImproperlyConfigured
+from django.core.checks import CheckMessage, register
 from django.core.signals import setting_changed
 from django.db import connections
 from django.db.models.signals import post_migrate
-from django.utils.module_loading import module_has_submodule
 from django.utils.translation import gettext_lazy
 
+from django_durable import discovery
 from django_durable.conf import is_eager_configured
 
-WORKFLOW_MODULES = ("workflows", "tasks")
+
+def _check_modules(**_: Any) -> list[CheckMessage]:
+    """Raise the error of a module that can't be imported, as Django's checks do for the URLconf."""
+    discovery.import_required()
+    return []
 
 
-def _find_workflows() -> None:
-    """Import the modules in which other apps may declare workflows.
+def _sync_schedules(**arguments: Any) -> None:
+    """Import all modules first, because a schedule that seems to be undeclared would be deleted."""
+    from django_durable.schedules.sync import sync_after_migrate
 
-    Turn a SystemExit during an import into an error. Otherwise, every worker would appear to stop normally.
-    """
-    others = [app for app in apps.get_app_configs() if app.name != DurableConfig.name]
-    try:
-        for app in others:
-            for name in WORKFLOW_MODULES:
-                if module_has_submodule(app.module, name):
-                    import_module(f"{app.name}.{name}")
-    except SystemExit as ended:
-        raise ImproperlyConfigured(
-            f"Importing a workflows or tasks module raised SystemExit({ended.code!r}); see the traceback. "
-            "Remove the exit, or raise an ordinary exception instead."
-        ) from ended
+    discovery.import_all()
+    sync_after_migrate(**arguments)
 
 
 def _find_task(name: str) -> Any:
@@ -73,21 +66,21 @@ class DurableConfig(AppConfig):
 
     def ready(self) -> None:
         # These modules need the models, which are loaded by now. Importing `checks` registers the checks.
-        from django_durable import checks, logs  # noqa: F401
+        from django_durable import checks, logs
         from django_durable.database import sessions
         from django_durable.models import sync
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
-        from django_durable.schedules.sync import sync_after_migrate
 
         model_references.register()
         sessions.register()
         sync.register()
         logs.connect()
         workflows.register_finder(_find_task)
-        _find_workflows()
+        discovery.import_early()
+        register(_check_modules, checks.TAG)
         _load_eager_mode()
         setting_changed.connect(_load_eager_mode, dispatch_uid="django_durable.eager")
         post_migrate.connect(_complete_schema, sender=self, dispatch_uid="django_durable.schema")
         post_migrate.connect(sync.sync_queues, sender=self, dispatch_uid="django_durable.queues")
-        post_migrate.connect(sync_after_migrate, sender=self, dispatch_uid="django_durable.schedules")
+        post_migrate.connect(_sync_schedules, sender=self, dispatch_uid="django_durable.schedules")

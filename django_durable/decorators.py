@@ -137,7 +137,9 @@ class Enqueuer(Generic[P, R]):
 
     def using(self, **options: Unpack[UsingOptions]) -> Enqueuer[P, R]:
         """Return a copy with these options changed. Raise InvalidOption or InvalidIdentifier for bad ones."""
-        return Enqueuer(self.declaration, self.options.changed(**options))
+        changed = self.options.changed(**options)
+        self.declaration.warn_about_literal_keys(changed)
+        return Enqueuer(self.declaration, changed)
 
     @overload
     def enqueue(self: Enqueuer[P, Async[T]], /, *args: P.args, **kwargs: P.kwargs) -> Handle[T]: ...

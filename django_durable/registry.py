@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import inspect
+import logging
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
@@ -10,8 +11,10 @@ from datetime import timedelta
 from functools import lru_cache
 from typing import Any, ClassVar, NamedTuple
 
+from django_durable import discovery
 from django_durable.core.options import NAMES, Options
 from django_durable.core.retry import RetryPolicy
+from django_durable.core.run import Run
 from django_durable.core.validators import (
     check_duration,
     check_identifier,
@@ -19,6 +22,7 @@ from django_durable.core.validators import (
     check_template,
     fill_templates,
     is_template,
+    list_placeholders,
 )
 from django_durable.exceptions import DuplicateDeclaration, InvalidIdentifier, InvalidOption, UnknownWorkflow
 from django_durable.exceptions.messages import closest, quoted
@@ -67,6 +71,9 @@ MAX_MEGABYTES = 1 << 40
 RESERVED_PREFIX = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
+LITERAL_KEY = "The %s %r is used as it is, because its placeholders are not all arguments of workflow %r."
+
+logger = logging.getLogger("django_durable.enqueue")
 
 
 def check_not_declared(function: object, decorator: str) -> None:
@@ -313,13 +320,43 @@ class WorkflowDeclaration:
         object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
         object.__setattr__(self, "fills_keys", bool(templates))
 
+    def get_retry_delay(self, run: Run, error: BaseException) -> float | None:
+        """Return the seconds until the next attempt after this error, or None if there is none."""
+        failures = run.attempt + 1
+        if failures < run.max_attempts and self.retries.allows(error):
+            return self.retries.delay(failures, error)
+        return None
+
+    def find_templates(self, options: Options) -> dict[str, str]:
+        """Return the keys in `options` that have to be filled from the arguments, by option.
+
+        A key from `using()` may be built from data that happens to contain braces. It is a template only if
+        all of its placeholders name parameters.
+        """
+        return {
+            name: key
+            for name in KEYS
+            if is_template(key := getattr(options, name))
+            and (key == getattr(self.options, name) or self._names_parameters(key))
+        }
+
+    def _names_parameters(self, key: str) -> bool:
+        names = set(list_placeholders(key))
+        return bool(names) and names <= get_signature(self.function).parameters.keys()
+
+    def warn_about_literal_keys(self, options: Options) -> None:
+        """Log a warning for a key that looks like a template, but names something other than a parameter."""
+        for name in KEYS:
+            key = getattr(options, name)
+            looks_like_template = is_template(key) and any(map(str.isidentifier, list_placeholders(key)))
+            if looks_like_template and not self._names_parameters(key):
+                logger.warning(LITERAL_KEY, name, key, self.name)
+
     def fill_options(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
-        """Return the options of one call, with the decorator's key templates filled from its arguments."""
-        if not self.fills_keys:
-            return options
-        own = ((name, getattr(self.options, name)) for name in KEYS)
-        ours = {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
-        return options.changed(**fill_templates(ours, self.arguments(args, kwargs))) if ours else options
+        """Return the options of one call, with the key templates filled from its arguments."""
+        if templates := self.find_templates(options):
+            return options.changed(**fill_templates(templates, self.arguments(args, kwargs)))
+        return options
 
     @property
     def parameters(self) -> tuple[str, ...]:
@@ -354,6 +391,7 @@ class Registry:
 
     def __init__(self) -> None:
         self._declared: dict[str, WorkflowDeclaration] = {}
+        self._task_paths: dict[str, str] = {}  # for the names and aliases that tasks have chosen
         self._find: Callable[[str], WorkflowDeclaration | None] = lambda name: None
 
     def register_finder(self, find: Callable[[str], WorkflowDeclaration | None]) -> None:
@@ -363,13 +401,25 @@ class Registry:
     def add(self, declaration: WorkflowDeclaration) -> None:
         names = (declaration.name, *declaration.aliases)
         for name in names:
-            self._check_duplicate(name, declaration)
+            self._check_duplicate(name, declaration.origin)
         for name in names:
             self._declared[name] = declaration
 
+    def add_task_names(self, names: Sequence[str], path: str) -> None:
+        """Make these names refer to the task at a dotted path. The task is registered on first use."""
+        for name in names:
+            _check_name("task name", name)
+            self._check_duplicate(name, path)
+        self._task_paths.update(dict.fromkeys(names, path))
+
+    def get_task_path(self, name: str) -> str:
+        """Return the dotted path of the task with this name or alias. By default, the path is the name."""
+        discovery.import_postponed()
+        return self._task_paths.get(name, name)
+
     def knows(self, name: str) -> bool:
         """Return whether a workflow has this name. Unlike `in`, also find and register tasks."""
-        if name not in self._declared and (found := self._find(name)) is not None:
+        if name not in self and (found := self._find(name)) is not None:
             self.add(found)
         return name in self._declared
 
@@ -388,16 +438,19 @@ class Registry:
         self._declared = {name: each for name, each in self._declared.items() if each is not declaration}
 
     def __contains__(self, name: str) -> bool:
+        if name not in self._declared:
+            discovery.import_postponed()
         return name in self._declared
 
     def __iter__(self) -> Iterator[WorkflowDeclaration]:
+        discovery.import_postponed()
         return iter({id(declaration): declaration for declaration in self._declared.values()}.values())
 
-    def _check_duplicate(self, name: str, declaration: WorkflowDeclaration) -> None:
-        owner = self._declared.get(name)
-        if owner is not None and owner.origin != declaration.origin:
+    def _check_duplicate(self, name: str, origin: str) -> None:
+        owner = self._declared[name].origin if name in self._declared else self._task_paths.get(name)
+        if owner not in (None, origin):
             raise DuplicateDeclaration(
-                f"two workflows have the name {name!r}: {owner.origin} and {declaration.origin}. "
+                f"two workflows have the name {name!r}: {owner} and {origin}. "
                 "Rename one with name=, or remove the alias."
             )
 

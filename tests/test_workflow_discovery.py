@@ -1,41 +1,90 @@
-"""Modules of workflows that cannot be imported: told as what they are, and never taken for an end."""
+"""The workflows and tasks modules of the apps are imported without stopping the project from starting."""
 
 from __future__ import annotations
 
 import sys
 import traceback
-from collections.abc import Iterator
-from pathlib import Path
 
 import pytest
 from django.apps import AppConfig, apps
 from django.core.exceptions import ImproperlyConfigured
+from django.core.management import call_command
+from django.core.management.sql import emit_post_migrate_signal
 
-from django_durable.apps import _find_workflows
+from django_durable import discovery
+from django_durable.registry import workflows
+
+USES_PACKAGE = "from django_durable import workflow\n"
+DECLARES = "@workflow(name='bakery.bake')\ndef bake(): ...\n"
 
 
 @pytest.fixture
-def module(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> Iterator[Path]:
-    """The workflows of an app of this test's own."""
-    package = tmp_path / "app_that_ends"
+def start(tmp_path, monkeypatch, settings):
+    """Return a function that installs an app with the given modules, as django.setup() would."""
+    package = tmp_path / "bakery"
     package.mkdir()
-    (package / "__init__.py").write_text("")
     monkeypatch.syspath_prepend(tmp_path)
-    config = AppConfig.create("app_that_ends")
-    monkeypatch.setitem(apps.app_configs, "app_that_ends", config)
-    monkeypatch.setattr(config, "apps", apps)
-    config.import_models()
-    yield package / "workflows.py"
-    for name in [name for name in sys.modules if name.startswith("app_that_ends")]:
+    monkeypatch.setattr(discovery, "_postponed", set())
+    monkeypatch.setattr(discovery, "_required", [])
+
+    def start(**modules):
+        for name, text in {"__init__": "", "urls": "urlpatterns = []", **modules}.items():
+            (package / f"{name}.py").write_text(text)
+        settings.ROOT_URLCONF = "bakery.urls"
+        config = AppConfig.create("bakery")
+        monkeypatch.setitem(apps.app_configs, "bakery", config)
+        config.apps = apps
+        config.import_models()
+        discovery.import_early()
+
+    yield start
+    if "bakery.bake" in workflows:
+        workflows.remove(workflows.get("bakery.bake"))
+    for name in [name for name in sys.modules if name.startswith("bakery")]:
         del sys.modules[name]
 
 
+@pytest.mark.parametrize("module", ["workflows", "tasks"])
+def test_modules_that_use_the_package_are_imported_at_startup(start, module):
+    start(**{module: USES_PACKAGE})
+    assert f"bakery.{module}" in sys.modules
+    assert "bakery.urls" not in sys.modules
+
+
+def test_the_tasks_of_another_queue_are_not_imported_at_startup(start):
+    start(tasks="import bakery.ovens", ovens="")
+    call_command("check", tags=["durable"])
+    assert "bakery.ovens" not in sys.modules
+
+
+def test_a_workflow_that_is_declared_indirectly_is_found_when_it_is_needed(start):
+    start(tasks="import bakery.flows", flows=USES_PACKAGE + DECLARES)
+    assert workflows.get("bakery.bake").origin == "bakery.flows.bake"
+
+
+def test_a_module_in_an_import_cycle_is_imported_after_the_urlconf(start):
+    start(
+        urls="import bakery.schema\nurlpatterns = []",
+        schema="from bakery.filters import BY_PRICE",
+        filters="from bakery import schema\nBY_PRICE = 1",
+        tasks=USES_PACKAGE + "from bakery.filters import BY_PRICE\n" + DECLARES,
+    )
+    assert "bakery.bake" in {each.name for each in workflows}
+
+
+def test_a_broken_module_of_another_queue_is_logged_once(start, caplog):
+    start(tasks="import a_queue_that_is_not_installed")
+    discovery.import_all()
+    discovery.import_all()
+    assert ["bakery.tasks" in message for message in caplog.messages] == [True]
+
+
 @pytest.mark.parametrize("code", [0, 1, "bye"])
-def test_a_module_that_ends_the_process_is_an_error_that_shows_where(module: Path, code: object) -> None:
-    module.write_text(f"raise SystemExit({code!r})\n")
+def test_a_module_that_exits_is_an_error_that_shows_where(start, code):
+    start(workflows=f"{USES_PACKAGE}raise SystemExit({code!r})")
     with pytest.raises(ImproperlyConfigured, match=r"SystemExit\(") as raised:
-        _find_workflows()
-    assert str(module) in "".join(traceback.format_exception(raised.value))
+        discovery.import_all()
+    assert "workflows.py" in "".join(traceback.format_exception(raised.value))
 
 
 @pytest.mark.parametrize(
@@ -47,9 +96,14 @@ def test_a_module_that_ends_the_process_is_an_error_that_shows_where(module: Pat
         ("call = lambda: call()\ncall()", RecursionError),
     ],
 )
-def test_other_errors_of_a_module_are_raised_unchanged(
-    module: Path, text: str, error: type[Exception]
-) -> None:
-    module.write_text(text)
+def test_the_checks_raise_the_error_of_a_broken_module(start, text, error):
+    start(workflows=USES_PACKAGE + text)
     with pytest.raises(error):
-        _find_workflows()
+        call_command("check", tags=["durable"])
+
+
+@pytest.mark.django_db
+def test_migrate_does_not_sync_schedules_without_a_broken_module(start):
+    start(workflows=USES_PACKAGE + "raise ValueError('broken')")
+    with pytest.raises(ValueError, match="broken"):
+        emit_post_migrate_signal(verbosity=0, interactive=False, db="default")

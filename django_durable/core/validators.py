@@ -156,14 +156,26 @@ def is_template(key: str | None) -> bool:
     return key is not None and ("{" in key or "}" in key)
 
 
+def _parse_placeholders(key: str) -> list[str]:
+    fields = [field for _, field, _, _ in Formatter().parse(key) if field is not None]
+    return [field.partition(".")[0].partition("[")[0] for field in fields]
+
+
+def list_placeholders(key: str) -> list[str]:
+    """Return the names of the arguments that a key refers to. A malformed template refers to none."""
+    try:
+        return _parse_placeholders(key)
+    except ValueError:
+        return []
+
+
 def check_template(option: str, key: str, parameters: Collection[str], owner: str) -> None:
     """Raise InvalidOption if the template is malformed or names a parameter that `owner` lacks."""
     try:
-        fields = [field for _, field, _, _ in Formatter().parse(key) if field is not None]
+        arguments = _parse_placeholders(key)
     except ValueError as error:
         raise InvalidOption(f"{option} {key!r} of {owner} is not a valid template: {error}") from None
-    for field in fields:
-        argument = field.partition(".")[0].partition("[")[0]
+    for argument in arguments:
         if argument not in parameters:
             raise InvalidOption(
                 f"{option} {key!r} names {argument!r}, which is not an argument of {owner}; "

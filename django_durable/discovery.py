@@ -1,0 +1,107 @@
+"""Imports the `workflows` and `tasks` modules of the installed apps.
+
+Installing this package must not stop a project from starting. A `tasks` module may belong to another queue,
+and may be importable only after the URLconf, as it is in Celery's workers. So a module is imported during
+`django.setup()` only if it is likely to be meant for this package. Any other module, and any that fails at
+that point, is postponed until its declarations are needed.
+"""
+
+from __future__ import annotations
+
+import logging
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from importlib import import_module
+from importlib.util import find_spec
+from pathlib import Path
+
+from django.apps import apps
+from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
+from django.utils.module_loading import module_has_submodule
+
+PACKAGE = "django_durable"
+NOT_IMPORTED = "Could not import %s. Any workflows or tasks that it declares are unknown to this process."
+
+logger = logging.getLogger("django_durable.discovery")
+
+_postponed: set[str] = set()
+_required: list[str] = []  # the postponed modules that use this package
+
+
+def import_early() -> None:
+    """Import the modules that can be imported while Django is starting, and postpone the others."""
+    for name in _find_modules():
+        is_required = _uses_package(name)
+        if is_required or name.endswith(".workflows"):
+            with suppress(Exception):  # It is imported again later, which reports the error.
+                _import(name)
+        if name not in sys.modules:
+            _postponed.add(name)
+            if is_required:
+                _required.append(name)
+
+
+def import_postponed() -> None:
+    """Import the postponed modules. Each is tried once, and its error is logged."""
+    if not (_postponed and apps.ready):
+        return
+    _import_urlconf()
+    for name in sorted(_postponed):
+        try:
+            _import(name)
+        except Exception as error:
+            logger.warning(NOT_IMPORTED, name, exc_info=error, extra={"event": "module_not_imported"})
+        _postponed.discard(name)  # Until now, other threads had to wait for this import too.
+
+
+def import_required() -> None:
+    """Import the postponed modules that use this package, and raise the error of one that is broken."""
+    for name in _required:
+        _import_urlconf()
+        _import(name)
+
+
+def import_all() -> None:
+    """Import all modules, for a worker or `migrate`. Raise an error if one that uses this package fails."""
+    import_required()
+    import_postponed()
+
+
+def _find_modules() -> Iterator[str]:
+    for app in apps.get_app_configs():
+        for name in ("workflows", "tasks"):
+            if app.name != PACKAGE and module_has_submodule(app.module, name):
+                yield f"{app.name}.{name}"
+
+
+def _uses_package(name: str) -> bool:
+    """Return whether the module or one of its submodules mentions this package, or has no source to check."""
+    if name in sys.modules or (spec := find_spec(name)) is None:
+        return False
+    folders = spec.submodule_search_locations or ()
+    files = [Path(spec.origin)] if spec.origin else []
+    files += [file for folder in folders for file in Path(folder).rglob("*.py")]
+    try:
+        return any(file.suffix != ".py" or PACKAGE.encode() in file.read_bytes() for file in files)
+    except OSError:
+        return True
+
+
+def _import_urlconf() -> None:
+    """Import the project's modules in their usual order, which an import cycle may depend on."""
+    if urlconf := getattr(settings, "ROOT_URLCONF", None):
+        with suppress(Exception):  # Django's own checks report a broken URLconf.
+            _import(urlconf)
+
+
+def _import(name: str) -> None:
+    """Import a module. Turn SystemExit into an error, or else a worker would appear to stop normally."""
+    try:
+        import_module(name)
+    except SystemExit as ended:
+        raise ImproperlyConfigured(
+            f"Importing {name} raised SystemExit({ended.code!r}); see the traceback. "
+            "Remove the exit, or raise an ordinary exception instead."
+        ) from ended
