@@ -2,18 +2,23 @@
 
 from __future__ import annotations
 
+import json
 from datetime import timedelta
+from io import StringIO
 
 import pytest
+from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
 from django.db import connection
 
 from django_durable import (
     control,
+    enqueue_by_name,
     gather,
     get_event,
     recv,
     retrieve,
+    schedules,
     send,
     set_event,
     sleep,
@@ -23,7 +28,9 @@ from django_durable import (
 )
 from django_durable.claims.claimer import Claimer
 from django_durable.diagnostics.invariants import parameters, violations
+from django_durable.diagnostics.triggers import TRIGGERS, require_triggers
 from django_durable.health import problems
+from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory
@@ -187,3 +194,143 @@ def test_a_run_that_is_woken_just_as_the_check_begins_has_not_lost_its_wake_up()
         cursor.execute(f"{wake}; {sql.load('select_broken_invariants')}", parameters())
         cursor.nextset()
         assert cursor.fetchall() == []
+
+
+@step
+def refund():
+    raise ConnectionError
+
+
+@step(undo=refund)
+def charge():
+    pass
+
+
+@workflow(name="health.sale")
+def sale():
+    charge()
+    recv("confirmation")
+
+
+@pytest.fixture
+def reported(admin_client):
+    """Return a function that lists the causes of the problems, and checks that all three reports agree."""
+
+    def find_causes():
+        out = StringIO()
+        call_command("durable_status", "--format", "json", stdout=out)
+        causes = [each["cause"] for each in json.loads(out.getvalue())["problems"]]
+        rows = admin_client.get("/admin/durable/").context["durable"]["problems"]
+        assert [row.problem.cause for row in rows] == causes
+        assert len(problems(HOUR, deep=True)) == len(causes)
+        for row in rows:
+            if row.runs.number:
+                assert admin_client.get(row.runs.url).context["cl"].result_count == row.runs.number
+            elif row.url:
+                assert admin_client.get(row.url).status_code == 200
+        return causes
+
+    return find_causes
+
+
+@pytest.mark.parametrize("end", ["fails", "is cancelled"])
+def test_an_unsuccessful_undo_is_reported_until_it_is_retried_or_deleted(reported, end):
+    run = sale.enqueue()
+    drain()
+    control.cancel(run.id)
+    (undo,) = control.list_workflows(name="django_durable.undo")
+    assert reported() == []
+    drain() if end == "fails" else control.cancel(undo.id)
+    assert reported() == ["undo_failed"]
+    assert problems(HOUR) == []
+    control.retry(undo.id) if end == "fails" else control.resume(undo.id)
+    assert reported() == []
+    drain()
+    assert reported() == ["undo_failed"]
+    control.delete(undo.id)
+    assert reported() == []
+
+
+def test_deferring_a_run_without_code_does_not_reset_its_age(reported, execute):
+    enqueue_by_name("gone.away")
+    drain()
+    assert reported() == ["no_code"]
+    assert problems(HOUR) == []
+    execute(f"{RUNS} created_at = now() - %s, delay_until = now()", 2 * HOUR)
+    drain()
+    (problem,) = problems(HOUR)
+    assert "code" in problem
+
+
+def test_a_run_without_code_is_reported_while_its_worker_skips_it(reported, execute):
+    run = enqueue_by_name("gone.away")
+    drain()
+    shift(HOUR)
+    enqueue_delayed("default")
+    execute(f"{RUNS} last_executor = %s", ExecutorFactory().id)
+    assert (run.status, reported()) == ("ENQUEUED", ["no_code"])
+
+
+@pytest.mark.parametrize("column", ["deadline", "expires_at"])
+def test_a_timeout_that_is_not_enforced_is_reported(reported, execute, column):
+    job.using(delay=HOUR).enqueue()
+    execute(f"{RUNS} {column} = now() - interval '5 minutes'")
+    assert reported() == []  # It was enqueued just now.
+    execute(f"{RUNS} created_at = now() - %s", HOUR)
+    assert reported() == ["timeout"]
+    assert (len(problems(HOUR)), len(problems(timedelta(minutes=2)))) == (0, 1)
+
+
+def test_a_schedule_that_does_not_fire_is_reported_unless_it_is_paused(reported, execute):
+    schedules.set("nightly", workflow(name="health.nightly", schedulable=True)(lambda: None), every=HOUR)
+    assert reported() == []
+    execute("UPDATE durable_schedule SET next_at = now() - interval '5 minutes'")
+    assert reported() == ["schedule"]
+    assert (len(problems(HOUR)), len(problems(timedelta(minutes=2)))) == (0, 1)
+    execute("UPDATE durable_schedule SET problem = 'the time zone is unknown'")
+    assert reported() == ["schedule"]
+    schedules.pause("nightly")
+    assert reported() == []
+
+
+def test_a_sleeping_run_whose_version_has_no_worker_is_reported_when_it_is_due(reported, execute):
+    sleeper.enqueue()
+    drain()
+    execute("UPDATE durable_executor SET app_version = '2'")
+    execute(f"{RUNS} app_version = '1'")
+    assert reported() == []
+    execute(f"{RUNS} wake_at = now() - interval '5 minutes', updated_at = now() - %s", HOUR)
+    assert reported() == ["overdue"]
+
+
+def test_what_an_operator_has_asked_for_is_not_unhealthy():
+    Queue.objects.set("mail")
+    Limit.objects.set("smtp", max_running=0)
+    control.pause("default")
+    job.enqueue(), job.using(queue="mail", limit_key="smtp").enqueue()
+    assert problems(HOUR, deep=True) == []
+
+
+def test_all_triggers_of_the_migrations_are_checked():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT tgname, tgrelid::regclass::text FROM pg_trigger WHERE tgname LIKE 'durable%'")
+        assert dict(cursor.fetchall()) == TRIGGERS
+
+
+@pytest.mark.parametrize(
+    ("damage", "hint"),
+    [
+        ("DROP TRIGGER durable_insert_follow_ups ON durable_workflow_status", "missing.*insert_follow_ups"),
+        ("ALTER TABLE durable_workflow_status DISABLE TRIGGER USER", "disabled.*durable_hold_new_run"),
+        ("ALTER TABLE durable_schedule ENABLE REPLICA TRIGGER durable_schedule_changed", "disabled"),
+        ("SET LOCAL session_replication_role = replica", "session_replication_role"),
+    ],
+)
+def test_a_trigger_that_does_not_fire_is_reported(reported, execute, damage, hint):
+    require_triggers("default")
+    execute(damage)
+    assert reported() == ["trigger"]
+    with pytest.raises(CommandError, match=hint):
+        call_command("durable_health")
+    with pytest.raises(ImproperlyConfigured, match=hint):
+        require_triggers("default")

@@ -35,23 +35,19 @@ from django_durable.admin.display import (
 )
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
-from django_durable.admin.runs.filters import APPROVAL, IN_FLIGHT, SPANS, STATUS_NAMES
+from django_durable.admin.runs.filters import IN_FLIGHT, SPANS, STATUS_NAMES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type
+from django_durable.diagnostics.reasons import Cause, Reason, format_error_type
 from django_durable.diagnostics.stats import (
     FailureGroup,
     FailureSummary,
-    Problem,
     QueueAtWork,
     Tally,
-    count_approvals_and_lost_workers,
-    count_statuses,
-    explain_queues,
-    find_problems,
     queues_at_work,
     recent_failures,
 )
+from django_durable.health.survey import LOST_WORKER, Problem, Survey
 from django_durable.models import WorkflowStatus
 
 MOST_QUEUES = 100
@@ -100,9 +96,12 @@ class OverviewAdmin(ReadOnlyAdmin):
 
 
 class ProblemRow(NamedTuple):
+    """A problem. `url` leads to the run, schedule or workers that it is about."""
+
     problem: Problem
     runs: LinkedCount
     oldest: str
+    url: str
     resume_url: str
 
 
@@ -171,7 +170,6 @@ def overview(request: HttpRequest) -> dict[str, Any]:
     wanted = request.GET.get("failures", "")
     span = wanted if wanted in SPANS else "hour"
     failures, hidden_groups = page.list_failures(span, with_messages=may(request, "view_payload"))
-    approvals, lost_workers = page.link_approvals_and_lost_workers()
     shown = {
         "search_url": links.runs(),
         "tabs": page.list_statuses(),
@@ -182,13 +180,10 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "hidden_groups": hidden_groups,
         "most_grouped": Tally(MOST_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
-        "approvals": approvals,
-        "problems": page.list_problems(with_queues=may(request, "view_queue")),
+        "problems": page.list_problems(request),
     }
     if may(request, COMMANDS["retry"].permission):
         shown["retry_url"] = links.to("workflowstatus", "retry", page="ask", status=Status.ERROR, ended=span)
-    if may(request, "view_executor"):
-        shown["lost_workers"] = lost_workers
     if may(request, "view_queue"):
         queues = page.list_queues()
         shown |= {
@@ -206,38 +201,25 @@ class Overview:
         self.links = links
         self.using = using
         self.now, self.times = datetime.now(UTC), TimeFormat()
+        self.survey = Survey(using, MOST_COUNTED)
 
     @cached_property
     def _failed(self) -> FailureSummary:
         return recent_failures(self.using, MOST_GROUPED + 1)
 
-    @cached_property
-    def _workers(self) -> AbleWorkers:
-        return AbleWorkers(self.using)
-
-    @cached_property
-    def _counts(self) -> dict[str, Tally]:
-        return count_statuses(self.using, MOST_COUNTED)
-
-    @cached_property
-    def _queues(self) -> list[QueueAtWork]:
-        return queues_at_work(self.using, MOST_COUNTED + 1, queues=MOST_QUEUES)
-
-    @cached_property
-    def _reasons(self) -> dict[str, tuple[Reason, ...]]:
-        return explain_queues(self._queues, self._workers)
-
     def list_statuses(self) -> list[StatusTab]:
         return [
             StatusTab(
-                STATUS_NAMES[status], TONES[status], self._counts[status], self.links.runs(status=status)
+                STATUS_NAMES[status],
+                TONES[status],
+                self.survey.counts[status],
+                self.links.runs(status=status),
             )
             for status in TABS
         ]
 
-    def list_problems(self, *, with_queues: bool) -> list[ProblemRow]:
-        problems = find_problems(self._queues, self._reasons, self._counts, self._workers, MOST_COUNTED)
-        return [self._build_problem(each) for each in problems if with_queues or each.queue is None]
+    def list_problems(self, request: HttpRequest) -> list[ProblemRow]:
+        return [self._build_problem(each) for each in self.survey.find_problems() if _may_see(request, each)]
 
     def _build_problem(self, problem: Problem) -> ProblemRow:
         in_queue = {} if problem.queue is None else {"queue": problem.queue}
@@ -245,11 +227,14 @@ class Overview:
         resume = (
             self.links.to("queue", problem.queue, page="unpause") if problem.cause == Cause.PAUSED else ""
         )
-        return ProblemRow(problem, runs, format_age(problem.waited), resume)
+        return ProblemRow(problem, runs, format_age(problem.waited), self._link_subject(problem), resume)
 
-    def link_approvals_and_lost_workers(self) -> tuple[LinkedCount, LinkedCount]:
-        runs, workers = count_approvals_and_lost_workers(self.using, MOST_COUNTED + 1)
-        return self._link(runs, status=APPROVAL), LinkedCount(Tally(workers), self.links.to("executor"))
+    def _link_subject(self, problem: Problem) -> str:
+        if problem.run is not None:
+            return self.links.run(problem.run)
+        if problem.schedule is not None:
+            return self.links.to("schedule", problem.schedule)
+        return self.links.to("executor") if problem.cause == LOST_WORKER else ""
 
     def _link(
         self, count: int, *, is_partial: bool = False, alarms: bool = False, **filters: Any
@@ -335,9 +320,8 @@ class Overview:
             periods[queue].append((SMALL_BARS - 1 - min(max(age, 0), SMALL_BARS - 1), ended, failed))
         totals = [ended for _queue, _age, ended, _failed in found]
         top, is_partial = max(totals, default=1), sum(totals) >= MOST_COUNTED
-        return [
-            self._build_queue(each, periods[each.name], top, is_partial=is_partial) for each in self._queues
-        ]
+        queues = queues_at_work(self.using, MOST_COUNTED + 1, queues=MOST_QUEUES)
+        return [self._build_queue(each, periods[each.name], top, is_partial=is_partial) for each in queues]
 
     def _build_queue(
         self, queue: QueueAtWork, periods: list[tuple[int, int, int]], top: int, *, is_partial: bool
@@ -357,7 +341,7 @@ class Overview:
             concurrency=_("%(held)s/%(limit)s concurrency") % {"held": in_flight, "limit": queue.concurrency},
             limit=queue.concurrency,
             workers=LinkedCount(
-                Tally(len(self._workers.serving(name))), self.links.to("executor", serves=name)
+                Tally(len(self.survey.workers.serving(name))), self.links.to("executor", serves=name)
             ),
             failed=self._link(
                 self._failed.in_queue.get(name, 0),
@@ -369,8 +353,16 @@ class Overview:
             ),
             finished=self._link(finished, is_partial=is_partial, queue=name, ended="hour"),
             chart=_draw_sparkline(periods, top),
-            reasons=self._reasons.get(name, ()),
+            reasons=self.survey.reasons.get(name, ()),
         )
+
+
+def _may_see(request: HttpRequest, problem: Problem) -> bool:
+    if problem.schedule is not None:
+        return may(request, "view_schedule")
+    if problem.cause == LOST_WORKER:
+        return may(request, "view_executor")
+    return problem.queue is None or may(request, "view_queue")
 
 
 def _build_ticks(edges: list[datetime], *, shows_days: bool) -> list[Tick]:

@@ -1,22 +1,20 @@
-"""Counts runs by queue and by status, groups recent failures, and lists the problems that need a person."""
+"""Counts runs by queue and by status, and groups recent failures."""
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Sequence
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import NamedTuple
 
 from django.db.models import BooleanField, F, Func, OuterRef, Q, Subquery
 from django.db.models.lookups import In
-from django.utils.translation import gettext as _
-from django.utils.translation import ngettext
 
 from django_durable import sql
-from django_durable.core.states import PARKED, Status
+from django_durable.core.states import FINAL, Status
 from django_durable.database import statements
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
-from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief, why_queue_waits
+from django_durable.diagnostics.reasons import AbleWorkers, Reason
+from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
@@ -33,6 +31,9 @@ HOUR = timedelta(hours=1)
 RETRYING = "retrying"
 TIMED_OUT = "timed_out"
 WITHOUT_CODE = "no_code"
+UNDO_FAILED = "undo_failed"
+APPROVAL = "approval"
+UNDO_WORKFLOW = "django_durable.undo"
 # The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
 # use a small partial index. The failure statuses have their own index.
 INDEX_HINTS = {
@@ -65,6 +66,8 @@ def has_status(status: str) -> Q:
         return Q(status=Status.CANCELLED, deadline__lte=F("completed_at"))
     if status == WITHOUT_CODE:
         return Q(In(ErrorCause("error"), NO_CODE), status=Status.DELAYED, seq__isnull=False)
+    if status == UNDO_FAILED:
+        return Q(name=UNDO_WORKFLOW, status__in=sorted(FINAL - {Status.SUCCESS}))
     return Q(status=status) & INDEX_HINTS.get(Status(status), Q())
 
 
@@ -85,7 +88,7 @@ class Tally:
 
 def count_statuses(using: str, most: int) -> dict[str, Tally]:
     """Count the runs of each status and label, up to `most` of each."""
-    rows = statements.fetch("select_status_counts", {"most": most + 1}, using)
+    rows = statements.fetch("select_status_counts", {"most": most + 1, "no_code": list(NO_CODE)}, using)
     return {label: Tally(min(count, most), is_cut or count > most) for label, count, is_cut in rows}
 
 
@@ -165,91 +168,3 @@ def explain_queues(queues: Sequence[QueueAtWork], workers: AbleWorkers) -> dict[
     firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MOST_EXPLAINED]
     reasons = reasons_in_brief([first for _name, first in firsts], workers.using, workers)
     return {name: reasons.get(first, ()) for name, first in firsts}
-
-
-class Problem(NamedTuple):
-    """Something that lasts until a person acts.
-
-    It affects `runs` runs of `status`, in `queue` if that is set. The oldest has been queued for `waited`.
-    """
-
-    cause: str
-    text: str
-    todo: str
-    runs: Tally
-    status: str = Status.ENQUEUED
-    queue: str | None = None
-    waited: timedelta | None = None
-
-
-def find_problems(
-    queues: Sequence[QueueAtWork],
-    reasons: dict[str, tuple[Reason, ...]],
-    counts: dict[str, Tally],
-    workers: AbleWorkers,
-    most: int,
-) -> list[Problem]:
-    """Return the problems that need attention, given the results of the other functions of this module."""
-    found = [
-        Problem(
-            reason.cause,
-            reason.text,
-            reason.todo,
-            Tally.capped(queue.waiting, most),
-            queue=queue.name,
-            waited=queue.waited,
-        )
-        for queue in queues
-        for reason in reasons.get(queue.name, ())
-        if reason.needs_you and (workers.alive or reason.cause != Cause.NO_WORKER)
-    ]
-    return [
-        *_find_missing_workers(queues, counts, workers),
-        *_find_missing_queues(workers.using, most),
-        *found,
-        *_find_stuck_runs(counts),
-    ]
-
-
-def _find_missing_workers(
-    queues: Sequence[QueueAtWork], counts: dict[str, Tally], workers: AbleWorkers
-) -> Iterator[Problem]:
-    """Report the lack of any worker once for all queues, and the runs that lost workers still hold."""
-    unfinished = (Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED)
-    status = next((status for status in unfinished if counts[status].number), None)
-    if not workers.alive and status is not None:
-        reason = workers.report_no_worker(None)
-        waited = max((queue.waited for queue in queues if queue.waited is not None), default=None)
-        yield Problem(reason.cause, reason.text, reason.todo, counts[status], status, waited=waited)
-    lost = [worker for worker in workers.registered.values() if worker not in workers.with_lease]
-    runs = WorkflowStatus.objects.using(workers.using)
-    if lost and (count := runs.filter(status=Status.PENDING, executor__in=lost).count()):
-        text = ngettext(
-            "%(count)s worker has stopped responding.",
-            "%(count)s workers have stopped responding.",
-            len(lost),
-        )
-        todo = _("keep another worker running, so that it can recover the runs.")
-        yield Problem(Cause.WORKER_SILENT, text % {"count": len(lost)}, todo, Tally(count), Status.PENDING)
-
-
-def _find_missing_queues(using: str, most: int) -> Iterator[Problem]:
-    params = {"queues": MOST_QUEUES, "most": most + 1}
-    for name, count, waited in statements.fetch("select_runs_without_queue", params, using)[:MOST_EXPLAINED]:
-        for reason in why_queue_waits(name, using)[:1]:
-            runs = Tally.capped(count, most)
-            yield Problem(reason.cause, reason.text, reason.todo, runs, queue=name, waited=waited)
-
-
-def _find_stuck_runs(counts: dict[str, Tally]) -> Iterator[Problem]:
-    if counts[WITHOUT_CODE].number:
-        text, todo = _("The workers lack the code for a workflow."), _("deploy it, or cancel its runs.")
-        yield Problem(Cause.NO_CODE, text, todo, counts[WITHOUT_CODE], WITHOUT_CODE)
-    if count := counts[PARKED].number:
-        text = ngettext(
-            "A run was quarantined because its workers kept crashing.",
-            "Runs were quarantined because their workers kept crashing.",
-            count,
-        )
-        todo = ngettext("fix the cause, then resume it.", "fix the cause, then resume them.", count)
-        yield Problem("parked", text, todo, counts[PARKED], PARKED)

@@ -33,7 +33,7 @@ from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 from django_durable.runs.checkpoints import CURSOR, Cursor
 
-NO_CODE = ("UnknownWorkflow", "UnknownSerialization", "UnknownUndo")
+NO_CODE = ("UnknownWorkflow", "UnknownSerialization", "UnknownUndo", "UnknownPatch")
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
 MOST_RUNS = 5  # the maximum number of awaited runs that a reason lists
 # A run id may contain spaces. This limits how many are tried when the id is parsed from a topic.
@@ -46,17 +46,25 @@ MOST_LEFT = 10_000  # the maximum number of rows that `count_stranded_runs` read
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 EXPLAINING_FIELDS = (
     *("name", "status", "queue", "partition_key", "limit_key", "app_version", "executor", "error"),
+    "last_executor",
     *("seq", "rank", "line", "attempt", "max_attempts"),
     *("delay_until", "expires_at", "wake_at", "wait_topic", "wait_topics"),
 )
 
 
+def why_deferred(run: Any) -> Reason | None:
+    """Return a reason if the last worker that claimed the run lacked its code."""
+    if run.seq is None or not run.error or not summary(run.error).type.endswith(NO_CODE):
+        return None
+    text = _("No worker has the code for workflow '%(name)s'.") % {"name": run.name}
+    todo = _("deploy the code, or cancel the run.")
+    return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
+
+
 def why_delayed(run: Any) -> Reason:
     """Explain why a delayed run is not queued yet."""
-    if run.seq is not None and run.error and summary(run.error).type.endswith(NO_CODE):
-        text = _("No worker has the code for workflow '%(name)s'.") % {"name": run.name}
-        todo = _("deploy the code, or cancel the run.")
-        return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
+    if no_code := why_deferred(run):
+        return no_code
     if run.delay_until <= run.clock:
         text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
@@ -324,6 +332,12 @@ class WhyWaiting:
         if run.expires_at is not None and run.expires_at <= run.clock:
             text = _("It has expired and will be cancelled.")
             yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
+            return
+        # A worker that meets many runs of an unknown workflow stops claiming them, so they stay queued.
+        if self.workers.registered.get(run.last_executor) in self.workers.alive and (
+            no_code := why_deferred(run)
+        ):
+            yield no_code
             return
         full = self._full_limits(run) if run.queue in self.queues else []
         yield from full

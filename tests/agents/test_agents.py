@@ -344,9 +344,10 @@ def test_an_agent_outside_of_workflows_runs_as_without_durability(support):
 
 def runs_that_wait_for_approval(client):
     """As the front page of the admin counts them, and the list shows them."""
-    count = client.get("/admin/durable/").context["durable"]["approvals"]
-    rows = client.get(count.url).context["cl"].result_list
-    assert count.number == len(rows)
+    problems = client.get("/admin/durable/").context["durable"]["problems"]
+    count = sum(row.runs.number for row in problems if row.problem.cause == "approval")
+    rows = client.get("/admin/durable/workflowstatus/?status=approval").context["cl"].result_list
+    assert count == len(rows)
     return rows
 
 

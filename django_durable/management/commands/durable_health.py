@@ -4,12 +4,12 @@ from __future__ import annotations
 
 import json
 from contextlib import nullcontext
-from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import BaseCommand, CommandError, CommandParser
 
 from django_durable.health import problems
+from django_durable.health.survey import MAX_AGE
 from django_durable.management.arguments import parse_duration
 from django_durable.management.base import add_database_option, add_format_option, chosen
 from django_durable.management.output import printable
@@ -23,15 +23,17 @@ class Command(BaseCommand):
         parser.add_argument(
             "--max-age",
             type=parse_duration,
-            default=timedelta(minutes=15),
+            default=MAX_AGE,
             metavar="DURATION",
-            help="how long a run may be queued or overdue (default: 15m)",
+            help="how long a run may be queued, or anything may be overdue (default: 15m)",
         )
         parser.add_argument(
             "--app-version", metavar="NAME", help="require all workers to run this version, as after a deploy"
         )
         parser.add_argument(
-            "--deep", action="store_true", help="also check the invariants of all runs; reads whole tables"
+            "--deep",
+            action="store_true",
+            help="also report single runs that are stuck, and check the invariants; reads whole tables",
         )
         add_format_option(parser)
         add_database_option(parser, default="all")

@@ -10,20 +10,12 @@ from typing import Any
 
 from django.core.management.base import CommandParser
 from django.db.models import Count
+from django.utils.text import capfirst
 
-from django_durable.core.states import Status
 from django_durable.database.statements import aware
-from django_durable.diagnostics.reasons import AbleWorkers, Cause, format_error_type
-from django_durable.diagnostics.stats import (
-    Problem,
-    Tally,
-    count_approvals_and_lost_workers,
-    count_statuses,
-    explain_queues,
-    find_problems,
-    queues_at_work,
-    recent_failures,
-)
+from django_durable.diagnostics.reasons import Cause, format_error_type
+from django_durable.diagnostics.stats import Tally, queues_at_work, recent_failures
+from django_durable.health.survey import MOST_EXAMINED, OVERDUE, Problem, Survey
 from django_durable.management.arguments import STATUSES, format_age, format_instant, parse_duration
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
@@ -32,10 +24,8 @@ from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
-MOST_EXAMINED = 10_000  # the maximum number of runs counted for each status, and of failures grouped
 MOST_FAILURES = 10
 MOST_WORKERS = 20  # Only the newest workers are shown.
-OVERDUE = timedelta(minutes=1)  # A schedule that is this late is not being started by any worker.
 CLEAR = "\x1b[H\x1b[2J"
 WORKERS = ("worker", "running", "slots", "uptime", "version", "queues")
 LOST_WORKERS = ("lost in the last day", "last heartbeat", "runs recovered")
@@ -80,10 +70,9 @@ class Command(DurableCommand):
 
 def collect_status(using: str) -> dict[str, Any]:
     """Return the status as JSON values. Durations are in seconds, and all counts are capped."""
-    workers, queues = AbleWorkers(using), queues_at_work(using)
-    reasons, counts = explain_queues(queues, workers), count_statuses(using, MOST_EXAMINED)
+    survey = Survey(using)
+    workers, counts = survey.workers, survey.counts
     failures = sorted(recent_failures(using, MOST_EXAMINED).groups, key=lambda group: -group.times)
-    problems = [*find_problems(queues, reasons, counts, workers, MOST_EXAMINED), *_find_approvals(using)]
     return {
         "problems": [
             {
@@ -92,7 +81,7 @@ def collect_status(using: str) -> dict[str, Any]:
                 "runs": each.runs.number,
                 "text": _describe_problem(each),
             }
-            for each in problems
+            for each in survey.find_problems()
         ],
         "runs": {
             name: {"count": counts[status].number, "at_least": counts[status].is_partial}
@@ -103,7 +92,7 @@ def collect_status(using: str) -> dict[str, Any]:
             {"worker": str(lost), "last_heartbeat": aware(lost.heartbeat_at).isoformat(), "runs": lost.runs}
             for lost in LostWorker.objects.using(using).recent()[:MOST_WORKERS]
         ],
-        "queues": summarize_queues(queues, reasons, workers),
+        "queues": summarize_queues(queues_at_work(using), survey.reasons, workers),
         "next_schedule": _find_next_schedule(using),
         "failures": [
             {
@@ -118,20 +107,14 @@ def collect_status(using: str) -> dict[str, Any]:
     }
 
 
-def _find_approvals(using: str) -> Iterator[Problem]:
-    count, _lost_workers = count_approvals_and_lost_workers(using, MOST_EXAMINED + 1)
-    if count:
-        text, todo = "Tool calls of agents are waiting for approval.", "approve or reject them in the admin."
-        yield Problem("approval", text, todo, Tally.capped(count, MOST_EXAMINED), Status.WAITING)
-
-
 def _describe_problem(problem: Problem) -> str:
     runs = f"{problem.runs} run{'' if problem.runs == Tally(1) else 's'} affected"
     waited = "" if problem.waited is None else f", queued for up to {format_age(problem.waited)}"
-    todo = f"{problem.todo[0].upper()}{problem.todo[1:]}"
-    if problem.cause == Cause.PAUSED:
-        todo = "Resume it with manage.py durable_queues resume."
-    return f"{problem.text} {runs}{waited}. {todo}"
+    affected = f"{runs}{waited}." if problem.runs.number else ""
+    todo = (
+        "resume it with manage.py durable_queues resume." if problem.cause == Cause.PAUSED else problem.todo
+    )
+    return " ".join(filter(None, [problem.text, affected, capfirst(todo)]))
 
 
 def _summarize_workers(alive: Sequence[Executor], using: str) -> list[dict[str, Any]]:

@@ -1,7 +1,7 @@
 -- Count the runs of each status and label. At most `most` runs of each status are examined.
 -- diagnostics/stats has the same conditions as filters for the ORM.
 --   rides on   durable_line, durable_owned, durable_wake, durable_wake_into_line, durable_due, durable_settled,
---              durable_failed, durable_timed_out, durable_step_output_pkey
+--              durable_failed, durable_timed_out, durable_failed_undo, durable_step_output_pkey
 --   locks      nothing
 --   returns    status or label, count, whether there are runs that were not examined
 WITH begun AS MATERIALIZED (
@@ -26,9 +26,7 @@ WITH begun AS MATERIALIZED (
     WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry)) AND {{is_open_retry}}
 ), of_delayed AS (
     SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
-        count(*) FILTER (
-            WHERE w.seq IS NOT NULL AND {{error_class}} IN ('UnknownWorkflow', 'UnknownSerialization', 'UnknownUndo')
-        ) AS no_code
+        count(*) FILTER (WHERE w.seq IS NOT NULL AND {{error_class}} = ANY(%(no_code)s::text[])) AS no_code
     FROM (
         SELECT w.attempt, w.seq, w.error FROM durable_workflow_status AS w
         WHERE w.status = 'DELAYED' ORDER BY w.delay_until LIMIT %(most)s
@@ -72,10 +70,17 @@ WITH begun AS MATERIALIZED (
         SELECT FROM durable_workflow_status AS w
         WHERE w.status = 'MAX_RECOVERY_ATTEMPTS_EXCEEDED' ORDER BY w.completed_at DESC LIMIT %(most)s
     ) AS parked
+), of_undos AS (
+    SELECT count(*) AS total
+    FROM (
+        SELECT FROM durable_workflow_status AS w
+        WHERE w.name = 'django_durable.undo' AND w.status IN ('CANCELLED', 'ERROR', 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
+        ORDER BY w.completed_at DESC LIMIT %(most)s
+    ) AS undos
 )
 SELECT counts.label, counts.total, counts.examined >= %(most)s
 FROM of_begun, of_steps, of_delayed, of_cancelled, of_timed_out, of_finished, of_unsuccessful, of_queued, of_failed, of_parked,
-LATERAL (
+of_undos, LATERAL (
     VALUES ('ENQUEUED', of_queued.total, of_queued.total),
         ('PENDING', of_begun.running, of_begun.running),
         ('WAITING', of_begun.waiting, of_begun.waiting),
@@ -86,5 +91,6 @@ LATERAL (
         ('ERROR', of_failed.total, of_failed.total),
         ('CANCELLED', of_cancelled.total, of_cancelled.total),
         ('timed_out', of_timed_out.total, of_timed_out.total),
+        ('undo_failed', of_undos.total, of_undos.total),
         ('MAX_RECOVERY_ATTEMPTS_EXCEEDED', of_parked.total, of_parked.total)
 ) AS counts (label, total, examined)

@@ -1,0 +1,46 @@
+"""Health checks that explain why runs are not making progress. `health.survey` finds the problems."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+from django.db import DatabaseError, InterfaceError
+from django.utils import translation
+
+from django_durable.database import routing
+from django_durable.health.survey import Problem, Severity, Survey
+
+
+def problems(
+    max_age: timedelta | None = None, app_version: str | None = None, *, deep: bool = False
+) -> list[str]:
+    """Return the problems that stop work, such as no live worker, an unserved queue or a missing trigger.
+
+    With `max_age`, runs, timeouts and schedules must not be later than that. With `app_version`, all workers
+    must have that version, as they do once a deploy has finished. With `deep`, also report the single runs
+    that need a person, such as a failed undo, and check the invariants, which scans entire tables.
+
+    If there are several databases, check them all and name the database in each problem.
+    """
+    with translation.override(None):  # Programs read these messages.
+        return [
+            f"database {using!r}: {problem}" if routing.has_several() else problem
+            for using in routing.visible()
+            for problem in _check_database(using, max_age, app_version, deep=deep)
+        ]
+
+
+def _check_database(
+    using: str, max_age: timedelta | None, app_version: str | None, *, deep: bool
+) -> list[str]:
+    try:
+        found = Survey(using, max_age=max_age, deep=deep).find_problems(app_version, expects_worker=True)
+    except (DatabaseError, InterfaceError) as error:
+        return [f"the database cannot be queried: {error}".strip()]
+    least = Severity.STUCK if deep else Severity.OUTAGE
+    return [_as_clause(problem) for problem in found if problem.severity >= least]
+
+
+def _as_clause(problem: Problem) -> str:
+    text = problem.text[0].lower() + problem.text[1:]
+    return "; ".join(part.removesuffix(".") for part in (text, problem.todo) if part)

@@ -1,0 +1,355 @@
+"""Answers the question "Is anything stuck?" with one list of problems.
+
+The admin's overview and `durable_status` show the whole list. The health checks fail on its severe entries.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from enum import IntEnum
+from functools import cached_property
+from typing import Any
+
+from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models.functions import Greatest, Now
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+from django.utils.translation import ngettext
+
+from django_durable.core.durations import in_words
+from django_durable.core.states import PARKED, Status
+from django_durable.database import statements
+from django_durable.diagnostics.invariants import unrecovered_runs, violations
+from django_durable.diagnostics.reasons import CRASHED, AbleWorkers, Cause, Reason
+from django_durable.diagnostics.stats import (
+    APPROVAL,
+    MOST_EXPLAINED,
+    MOST_QUEUES,
+    UNDO_FAILED,
+    WITHOUT_CODE,
+    QueueAtWork,
+    Tally,
+    count_approvals_and_lost_workers,
+    count_statuses,
+    explain_queues,
+    has_status,
+    queues_at_work,
+)
+from django_durable.diagnostics.triggers import explain_missing_triggers
+from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models.fields import ErrorCause
+from django_durable.models.schedule import Schedule
+from django_durable.schedules.management import is_in_code
+
+MAX_AGE = timedelta(minutes=15)  # the default for how long a run may wait for a worker
+# Schedules and timeouts need no free slot, so one that is this late is blocked.
+OVERDUE = timedelta(minutes=1)
+MOST_EXAMINED = 10_000  # the maximum number of runs that are examined for each status
+ALL = 1_000_000_000
+SECOND = timedelta(seconds=1)
+LOST_WORKER = "lost_worker"
+UNFINISHED = (Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED)
+
+
+class Severity(IntEnum):
+    """Determines which health checks a problem fails."""
+
+    NOTICE = 0  # None. Someone has asked for it, or the workers deal with it.
+    STUCK = 1  # The deep check. Some work waits for a person, but the rest goes on.
+    OUTAGE = 2  # All of them.
+
+
+@dataclass(frozen=True, slots=True)
+class Problem:
+    """Something that needs attention.
+
+    It affects `runs` runs of `status`, in `queue` if that is set. The oldest has been queued for `waited`.
+    A problem of a single run or schedule names that instead.
+    """
+
+    cause: str
+    severity: Severity
+    text: str
+    todo: str = ""
+    runs: Tally = Tally(0)  # noqa: RUF009 (it is immutable)
+    status: str = Status.ENQUEUED
+    queue: str | None = None
+    waited: timedelta | None = None
+    run: str | None = None
+    schedule: str | None = None
+
+
+class Survey:
+    """Examines one database. Its cost doesn't grow with the number of runs, unless it is `deep`.
+
+    Anything that has been late for longer than `max_age` counts as an outage.
+    """
+
+    def __init__(
+        self,
+        using: str,
+        most: int = MOST_EXAMINED,
+        *,
+        max_age: timedelta | None = MAX_AGE,
+        deep: bool = False,
+    ) -> None:
+        self.using = using
+        self.most = ALL if deep else most
+        self.max_age = timedelta.max if max_age is None else max_age
+        self.deep = deep
+
+    @cached_property
+    def workers(self) -> AbleWorkers:
+        return AbleWorkers(self.using)
+
+    @cached_property
+    def counts(self) -> dict[str, Tally]:
+        return count_statuses(self.using, self.most)
+
+    @cached_property
+    def reasons(self) -> dict[str, tuple[Reason, ...]]:
+        """Why the first run of each queue is waiting, by queue name."""
+        return explain_queues(self._busy_queues, self.workers)
+
+    @cached_property
+    def _busy_queues(self) -> list[QueueAtWork]:
+        """The queues that have queued runs. These runs are not counted, since there may be many queues."""
+        return [queue for queue in queues_at_work(self.using, most=0) if queue.first]
+
+    @property
+    def _runs(self) -> QuerySet[Any]:
+        runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using)
+        return runs
+
+    def find_problems(self, app_version: str | None = None, *, expects_worker: bool = False) -> list[Problem]:
+        """Return all problems, the most severe first.
+
+        With `app_version`, workers of other versions are a problem. With `expects_worker`, so is the lack of
+        a worker while there is nothing to do.
+        """
+        found = [
+            *self._find_missing_triggers(),
+            *self._find_missing_workers(is_expected=expects_worker),
+            *self._find_other_versions(app_version),
+            *self._find_silent_workers(),
+            *self._find_missing_queues(),
+            *self._find_blocked_queues(),
+            *self._find_overdue_runs(),
+            *self._find_overdue_timeouts(),
+            *self._find_stopped_schedules(),
+            *self._find_missing_code(),
+            *self._find_failed_undos(),
+            *self._find_quarantined_runs(),
+            *self._find_violations(),
+            *self._find_notices(),
+        ]
+        return _sort(found)
+
+    def _escalate(self, severity: Severity, late: timedelta | None) -> Severity:
+        return Severity.OUTAGE if late is not None and late > self.max_age else severity
+
+    def _find_missing_triggers(self) -> Iterator[Problem]:
+        for text, todo in explain_missing_triggers(self.using):
+            yield Problem("trigger", Severity.OUTAGE, text, todo)
+
+    def _find_missing_workers(self, *, is_expected: bool) -> Iterator[Problem]:
+        """Report the lack of any worker once for all queues."""
+        status = next((status for status in UNFINISHED if self.counts[status].number), None)
+        if self.workers.alive or not (status or is_expected):
+            return
+        status = status or Status.ENQUEUED
+        waited = max((queue.waited for queue in self._busy_queues if queue.waited is not None), default=None)
+        reason = self.workers.report_no_worker(None)
+        yield _from_reason(reason, Severity.OUTAGE, runs=self.counts[status], status=status, waited=waited)
+
+    def _find_other_versions(self, wanted: str | None) -> Iterator[Problem]:
+        versions = {worker.app_version for worker in self.workers.alive}
+        if wanted is None or versions <= {wanted}:
+            return
+        others = ", ".join(sorted(version or "none" for version in versions - {wanted}))
+        if wanted in versions:
+            text = f"Workers of version {others} are still running alongside {wanted}."
+        else:
+            text = f"No worker runs version {wanted}; the live workers run {others}."
+        yield Problem(Cause.NO_VERSION, Severity.OUTAGE, text)
+
+    def _find_silent_workers(self) -> Iterator[Problem]:
+        """Report lost workers that still have runs. If recovery doesn't follow, that is a violation."""
+        lost = [each for each in self.workers.registered.values() if each not in self.workers.with_lease]
+        if lost and (count := self._runs.filter(status=Status.PENDING, executor__in=lost).count()):
+            text = ngettext(
+                "%(count)s worker has stopped responding.",
+                "%(count)s workers have stopped responding.",
+                len(lost),
+            ) % {"count": len(lost)}
+            todo = _("keep another worker running, so that it can recover the runs.")
+            yield Problem(Cause.WORKER_SILENT, Severity.NOTICE, text, todo, Tally(count), Status.PENDING)
+
+    def _find_missing_queues(self) -> Iterator[Problem]:
+        params = {"queues": MOST_QUEUES, "most": self.most + 1}
+        rows = statements.fetch("select_runs_without_queue", params, self.using)
+        for name, count, waited in rows[:MOST_EXPLAINED]:
+            for reason in why_queue_waits(name, self.using)[:1]:
+                runs = Tally.capped(count, self.most)
+                yield _from_reason(reason, Severity.OUTAGE, runs=runs, queue=name, waited=waited)
+
+    def _find_blocked_queues(self) -> list[Problem]:
+        found = _sort([each for queue in self._busy_queues for each in self._examine(queue)])[:MOST_EXPLAINED]
+        names = [each.queue for each in found if each.queue]
+        queues = queues_at_work(self.using, self.most + 1, names=names) if names else []
+        counts = {queue.name: Tally.capped(queue.waiting, self.most) for queue in queues}
+        return [replace(each, runs=counts[each.queue]) for each in found if each.queue in counts]
+
+    def _examine(self, queue: QueueAtWork) -> Iterator[Problem]:
+        """Report what keeps the queue's first run from starting, or else that its runs wait too long."""
+        reasons = [
+            reason
+            for reason in self.reasons.get(queue.name, ())
+            if reason.needs_you and reason.cause != Cause.NO_WORKER
+        ]
+        facts: dict[str, Any] = {"queue": queue.name, "waited": queue.waited}
+        for reason in reasons:
+            severity = Severity.NOTICE if reason.cause == Cause.LIMIT_IS_ZERO else Severity.STUCK
+            severity = Severity.NOTICE if queue.is_paused else self._escalate(severity, queue.waited)
+            yield _from_reason(reason, severity, **facts)
+        if not self.workers.alive:
+            return
+        if not self.workers.serving(queue.name):
+            severity = Severity.NOTICE if queue.is_paused else Severity.OUTAGE
+            yield _from_reason(self.workers.report_no_worker(queue.name), severity, **facts)
+        elif not (reasons or queue.is_paused) and queue.waited is not None and queue.waited > self.max_age:
+            text = _("A run in queue '%(queue)s' has been waiting for %(time)s.")
+            text %= {"queue": queue.name, "time": _round(queue.waited)}
+            todo = _("add workers, or raise the limits that apply.")
+            yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name)
+
+    def _find_overdue_runs(self) -> Iterator[Problem]:
+        """Report delayed and suspended runs that are due, but that no worker can or does pick up."""
+        rows = statements.fetch("select_overdue_runs", {}, self.using)
+        rows = sorted(rows, key=lambda row: -row[2])[:MOST_EXPLAINED]
+        late = [(queue, run, overdue) for queue, run, overdue in rows if overdue > self._patience]
+        reasons = reasons_in_brief([run for _queue, run, _overdue in late], self.using, self.workers)
+        for queue, run, overdue in late:
+            text = _("Run '%(id)s' in queue '%(queue)s' has been due for %(time)s.")
+            text %= {"id": run, "queue": queue, "time": _round(overdue)}
+            obstacle = next((reason for reason in reasons.get(run, ()) if reason.needs_you), None)
+            if obstacle is not None and self.workers.alive:
+                text, todo = f"{text} {obstacle.text}", obstacle.todo
+            elif overdue > self.max_age:
+                todo = _("check that a worker has free slots, and that no open transaction locks the run.")
+            else:
+                continue
+            yield Problem(
+                "overdue", self._escalate(Severity.STUCK, overdue), text, todo, queue=queue, run=run
+            )
+
+    @property
+    def _patience(self) -> timedelta:
+        return min(OVERDUE, self.max_age)
+
+    def _find_overdue_timeouts(self) -> Iterator[Problem]:
+        """Report the run that is furthest past its deadline, and the one that is furthest past its expiry."""
+        unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
+        for column, runs in (("deadline", self._runs.active()), ("expires_at", unstarted)):  # type: ignore[attr-defined]
+            since = Now() - self._patience  # A run can be enqueued with a time that is already in the past.
+            late = runs.filter(**{f"{column}__lt": since}, created_at__lt=since).order_by(column)
+            for run, overdue in late.values_list("pk", Now() - Greatest(column, "created_at"))[:1]:
+                text = _("Run '%(id)s' should have timed out %(time)s ago.")
+                text %= {"id": run, "time": _round(overdue)}
+                severity = self._escalate(Severity.STUCK, overdue)
+                yield Problem("timeout", severity, text, _advise_on_maintenance(), run=run)
+
+    def _find_stopped_schedules(self) -> Iterator[Problem]:
+        schedules = Schedule.objects.using(self.using).filter(paused_at=None).defer("input")
+        for row in schedules.exclude(problem=None)[:MOST_EXPLAINED]:
+            text = _("Schedule '%(name)s' cannot start its runs.") % {"name": row.name}
+            todo = _("correct the schedule, or pause it.")
+            yield Problem("schedule", Severity.STUCK, text, todo, schedule=row.name)
+        due: QuerySet[Any] = schedules.filter(problem=None, next_at__lt=Now() - self._patience)
+        due = due.annotate(overdue=Now() - F("next_at")).order_by("next_at")
+        for row in list(filter(is_in_code, due))[:MOST_EXPLAINED]:
+            text = _("Schedule '%(name)s' is overdue by %(time)s.")
+            text %= {"name": row.name, "time": _round(row.overdue)}
+            severity = self._escalate(Severity.STUCK, row.overdue)
+            yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=row.name)
+
+    def _find_missing_code(self) -> Iterator[Problem]:
+        """Report runs that workers keep deferring. Their age counts from their last progress."""
+        if not (count := self.counts[WITHOUT_CODE]).number:
+            return
+        steps = StepOutput.objects.filter(workflow_id=OuterRef("pk")).order_by("-step")
+        age = Now() - Greatest("created_at", Subquery(steps.values("completed_at")[:1]))
+        runs = self._runs.filter(has_status(WITHOUT_CODE)).order_by("delay_until")
+        oldest = max(runs.values_list(age, flat=True)[: min(count.number, MOST_EXPLAINED)], default=None)
+        text, todo = _("The workers lack the code for a workflow."), _("deploy it, or cancel its runs.")
+        yield Problem(Cause.NO_CODE, self._escalate(Severity.STUCK, oldest), text, todo, count, WITHOUT_CODE)
+
+    def _find_failed_undos(self) -> Iterator[Problem]:
+        if count := self.counts[UNDO_FAILED].number:
+            text = ngettext(
+                "An undo has failed or was stopped, so some steps have not been undone.",
+                "Undos have failed or were stopped, so some steps have not been undone.",
+                count,
+            )
+            todo = _("retry or resume the undo, or delete it once you have undone the steps yourself.")
+            yield Problem(UNDO_FAILED, Severity.STUCK, text, todo, self.counts[UNDO_FAILED], UNDO_FAILED)
+
+    def _find_quarantined_runs(self) -> Iterator[Problem]:
+        total = self.counts[PARKED]
+        if not total.number:
+            return
+        newest = self._runs.filter(status=PARKED).order_by("-completed_at")[: total.number]
+        crashed = sum(error in CRASHED for error in newest.values_list(ErrorCause("error"), flat=True))
+        if crashed:
+            text = ngettext(
+                "A run was quarantined because its workers kept crashing.",
+                "Runs were quarantined because their workers kept crashing.",
+                crashed,
+            )
+            todo = ngettext("fix the cause, then resume it.", "fix the cause, then resume them.", crashed)
+            yield Problem("parked", Severity.STUCK, text, todo, replace(total, number=crashed), PARKED)
+        if count := total.number - crashed:
+            text = ngettext(
+                "A run was quarantined because the deployed code doesn't match its history.",
+                "Runs were quarantined because the deployed code doesn't match their history.",
+                count,
+            )
+            todo = ngettext("fix the code, then resume it.", "fix the code, then resume them.", count)
+            yield Problem("mismatch", Severity.STUCK, text, todo, replace(total, number=count), PARKED)
+
+    def _find_violations(self) -> Iterator[Problem]:
+        for each in violations(self.using) if self.deep else unrecovered_runs(self.using):
+            yield Problem("invariant", Severity.OUTAGE, f"{capfirst(str(each))}.")
+
+    def _find_notices(self) -> Iterator[Problem]:
+        asking, lost = count_approvals_and_lost_workers(self.using, self.most + 1)
+        if lost:
+            text = ngettext(
+                "%(count)s worker was lost in the last hour.",
+                "%(count)s workers were lost in the last hour.",
+                lost,
+            )
+            yield Problem(LOST_WORKER, Severity.NOTICE, text % {"count": lost})
+        if asking:
+            text = _("Tool calls of agents are waiting for approval.")
+            todo = _("approve or reject them in the admin.")
+            yield Problem(APPROVAL, Severity.NOTICE, text, todo, Tally.capped(asking, self.most), APPROVAL)
+
+
+def _from_reason(reason: Reason, severity: Severity, **facts: Any) -> Problem:
+    return Problem(reason.cause, severity, reason.text, reason.todo, **facts)
+
+
+def _sort(problems: list[Problem]) -> list[Problem]:
+    return sorted(problems, key=lambda problem: -problem.severity)
+
+
+def _advise_on_maintenance() -> str:
+    return _("check that a worker runs without --no-maintenance, and whether an open transaction blocks it.")
+
+
+def _round(duration: timedelta) -> str:
+    return in_words(timedelta(seconds=duration // SECOND))
