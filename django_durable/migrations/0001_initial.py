@@ -11,16 +11,16 @@ import django_durable.models.limit
 import django_durable.models.queue
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     initial = True
 
     dependencies = []
 
     operations = [
-        RunStatements("create_sequences", "drop_sequences"),
+        RunStatements("0001_sequences", "0001_sequences_reverse"),
         migrations.CreateModel(
             name="AppVersion",
             fields=[
@@ -981,6 +981,6 @@ class Migration(migrations.Migration):
                 name="durable_message_once",
             ),
         ),
-        RunStatements("alter_tables", "alter_tables_back"),
-        RunStatements("create_functions", "drop_functions"),
+        RunStatements("0001_table_options", "0001_table_options_reverse"),
+        RunStatements("0001_functions", "0001_functions_reverse"),
     ]

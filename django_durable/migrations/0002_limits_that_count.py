@@ -4,16 +4,15 @@ import datetime
 import django.core.validators
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0001_initial"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AlterField(
             model_name="queue",
             name="polling_interval",
@@ -140,5 +139,4 @@ class Migration(migrations.Migration):
                 name="durable_queue_polls_at_times",
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

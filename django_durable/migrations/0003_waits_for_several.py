@@ -4,16 +4,15 @@ import django_durable.statuses
 import django_durable.models.fields
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0002_limits_that_count"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="workflowstatus",
             name="wait_topics",
@@ -31,5 +30,4 @@ class Migration(migrations.Migration):
                 name="durable_waiters_for_several",
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

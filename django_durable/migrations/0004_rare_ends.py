@@ -3,16 +3,15 @@
 import django_durable.statuses
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0003_waits_for_several"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddIndex(
             model_name="workflowstatus",
             index=models.Index(
@@ -30,5 +29,4 @@ class Migration(migrations.Migration):
                 name="durable_unsuccessful",
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

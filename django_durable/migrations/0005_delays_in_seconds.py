@@ -1,15 +1,13 @@
-from django.db import migrations
-
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
-    """Functions that were made before they counted delays in seconds are replaced."""
+class Migration(OnlineMigration):
+    """Repeat the script of 0001 for databases that were created before the first release."""
 
     dependencies = [
         ("durable", "0004_rare_ends"),
     ]
 
     operations = [
-        RunStatements("create_functions", "set_lock_timeout"),  # what they were is no loss on the way back
+        RunStatements("0001_functions", None),
     ]

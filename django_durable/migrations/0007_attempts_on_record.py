@@ -2,10 +2,10 @@
 
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     """Which worker ran a run last, and what its failed attempts ended with."""
 
     dependencies = [
@@ -13,7 +13,6 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="workflowstatus",
             name="failed_attempts",
@@ -30,5 +29,4 @@ class Migration(migrations.Migration):
                 db_comment="Executor that ran it last, kept after the end", editable=False, null=True
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

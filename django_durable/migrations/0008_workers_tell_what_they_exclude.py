@@ -2,16 +2,15 @@
 
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0007_attempts_on_record"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="executor",
             name="excluded_queues",
@@ -19,5 +18,4 @@ class Migration(migrations.Migration):
                 db_comment="Queues it leaves to other workers", db_default=[], default=list
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

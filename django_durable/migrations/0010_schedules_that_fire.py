@@ -4,16 +4,15 @@ import datetime
 
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0009_find_failures_and_keys"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="schedule",
             name="next_at",
@@ -65,6 +64,5 @@ class Migration(migrations.Migration):
                 name="durable_schedule_next_readable",
             ),
         ),
-        RunStatements("create_schedule_trigger", "drop_schedule_trigger"),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
+        RunStatements("0010_schedule_trigger", "0010_schedule_trigger_reverse"),
     ]

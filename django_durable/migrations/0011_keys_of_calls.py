@@ -1,9 +1,9 @@
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     """Which task made a durable call, or under which key: a replay finds its record by that."""
 
     dependencies = [
@@ -11,7 +11,6 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="stepoutput",
             name="key",
@@ -19,5 +18,4 @@ class Migration(migrations.Migration):
                 db_comment="Which task called, or the key given; null: the number tells", null=True
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

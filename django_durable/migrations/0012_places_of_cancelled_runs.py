@@ -2,12 +2,12 @@ from django.contrib.postgres.operations import AddConstraintNotValid
 from django.db import migrations, models
 
 import django_durable.statuses
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 PENDING = django_durable.statuses.Status["PENDING"]
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     """A run that is cancelled keeps its place in limits until its body has ended.
 
     The constraint is weaker than the one before it, so all rows keep to it: the table is not read for that.
@@ -18,7 +18,6 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="workflowstatus",
             name="cancelled_claim",
@@ -38,7 +37,7 @@ class Migration(migrations.Migration):
             ),
         ),
         migrations.RemoveConstraint(model_name="workflowstatus", name="durable_owned_while_running"),
-        RunStatements("set_lock_timeout", "update_places_left"),
+        RunStatements(None, "0012_places_reverse"),
         AddConstraintNotValid(
             model_name="workflowstatus",
             constraint=models.CheckConstraint(
@@ -49,5 +48,4 @@ class Migration(migrations.Migration):
                 name="durable_owned_while_running",
             ),
         ),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
     ]

@@ -1,13 +1,12 @@
 from django.contrib.postgres.operations import AddConstraintNotValid
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
-from django_durable.core.states import Status
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 MARKS = ("line", "group_line", "enqueued_xid")
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     """Rows in line need no number of their arrival; its column and index go with a later release.
 
     The constraint is weaker than the one before it, so all rows keep to it: the table is not read for that.
@@ -18,21 +17,21 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.RemoveConstraint(model_name="workflowstatus", name="durable_in_line"),
-        RunStatements("set_lock_timeout", "update_missing_arrivals"),
+        RunStatements(None, "0013_arrivals_reverse"),
         AddConstraintNotValid(
             model_name="workflowstatus",
             constraint=models.CheckConstraint(
                 condition=models.Q(
-                    ("status__in", [Status.ENQUEUED]), *((f"{mark}__isnull", False) for mark in MARKS)
+                    ("status__in", ["ENQUEUED"]), *((f"{mark}__isnull", False) for mark in MARKS)
                 )
                 | (
-                    ~models.Q(status__in=[Status.ENQUEUED])
+                    ~models.Q(status__in=["ENQUEUED"])
                     & models.Q(*((f"{mark}__isnull", True) for mark in MARKS))
                 ),
                 name="durable_in_line",
             ),
         ),
-        RunStatements("create_functions", "set_lock_timeout"),
+        RunStatements(None, "0001_functions"),
+        RunStatements("0013_functions", "0013_functions_reverse"),
     ]

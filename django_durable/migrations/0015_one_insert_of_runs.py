@@ -1,15 +1,13 @@
-from django.db import migrations
-
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
-    """Replace durable_enqueue with one that shares the INSERT of the Python code; it writes the same rows."""
+class Migration(OnlineMigration):
+    """Repeat the script of 0013 for databases that were migrated between two releases."""
 
     dependencies = [
         ("durable", "0014_rights_of_commands"),
     ]
 
     operations = [
-        RunStatements("create_functions", "set_lock_timeout"),
+        RunStatements("0013_functions", None),
     ]

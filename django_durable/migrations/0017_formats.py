@@ -2,7 +2,7 @@ from django.db import migrations, models
 from django.db.models.functions import Now
 
 from django_durable.core import formats
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
 def warn_about_old_workers(apps, schema_editor):
@@ -14,13 +14,12 @@ def warn_about_old_workers(apps, schema_editor):
             formats.warn_incompatible(f"{worker.hostname}:{worker.pid}", worker.format)
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0016_unstarted_runs_and_workers"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="executor",
             name="format",
@@ -37,6 +36,6 @@ class Migration(migrations.Migration):
                 db_comment="False for a process that only executes start()", default=True
             ),
         ),
-        RunStatements("create_format_triggers", "drop_format_triggers"),
+        RunStatements("0017_format_triggers", "0017_format_triggers_reverse"),
         migrations.RunPython(warn_about_old_workers, migrations.RunPython.noop),
     ]

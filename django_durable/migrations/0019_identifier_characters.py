@@ -1,9 +1,7 @@
-from django.db import migrations
-
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     """Make the SQL functions reject the same ids as Python does, in every locale."""
 
     dependencies = [
@@ -11,5 +9,5 @@ class Migration(migrations.Migration):
     ]
 
     operations = [
-        RunStatements("create_functions", "set_lock_timeout"),
+        RunStatements("0019_check_identifier", "0013_functions"),
     ]

@@ -1,16 +1,15 @@
 from django.db import migrations, models
 from django.db.models.functions import Now
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0020_unique_calls"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="schedule",
             name="origin",
@@ -27,6 +26,6 @@ class Migration(migrations.Migration):
                 editable=False,
             ),
         ),
-        RunStatements("drop_schedule_trigger", "create_schedule_trigger"),
-        RunStatements("create_schedule_change_trigger", "drop_schedule_trigger"),
+        RunStatements("0010_schedule_trigger_reverse", "0010_schedule_trigger"),
+        RunStatements("0021_schedule_trigger", "0010_schedule_trigger_reverse"),
     ]

@@ -1,15 +1,14 @@
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0022_activity_and_lost_workers"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.CreateModel(
             name="Turn",
             fields=[
@@ -56,6 +55,5 @@ class Migration(migrations.Migration):
                 ],
             },
         ),
-        RunStatements("create_turn_triggers", "drop_turn_triggers"),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
+        RunStatements("0023_turn_triggers", "0023_turn_triggers_reverse"),
     ]

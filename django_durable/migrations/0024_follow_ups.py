@@ -1,16 +1,15 @@
 import django.db.models.deletion
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0023_turns"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.CreateModel(
             name="Undo",
             fields=[
@@ -47,6 +46,5 @@ class Migration(migrations.Migration):
                 "indexes": [models.Index(fields=["workflow", "key"], name="durable_undo_of_run")],
             },
         ),
-        RunStatements("create_follow_up_triggers", "drop_follow_up_triggers"),
-        RunStatements("set_lock_timeout", "set_lock_timeout"),  # the first of the way back
+        RunStatements("0024_follow_up_triggers", "0024_follow_up_triggers_reverse"),
     ]

@@ -1,5 +1,7 @@
 from django.db import migrations, models
 
+from django_durable.migrations._schema import OnlineMigration
+
 ON_POSTGRESQL = {
     "required_db_vendor": "postgresql",
     "required_db_features": (
@@ -13,7 +15,7 @@ ON_POSTGRESQL = {
 }
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0024_follow_ups"),
     ]

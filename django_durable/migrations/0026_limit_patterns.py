@@ -1,15 +1,14 @@
 from django.db import migrations, models
 
-from django_durable.migrations._schema import RunStatements
+from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
-class Migration(migrations.Migration):
+class Migration(OnlineMigration):
     dependencies = [
         ("durable", "0025_step_limits"),
     ]
 
     operations = [
-        RunStatements("set_lock_timeout", "set_lock_timeout"),
         migrations.AddField(
             model_name="limit",
             name="pattern",
@@ -34,5 +33,5 @@ class Migration(migrations.Migration):
                 violation_error_message="A pattern must end with *, and contain no other *.",
             ),
         ),
-        RunStatements("create_pattern_check", "drop_pattern_check"),
+        RunStatements("0026_pattern_check", "0026_pattern_check_reverse"),
     ]

@@ -1,29 +1,72 @@
-"""Migration operation for what Django's models cannot say: sequences, functions and autovacuum settings."""
+"""The base class and the operations of the package's migrations.
+
+Functions, triggers and sequences are created by the scripts in migrations/sql/. A script belongs to the
+migration whose number it has, and never changes once that is released. To change a function, replace it in a
+new migration, whose reverse restores the previous definition.
+"""
 
 from __future__ import annotations
 
+import pkgutil
 import re
+import time
+from collections.abc import Callable, Iterator
+from importlib import import_module
 from typing import Any
 
 from django.contrib.postgres.operations import AddIndexConcurrently
-from django.db import connections, router
+from django.db import OperationalError, connections, migrations, router, transaction
 from django.db.migrations.operations.base import Operation
 from django.db.migrations.recorder import MigrationRecorder
 
 from django_durable import sql
+from django_durable.database.errors import get_sqlstate
 from django_durable.database.statements import fetch
 
-# The statements that create what the latest migration has beyond the models.
-CURRENT_SCHEMA = (
-    "create_sequences",
-    "alter_tables",
-    "create_functions",
-    "create_format_triggers",
-    "create_pattern_check",
-    "create_schedule_change_trigger",
-    "create_turn_triggers",
-    "create_follow_up_triggers",
+# Milliseconds that each attempt waits for a lock. Autovacuum gives way only to a wait of more than a second.
+LOCK_TIMEOUTS = (*[100] * 10, 400, 400, 400, 1500)
+PAUSE = 0.5  # seconds between the attempts
+LOCK_NOT_AVAILABLE = "55P03"
+BLOCKED = (
+    "Migration {name} could not lock its tables, because another transaction kept using them. It has changed "
+    "nothing. Run migrate again when that transaction has ended."
 )
+
+
+class OnlineMigration(migrations.Migration):
+    """A migration that can be applied while the application is running.
+
+    While a migration waits for a table's lock, every query on that table waits behind it. So this one makes
+    several short attempts instead of one long one. The tables that it creates get the grants of the others.
+    """
+
+    def apply(self, project_state: Any, schema_editor: Any, collect_sql: bool = False) -> Any:
+        state = self._attempt(super().apply, project_state, schema_editor, collect_sql)
+        if _is_migrated_here(self.app_label, schema_editor):
+            for operation in self.operations:
+                if isinstance(operation, migrations.CreateModel):
+                    _run_script("copy_grants", schema_editor, table=operation.options["db_table"])
+        return state
+
+    def unapply(self, project_state: Any, schema_editor: Any, collect_sql: bool = False) -> Any:
+        return self._attempt(super().unapply, project_state, schema_editor, collect_sql)
+
+    def _attempt(self, migrate: Callable[..., Any], state: Any, schema_editor: Any, collect_sql: bool) -> Any:
+        if not _is_migrated_here(self.app_label, schema_editor):
+            return migrate(state, schema_editor, collect_sql)
+        deferred = list(schema_editor.deferred_sql)
+        for milliseconds in LOCK_TIMEOUTS:
+            try:
+                with transaction.atomic(schema_editor.connection.alias):
+                    _run_script("set_lock_timeout", schema_editor, milliseconds=milliseconds)
+                    return migrate(state.clone(), schema_editor, collect_sql)
+            except OperationalError as error:
+                if get_sqlstate(error) != LOCK_NOT_AVAILABLE:
+                    raise
+                if milliseconds == LOCK_TIMEOUTS[-1]:
+                    raise OperationalError(BLOCKED.format(name=self)) from error
+            schema_editor.deferred_sql = list(deferred)
+            time.sleep(PAUSE)
 
 
 class AddIndexBesideWrites(AddIndexConcurrently):
@@ -52,12 +95,12 @@ class AddIndexBesideWrites(AddIndexConcurrently):
 
 
 class RunStatements(Operation):
-    """Run statements of sql/schema/ on PostgreSQL, where the router allows the app's migrations."""
+    """Run a script of migrations/sql/. None means that there is nothing to do in that direction."""
 
     reversible = True
     reduces_to_sql = True
 
-    def __init__(self, forwards: str, backwards: str) -> None:
+    def __init__(self, forwards: str | None, backwards: str | None) -> None:
         self.forwards = forwards
         self.backwards = backwards
 
@@ -65,23 +108,18 @@ class RunStatements(Operation):
         pass
 
     def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
-        self._run(self.forwards, app_label, schema_editor)
+        if self.forwards and _is_migrated_here(app_label, schema_editor):
+            _run_script(self.forwards, schema_editor)
 
     def database_backwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
-        self._run(self.backwards, app_label, schema_editor)
+        if self.backwards and _is_migrated_here(app_label, schema_editor):
+            _run_script(self.backwards, schema_editor)
 
     def describe(self) -> str:
-        return f"Run the statements of {self.forwards}"
+        return f"Run {self.forwards}.sql" if self.forwards else f"Run {self.backwards}.sql when reversed"
 
     def deconstruct(self) -> tuple[str, list[Any], dict[str, Any]]:
         return type(self).__name__, [self.forwards, self.backwards], {}
-
-    def _run(self, name: str, app_label: str, schema_editor: Any) -> None:
-        connection = schema_editor.connection
-        if connection.vendor != "postgresql" or not router.allow_migrate(connection.alias, app_label):
-            return
-        for statement in _statements(sql.load_schema(name)):
-            schema_editor.execute(statement, None)
 
 
 def complete_unmigrated_schema(using: str) -> None:
@@ -92,13 +130,30 @@ def complete_unmigrated_schema(using: str) -> None:
     with connection.cursor() as cursor:
         if connection.introspection.get_sequences(cursor, table):
             return
-    MigrationRecorder(connection).ensure_schema()  # create_format_triggers reads this table.
+    MigrationRecorder(connection).ensure_schema()  # 0017_format_triggers reads this table.
     with connection.schema_editor() as schema_editor:
-        for name in CURRENT_SCHEMA:
-            RunStatements(name, "").database_forwards("durable", schema_editor, None, None)
+        for operation in _get_operations():
+            if isinstance(operation, RunStatements):
+                operation.database_forwards("durable", schema_editor, None, None)
 
 
-def _statements(text: str) -> list[str]:
-    """Split at the semicolons that stand outside of dollar quotes."""
-    statements = re.findall(r"(?:[^;$]|\$(?!\$)|\$\$.*?\$\$)+", text, re.DOTALL)
-    return [statement.strip() for statement in statements if statement.strip()]
+def _get_operations() -> Iterator[Operation]:
+    """Yield the operations of all migrations, in order."""
+    for module in pkgutil.iter_modules(import_module(__package__).__path__):
+        if module.name[0].isdigit():
+            yield from import_module(f"{__package__}.{module.name}").Migration.operations
+
+
+def _is_migrated_here(app_label: str, schema_editor: Any) -> bool:
+    connection = schema_editor.connection
+    return connection.vendor == "postgresql" and router.allow_migrate(connection.alias, app_label)
+
+
+def _run_script(name: str, schema_editor: Any, **values: object) -> None:
+    text = sql.load_schema(name)
+    if values:
+        text = text.format(**values)
+    # Split at the semicolons that are outside dollar quotes.
+    for statement in re.findall(r"(?:[^;$]|\$(?!\$)|\$\$.*?\$\$)+", text, re.DOTALL):
+        if statement.strip():
+            schema_editor.execute(statement.strip(), None)

@@ -87,14 +87,14 @@ class ErrorType(models.Func):
 
 
 class ErrorCause(models.Func):
-    """Extracts the class name of the error that made a run fail, as in sql/fragments/error_class."""
+    """Extracts the class name of the error that made a run fail, as the index durable_failed_cause does."""
 
     output_field = models.TextField()
     arity = 1
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
         column, params = compiler.compile(self.get_source_expressions()[0])
-        return sql.load_fragment("error_class").replace("w.error", column), params
+        return sql.load_schema("0020_error_class").replace("w.error", column), params
 
 
 class KeyField(TextColumn):

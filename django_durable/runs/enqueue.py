@@ -143,7 +143,7 @@ def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def _build_turn_key(queue: str, deduplication_id: str) -> str:
-    return f"deduplication {queue}\x1f{deduplication_id}"  # as in create_turn_triggers.sql
+    return f"deduplication {queue}\x1f{deduplication_id}"  # as in 0023_turn_triggers.sql
 
 
 def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:

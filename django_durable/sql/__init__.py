@@ -25,7 +25,7 @@ GENERATED_FRAGMENTS = {
     }.items()
 }
 _FRAGMENT = re.compile(r"\{\{(\w+) ?([\w.]*)\}\}")
-NO_STATEMENTS = frozenset({"fragments", "schema"})
+NO_STATEMENTS = frozenset({"fragments"})
 
 
 @cache
@@ -36,8 +36,8 @@ def load(name: str) -> str:
 
 @cache
 def load_schema(name: str) -> str:
-    """The text of schema/`name`: what migrations run beyond what Django's operations can say."""
-    return _filled(_without_header(files(__package__) / "schema" / f"{name}.sql"))
+    """Return a script of the migrations. These use no fragments, so that they never change."""
+    return _without_header(files("django_durable.migrations") / "sql" / f"{name}.sql").strip()
 
 
 def _filled(text: str) -> str:

@@ -2,7 +2,7 @@
 
 A run can end in any process, including one without its code. Everything that a follow-up needs is therefore
 stored beforehand, in the run's headers `undo` and `on_failure` and in its `Undo` rows. A trigger inserts the
-follow-ups in the transaction that ends the run (sql/schema/create_follow_up_triggers.sql).
+follow-ups in the transaction that ends the run (migrations/sql/0024_follow_up_triggers.sql).
 """
 
 from __future__ import annotations

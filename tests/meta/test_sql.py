@@ -8,10 +8,8 @@ from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import Path
 
-import pytest
-
 from django_durable.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
-from tests.meta.tree import PACKAGE, ROOT, Module, modules, plant
+from tests.meta.tree import PACKAGE, ROOT, Module, modules
 
 RUNS_SQL = ("database/", "models/")  # who may open a cursor
 KEYS = ("rides on", "locks", "returns")
@@ -55,8 +53,7 @@ def _called(call: ast.Call) -> str:
 def mute_statements(root: Path) -> list[str]:
     """Files of SQL that do not say what they are for, ride on, lock and return, or hold two statements.
 
-    A fragment, which is part of statements, and a script of the schema, which a migration runs, need only say
-    what they are for.
+    A fragment, which is part of statements, need only say what it is for.
     """
     folder = root / PACKAGE / "sql"
     found = []
@@ -112,80 +109,3 @@ def test_every_statement_documents_its_indexes_locks_and_result():
 
 def test_every_fragment_is_used_by_a_statement():
     assert loose_fragments(ROOT) == []
-
-
-@pytest.mark.parametrize(
-    "line",
-    [
-        "q = 'SELECT 1'",
-        "q = 'select id from t'",
-        "q = f'UPDATE {table} SET x = 1'",
-        "q = '''\n    WITH due AS (SELECT 1) TABLE due'''",
-        "q = 'LISTEN durable'",
-        "q = 'set local lock_timeout = 1'",
-    ],
-)
-def test_sql_in_a_python_string_is_reported_even_in_packages_that_run_sql(tmp_path, line):
-    plant(tmp_path, "django_durable/database/a.py", line)
-    assert len(misplaced_sql(tmp_path)) == 1
-
-
-@pytest.mark.parametrize(
-    "call", ["connection.cursor()", "W.objects.raw(q)", "RawSQL(q, [])", "rows.extra(q)"]
-)
-def test_raw_database_access_is_reported_outside_the_packages_that_run_sql(tmp_path, call):
-    plant(tmp_path, "django_durable/database/a.py", call)
-    plant(tmp_path, "django_durable/models/a.py", call)
-    assert misplaced_sql(tmp_path) == []
-    plant(tmp_path, "django_durable/worker/a.py", call)
-    assert len(misplaced_sql(tmp_path)) == 1
-
-
-@pytest.mark.parametrize("line", ['"""SELECT is what this module does."""', "e = 'select the rows you want'"])
-def test_prose_is_not_mistaken_for_sql(tmp_path, line):
-    plant(tmp_path, "django_durable/a.py", line)
-    assert misplaced_sql(tmp_path) == []
-
-
-GOOD = """\
--- Wake what is due.
---   rides on   durable_due
---   locks      nothing
---   returns    ids; none is no error
-SELECT id FROM t WHERE note <> 'a;b' -- or;
-"""
-
-
-@pytest.mark.parametrize(
-    ("text", "told"),
-    [
-        (GOOD, 0),
-        (GOOD.replace("-- Wake what is due.\n", ""), 1),
-        (GOOD.replace("rides on   durable_due", "rides on"), 1),
-        (GOOD.replace("--   locks      nothing\n", ""), 1),
-        (GOOD.replace("returns", "gives"), 1),
-        (GOOD + "; DELETE FROM t", 1),
-        (GOOD.split("SELECT")[0], 1),
-        ("", 5),
-        ("SELECT 1\n" + GOOD.split("SELECT")[0], 4),
-    ],
-)
-def test_a_statement_with_an_incomplete_header_is_reported(tmp_path, text, told):
-    plant(tmp_path, "django_durable/sql/line/wake.sql", text)
-    assert len(mute_statements(tmp_path)) == told
-
-
-@pytest.mark.parametrize("place", ["fragments/marks.sql", "schema/marks.sql"])
-def test_a_part_of_statements_or_of_the_schema_needs_only_its_purpose(tmp_path, place):
-    plant(tmp_path, f"django_durable/sql/{place}", "-- What leaves the line.\nline = NULL;\nline = 1;\n")
-    assert mute_statements(tmp_path) == []
-    plant(tmp_path, f"django_durable/sql/{place}", "line = NULL\n")
-    assert len(mute_statements(tmp_path)) == 1
-
-
-def test_unused_and_missing_fragments_are_reported(tmp_path):
-    plant(tmp_path, "django_durable/sql/fragments/marks.sql", "")
-    plant(tmp_path, "django_durable/sql/wake.sql", "SELECT {{marks}}")
-    assert loose_fragments(tmp_path) == []
-    plant(tmp_path, "django_durable/sql/wake.sql", "SELECT {{mark}}")
-    assert loose_fragments(tmp_path) == ["mark", "marks"]

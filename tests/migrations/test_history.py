@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from datetime import timedelta
 
+import psycopg
 import pytest
 
 from example_project.database import database
@@ -19,6 +20,9 @@ due = echo.using(expires_in=60).enqueue("due")
 drain()
 print(repr(due.result()), due.record.completed_at)
 """
+IS_WAITING = (
+    "SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted AND locktype = 'relation'), pg_sleep(0.01)"
+)
 ROWS = "SELECT (SELECT count(*) FROM durable_workflow_status), (SELECT count(*) FROM durable_step_output)"
 INSERT_RUN = """
 INSERT INTO durable_workflow_status
@@ -73,17 +77,45 @@ def test_two_processes_that_migrate_at_once_leave_the_tables_whole(empty):
         assert connection.execute("SELECT count(*) FROM durable_queue").fetchone() == (1,)
 
 
-def test_a_migration_that_meets_a_long_transaction_gives_up_within_seconds(migrated):
-    migrated.manage(
-        "migrate", "durable", "0013"
-    )  # the later ones build indexes, for which nobody has to wait
-    with migrated.connect() as connection, connection.transaction():
-        connection.execute("LOCK TABLE durable_workflow_status IN ROW SHARE MODE")
-        process, log = migrated.start("migrate", "durable", "zero")
-        assert process.wait(30) != 0
-    assert "LockNotAvailable" in log.read_text()
-    assert "[X] 0001_initial" in migrated.manage("showmigrations", "durable")
-    assert migrated.tables()
+def test_a_migration_that_meets_a_long_transaction_lets_enqueues_through_and_gives_up(migrated):
+    migrated.manage("migrate", "durable", "0021")
+    with migrated.connect() as reader, reader.transaction(), migrated.connect() as view:
+        reader.execute("SELECT FROM durable_workflow_status")
+        view.execute("SET lock_timeout = '4s'")
+        process, log = migrated.start("migrate", "durable")
+        while process.poll() is None:
+            view.execute("SELECT durable_enqueue('shop.mail'), pg_sleep(0.1)")
+    assert process.wait() != 0
+    assert "Run migrate again" in log.read_text()
+    assert "[ ] 0022" in migrated.manage("showmigrations", "durable")
+
+
+def test_a_migration_succeeds_once_the_transaction_in_its_way_has_ended(migrated):
+    migrated.manage("migrate", "durable", "0021")
+    with migrated.connect() as reader, reader.transaction(), migrated.connect() as watcher:
+        reader.execute("SELECT FROM durable_workflow_status")
+        process, log = migrated.start("migrate", "durable")
+        for is_waiting in (True, False):  # One attempt begins, and fails.
+            while watcher.execute(IS_WAITING).fetchone()[0] != is_waiting:
+                assert process.poll() is None, log.read_text()
+    assert process.wait() == 0, log.read_text()
+
+
+def test_the_role_of_the_application_gets_its_grants_on_new_tables(migrated):
+    migrated.manage("migrate", "durable", "0016")
+    role = f"{migrated.name}_application"
+    with migrated.connect() as connection:
+        connection.execute(f"CREATE ROLE {role}")
+        try:
+            connection.execute(f"GRANT SELECT, INSERT ON ALL TABLES IN SCHEMA public TO {role}")
+            connection.execute(f"GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO {role}")
+            migrated.manage("migrate", "durable")
+            connection.execute(f"SET ROLE {role}")
+            connection.execute("SELECT durable_enqueue('shop.mail', deduplication_id => 'digest')")
+            with pytest.raises(psycopg.errors.InsufficientPrivilege):
+                connection.execute("DELETE FROM durable_turn")
+        finally:
+            connection.execute(f"RESET ROLE; DROP OWNED BY {role}; DROP ROLE {role}")
 
 
 def test_the_tables_go_where_the_router_sends_them(empty, migrated):

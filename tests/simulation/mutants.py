@@ -21,6 +21,7 @@ from django_durable.workflows.calls.base import build_change, write_unrecorded
 from django_durable.workflows.runtime.context import current
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
+from tests.meta.tree import PACKAGE, ROOT
 from tests.mutants import Break, in_every_statement, in_python, in_sql
 
 EXTRA_RECORD = """
@@ -54,10 +55,11 @@ def in_triggers(name: str, old: str, new: str) -> Break:
     """Change a script of the migrations."""
 
     def break_it(monkeypatch: pytest.MonkeyPatch) -> None:
-        right, script = sql.load_schema, f"create_{name}_triggers"
-        assert old in right(script), f"{old!r} is not in {script}"
-        wrong = right(script).replace(old, new)
-        monkeypatch.setattr(sql, "load_schema", lambda name: wrong if name == script else right(name))
+        right = sql.load_schema
+        scripts = [path.stem for path in (ROOT / PACKAGE / "migrations/sql").glob(f"*_{name}_trigger*.sql")]
+        assert any(old in right(script) for script in scripts), f"{old!r} is not in {scripts}"
+        wrong = {script: right(script).replace(old, new) for script in scripts}
+        monkeypatch.setattr(sql, "load_schema", lambda script: wrong.get(script) or right(script))
 
     return break_it
 

@@ -1,11 +1,13 @@
--- The rest of the function durable_check_format(), after the declaration of the format that is `required`.
-retry_at timestamptz := clock_timestamp()
+-- Undo 0026_pattern_check.
+CREATE OR REPLACE FUNCTION durable_check_format() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+    required int := OLD.headers ->> 'min_format';
+    retry_at timestamptz := clock_timestamp()
         + least(greatest((clock_timestamp() - OLD.created_at) / 10, interval '5 seconds'), interval '10 minutes');
 BEGIN
     IF required = 0 OR EXISTS (SELECT FROM durable_executor AS e WHERE e.id = NEW.executor_id AND e.format >= required) THEN
         RETURN NEW;
     ELSIF NOT EXISTS (SELECT FROM durable_executor AS e WHERE e.id = NEW.executor_id) THEN
-        -- A failover or recovery has removed the worker's row, so its format is unknown until it registers again.
         RETURN NULL;
     ELSIF EXISTS (
         SELECT FROM durable_executor AS e
@@ -18,7 +20,7 @@ BEGIN
         UPDATE durable_workflow_status SET wake_at = retry_at, updated_at = clock_timestamp() WHERE id = OLD.id;
     ELSE
         UPDATE durable_workflow_status
-        SET status = 'DELAYED', delay_until = retry_at, {{dequeued_columns}}, error = json_build_object(
+        SET status = 'DELAYED', delay_until = retry_at, line = NULL, group_line = NULL, enqueued_xid = NULL, arrival = NULL, updated_at = clock_timestamp(), error = json_build_object(
             'type', 'django_durable.exceptions.UnknownSerialization',
             'message', 'this run requires a worker with a newer release of django_durable'
         )::text
@@ -26,3 +28,7 @@ BEGIN
     END IF;
     RETURN NULL;
 END
+$$;
+CREATE OR REPLACE TRIGGER durable_check_format BEFORE UPDATE OF claim_token ON durable_workflow_status
+FOR EACH ROW WHEN (OLD.headers ? 'min_format' AND OLD.claim_token IS NULL AND NEW.claim_token IS NOT NULL)
+EXECUTE FUNCTION durable_check_format()

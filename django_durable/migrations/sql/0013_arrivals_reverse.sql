@@ -1,5 +1,2 @@
 -- For a reverse migration: give queued runs the arrival number that the older constraint requires.
---   rides on   durable_line
---   locks      the rows
---   returns    nothing
 UPDATE durable_workflow_status SET arrival = nextval('durable_arrival_seq') WHERE line IS NOT NULL AND arrival IS NULL

@@ -26,7 +26,8 @@ BEGIN
     END IF;
     -- A queued run from a fixture has another transaction's id, and already has its turn.
     IF NEW.enqueued_xid = pg_current_xact_id() THEN
-        {{hold_new_row}};
+        SELECT 'DELAYED', timestamptz '9800-01-01 00:00Z', NULL, NULL, NULL, NULL
+INTO NEW.status, NEW.delay_until, NEW.line, NEW.group_line, NEW.enqueued_xid, NEW.arrival;
     END IF;
     RETURN NEW;
 END
@@ -60,7 +61,8 @@ BEGIN
         UPDATE durable_turn SET change_seq = nextval('durable_line_seq')
         WHERE workflow_id = NEW.id AND state || '' = 'waiting';
         IF FOUND THEN
-            {{hold_new_row}};
+            SELECT 'DELAYED', timestamptz '9800-01-01 00:00Z', NULL, NULL, NULL, NULL
+INTO NEW.status, NEW.delay_until, NEW.line, NEW.group_line, NEW.enqueued_xid, NEW.arrival;
         END IF;
     ELSIF TG_OP = 'UPDATE' AND NEW.status = 'PENDING' AND starts_with(NEW.headers ->> 'turn', 'deduplication ') THEN
         NEW.deduplication_id := NULL;

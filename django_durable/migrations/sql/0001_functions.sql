@@ -1,57 +1,19 @@
 -- Create the functions with which triggers and non-Python programs enqueue runs and send messages.
--- The functions run in the caller's transaction. They fix search_path to the schema of the tables, so that a role with
--- another search_path can call them. They reject JSON that a worker could not read: larger than 8 MiB, deeper than 500
--- levels, or with the key "$".
--- Characters are listed by code point, because classes such as [:space:] depend on the locale.
--- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   rides on   durable_workflow_status_pkey, durable_deduplication, durable_message_once
---   locks      the rows they insert; durable_send locks the receiver FOR KEY SHARE, and updates it if it waits
---   returns    durable_enqueue: the id of the run; durable_send: whether the message is new
-SELECT set_config('search_path', quote_ident(current_schema()), true);
 CREATE OR REPLACE FUNCTION durable_check_identifier(kind text, value text) RETURNS void
 LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
-DECLARE
-    space CONSTANT text := '[ \u00a0\u1680\u2000-\u200a\u202f\u205f\u3000]';
 BEGIN
     IF value IS NULL OR btrim(value) = '' THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = kind || ' must not be empty';
-    ELSIF value !~ ('[^\u0001-\u0020\u007f-\u00a0\u00ad\u034f\u0600-\u0605\u061c\u06dd\u070f\u0890\u0891\u08e2\u115f'
-        '\u1160\u1680\u17b4\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u2064\u2066-\u206f\u2800\u3000\u3164'
-        '\ufe00-\ufe0f\ufeff\uffa0\ufff9-\ufffb\U000110bd\U000110cd\U00013430-\U0001343f\U0001bca0-\U0001bca3'
-        '\U0001d173-\U0001d17a\U000e0001\U000e0020-\U000e007f\U000e0100-\U000e01ef]') THEN
+    ELSIF value !~ ('[^[:space:][:cntrl:]\u00a0\u00ad\u034f\u0600-\u0605\u061c\u06dd\u070f\u08e2\u115f\u1160\u1680\u17b4'
+        '\u17b5\u180b-\u180f\u2000-\u200f\u2028-\u202f\u205f-\u2064\u2066-\u206f\u2800\u3000\u3164\ufe00-\ufe0f\ufeff'
+        '\uffa0\ufff9-\ufffb\U000e0001\U000e0020-\U000e007f\U000e0100-\U000e01ef]') THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = kind || ' must hold something visible';
     ELSIF octet_length(value) > 255 THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
             MESSAGE = kind || ' takes ' || octet_length(value) || ' bytes, and 255 is the limit';
-    ELSIF value ~ '[\u0001-\u001f\u007f-\u009f\u2028\u2029]' OR value ~ ('^' || space || '|' || space || '$') THEN
+    ELSIF value ~ '[[:cntrl:]]' OR value ~ '^\s' OR value ~ '\s$' THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
-            MESSAGE = kind || ' must not contain control characters or line breaks, nor begin or end with white space';
-    END IF;
-END
-$$;
-CREATE OR REPLACE FUNCTION durable_check_json(what text, value text) RETURNS void
-LANGUAGE plpgsql IMMUTABLE SET search_path FROM CURRENT AS $$
-DECLARE
-    brackets text;
-    inner_ones_gone text;
-BEGIN
-    IF octet_length(value) > 8388608 THEN
-        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
-            MESSAGE = what || ' takes ' || octet_length(value) || ' bytes, and 8388608 is the limit: store it elsewhere';
-    ELSIF value ~ '[{,]\s*"(\$|\\u0024)"\s*:' THEN
-        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
-            MESSAGE = what || ' must not have the key "$", which marks types that JSON lacks: rename it';
-    ELSIF length(value) - length(translate(value, '[{', '')) > 500 THEN
-        brackets := regexp_replace(regexp_replace(value, '"([^"\\]|\\.)*"', '', 'g'), '[^][{}]+', '', 'g');
-        FOR level IN 1..500 LOOP
-            inner_ones_gone := replace(replace(brackets, '[]', ''), '{}', '');
-            EXIT WHEN inner_ones_gone = brackets;
-            brackets := inner_ones_gone;
-        END LOOP;
-        IF brackets <> '' THEN
-            RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
-                MESSAGE = what || ' is nested deeper than 500 levels';
-        END IF;
+            MESSAGE = kind || ' must not hold control characters, nor begin or end with white space';
     END IF;
 END
 $$;
@@ -64,7 +26,10 @@ CREATE OR REPLACE FUNCTION durable_enqueue(
 LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
 #variable_conflict use_column
 DECLARE
-    new_id text := coalesce($5, gen_random_uuid()::text);
+    given ALIAS FOR $5;
+    new_id text := coalesce(given, gen_random_uuid()::text);
+    due timestamptz := statement_timestamp() + make_interval(secs => extract(epoch FROM delay)::float8);
+    place bigint;
     found_name text;
 BEGIN
     PERFORM durable_check_identifier('workflow name', $1);
@@ -77,11 +42,6 @@ BEGIN
     IF $3 IS NULL OR json_typeof($3) <> 'array' OR $4 IS NULL OR json_typeof($4) <> 'object' THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
             MESSAGE = 'args must be a JSON array and kwargs a JSON object';
-    ELSIF $7 NOT BETWEEN interval '0' AND interval '36525 days' THEN
-        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'delay must lie between 0 and 36525 days';
-    ELSIF $11 <= interval '0' OR $11 > interval '36525 days' THEN
-        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
-            MESSAGE = 'timeout must be longer than zero, and at most 36525 days';
     ELSIF $6 IS NULL OR $6 NOT BETWEEN -100 AND 100 THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'priority must lie between -100 and 100';
     ELSIF $12 IS NULL OR $12 < 1 THEN
@@ -89,15 +49,21 @@ BEGIN
     ELSIF $14 IS NULL OR jsonb_typeof($14) <> 'object' THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'attributes must be a JSON object';
     END IF;
-    PERFORM durable_check_json('args', $3::text), durable_check_json('kwargs', $4::text);
-    WITH given AS (
-        SELECT
-            new_id AS id, name, queue, priority, partition_key, limit_key, deduplication_id, timeout, max_attempts,
-            app_version, attributes, '{"args": ' || args::text || ', "kwargs": ' || kwargs::text || '}' AS input,
-            statement_timestamp() + make_interval(secs => extract(epoch FROM delay)::float8) AS due,
-            'json' AS serialization, '{}'::jsonb AS headers, NULL AS forked_from, {{no_parent_or_deadline}}
+    IF due IS NULL OR due <= statement_timestamp() THEN
+        place := nextval('durable_line_seq');
+    END IF;
+    INSERT INTO durable_workflow_status (
+        id, name, status, queue, priority, seq, line, group_line, enqueued_xid, arrival, partition_key, limit_key,
+        deduplication_id, app_version, attempt, max_attempts, claims, created_at, updated_at, delay_until, timeout,
+        input, serialization, attributes, headers, awaited
+    ) VALUES (
+        new_id, $1, CASE WHEN place IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, $2, $6, place, place, place,
+        CASE WHEN place IS NOT NULL THEN pg_current_xact_id() END,
+        CASE WHEN place IS NOT NULL THEN nextval('durable_arrival_seq') END,
+        $8, $9, $10, $13, 0, $12, 0, statement_timestamp(), statement_timestamp(),
+        CASE WHEN place IS NULL THEN due END, $11,
+        '{"args": ' || $3::text || ', "kwargs": ' || $4::text || '}', 'json', $14, '{}', false
     )
-    {{insert_new_runs}}
     ON CONFLICT DO NOTHING;
     IF FOUND THEN
         PERFORM pg_notify('durable_line', '');
@@ -128,10 +94,6 @@ BEGIN
     ELSIF $2 IS NULL THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'the message must be JSON';
     END IF;
-    PERFORM durable_check_json('the message', $2::text);
-    PERFORM durable_check_identifier(optional.kind, optional.value)
-    FROM (VALUES ('topic', nullif($3, '')), ('idempotency key', $4)) AS optional (kind, value)
-    WHERE optional.value IS NOT NULL;
     INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
     VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
     ON CONFLICT DO NOTHING;

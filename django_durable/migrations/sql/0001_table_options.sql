@@ -1,7 +1,4 @@
 -- Bind the sequences to their columns. Vacuum the busy tables early, so that claims can use index-only scans.
---   rides on   nothing
---   locks      SHARE UPDATE EXCLUSIVE on the tables
---   returns    nothing
 ALTER SEQUENCE durable_line_seq OWNED BY durable_workflow_status.seq;
 ALTER SEQUENCE durable_arrival_seq OWNED BY durable_workflow_status.arrival;
 ALTER SEQUENCE durable_claim_seq OWNED BY durable_workflow_status.claim_seq;

@@ -34,13 +34,28 @@ BEGIN
                 coalesce(p.queue, NEW.queue) AS queue, coalesce(p.partition_key, NEW.partition_key) AS partition_key,
                 coalesce(p.priority, 0) AS priority, coalesce(p.max_attempts, 1) AS max_attempts,
                 make_interval(secs => p.timeout) AS timeout, '{}'::jsonb AS attributes, NULL::timestamptz AS due,
-                NULL AS deduplication_id, NULL AS app_version, NULL AS forked_from, {{no_parent_or_deadline}}
+                NULL AS deduplication_id, NULL AS app_version, NULL AS forked_from, NULL AS parent_id, NULL::int AS parent_step, NULL AS schedule_name, NULL::timestamptz AS deadline,
+NULL::timestamptz AS expires_at
             FROM jsonb_to_record(planned) AS p (
                 name text, input text, serialization text, queue text, priority int, partition_key text,
                 limit_key text, max_attempts int, timeout float8
             )
         )
-        {{insert_new_runs}};
+        INSERT INTO durable_workflow_status (
+    status, seq, line, group_line, enqueued_xid, delay_until, attempt, claims, awaited, created_at, updated_at,
+    id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
+    timeout, deadline, input, serialization, parent_id, parent_step, forked_from, schedule_name, attributes, headers
+)
+SELECT
+    CASE WHEN seq IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, seq, seq, seq,
+    CASE WHEN seq IS NOT NULL THEN pg_current_xact_id() END, CASE WHEN seq IS NULL THEN due END,
+    0, 0, false, statement_timestamp(), statement_timestamp(),
+    id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
+    timeout, deadline, input, serialization, parent_id, parent_step, forked_from, schedule_name, attributes, headers
+FROM (
+    SELECT given.*, CASE WHEN given.due > statement_timestamp() THEN NULL ELSE nextval('durable_line_seq') END AS seq
+    FROM given
+) AS numbered;
         previous := new_id;
         new_ids := new_ids || to_jsonb(new_id);
     END LOOP;

@@ -1,5 +1,5 @@
 -- Create the trigger that restarts a schedule when its timing changes, whether in the admin, by update() or in psql.
--- It replaces create_schedule_trigger.
+-- It replaces 0010_schedule_trigger.
 -- Workers find due schedules by `next_at`, and compute a cleared one from `starts_after`, so no occurrence is lost if
 -- they come late. Any edit also clears `problem`, because the edit may have fixed it.
 CREATE FUNCTION durable_schedule_changed() RETURNS trigger LANGUAGE plpgsql AS $$

@@ -1,0 +1,2 @@
+-- Limit how long the rest of the migration waits for a lock.
+SET LOCAL lock_timeout = {milliseconds}
