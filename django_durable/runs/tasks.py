@@ -10,7 +10,7 @@ import logging
 from abc import ABC, abstractmethod
 from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import ClassVar
+from typing import Any, ClassVar, Protocol, runtime_checkable
 
 from django.conf import settings
 from django.db import Error, transaction
@@ -23,6 +23,18 @@ from django_durable.registry import WorkflowDeclaration, workflows
 HEADER = "task"  # the run header that holds a task's backend and run_after
 
 logger = logging.getLogger("django_durable.tasks")
+
+
+@runtime_checkable
+class AnyTaskResult(Protocol):
+    """The TaskResult that the enqueue of a task returns. Its id is that of the task's run."""
+
+    @property
+    def id(self) -> str: ...
+    @property
+    def task(self) -> Any: ...
+    @property
+    def worker_ids(self) -> list[str]: ...
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
