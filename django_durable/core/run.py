@@ -51,6 +51,11 @@ class Run(NamedTuple):
         return Fence(self.id, self.token)
 
     @property
+    def crashes(self) -> int:
+        """How many earlier claims ended without an outcome. Every outcome takes back its claim."""
+        return self.claims - 1
+
+    @property
     def restarts(self) -> int:
         """How many times the run has called continue_as_new()."""
         return int(json.loads(self.headers).get("restarts", 0)) if "restarts" in self.headers else 0
@@ -169,15 +174,16 @@ class Deferred:
 
     seconds: float
     failures: int = 0
-    forgiven: int = 0
+    forgiven: int = 0  # 1 takes back the claim, so that it doesn't count as a crash
     keeps_position: bool = False
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
+    was_interrupted: bool = False  # whether the worker stopped while it executed the run
 
     @property
     def is_unstarted(self) -> bool:
         """Whether the run never started here, for example because this worker lacks its code."""
-        return self.keeps_position and self.forgiven > 0
+        return self.keeps_position and self.forgiven > 0 and not self.was_interrupted
 
 
 @dataclass(frozen=True, slots=True)

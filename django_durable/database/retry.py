@@ -1,7 +1,7 @@
 """Opens transactions, and retries database work after a conflict or an outage.
 
 The package's own statements are retried for as long as an outage lasts (`RetryState`). User code may be the
-cause of its lost connection, so it gets a limited number of retries (`UserCodeRetryState`).
+cause of its own outage, so it gets a limited number of retries (`UserCodeRetryState`).
 """
 
 from __future__ import annotations
@@ -57,15 +57,20 @@ _disrupted_at: dict[str, float] = {}  # by alias, on the monotonic clock
 _verdicts: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
 
 
+def is_in_transaction(using: str) -> bool:
+    """Return whether the caller has a transaction open. With autocommit off, it always has."""
+    connection = connections[using]
+    return connection.in_atomic_block or not connection.get_autocommit()
+
+
 @contextmanager
 def transaction(using: str, *, durable: bool = False) -> Iterator[None]:
     """Like `atomic()`, but a new transaction is READ COMMITTED, whatever the connection's default is."""
     connection = connections[using]
-    if connection.in_atomic_block:
+    if is_in_transaction(using):
         with atomic(using, durable=durable):
             yield
         return
-    connection.ensure_connection()
     raw = connection.connection
     previous = raw.isolation_level
     with compat.wrap_database_errors(connection):  # The driver raises here if the connection is lost.
@@ -84,7 +89,7 @@ def bounded_transaction(using: str) -> Iterator[None]:
 
     Inside the caller's transaction, which may stay idle, only the statement timeout applies.
     """
-    idle = None if connections[using].in_atomic_block else str(IDLE_TIMEOUT)
+    idle = None if is_in_transaction(using) else str(IDLE_TIMEOUT)
     with transaction(using):
         statements.fetch("set_statement_timeout", {"statement": str(STATEMENT_TIMEOUT), "idle": idle}, using)
         yield
@@ -144,9 +149,9 @@ class RetryState:
 class UserCodeRetryState(RetryState):
     """Retries a step or a body, which `subject` names in the log, after an outage.
 
-    A real outage is waited out, however long it takes. Connections that are lost while the database is up are
-    limited to MAX_LOSSES, or a step that kills its own connection would be retried forever. Losses don't
-    count while the worker's own connections are being dropped too, as they are when a pooler restarts.
+    A real outage is waited out, however long it takes. Failures while the database is up are limited to
+    MAX_LOSSES, or a step that kills its own connection or exhausts the server's memory would be retried
+    forever. They don't count while the worker's own connections fail too, as they do when a pooler restarts.
 
     Conflicts are retried only if the code `is_atomic`.
     """
@@ -163,7 +168,7 @@ class UserCodeRetryState(RetryState):
         is_widespread = _disrupted_at.get(self.using, -math.inf) >= self._lost_at
         self.outages = 1 if is_widespread else self.outages + 1
         self._lost_at = time.monotonic()
-        if self.outages >= MAX_LOSSES and is_connection_lost(error):
+        if self.outages >= MAX_LOSSES:
             return None
         delay = LOSS_BACKOFF.delay(self.outages)
         logger.warning(
@@ -195,13 +200,13 @@ def run_in_transaction(action: Callable[[], R], using: str, *, waits_for_locks: 
     There is no retry inside the caller's transaction, because all of that would have to be repeated. With
     `waits_for_locks`, timeouts are retried too.
     """
-    state = RetryState(using)
+    state, is_nested = RetryState(using), is_in_transaction(using)
     while True:
         try:
             with transaction(using):
                 return action()
         except Error as error:
-            if connections[using].in_atomic_block or (is_own_timeout(error) and not waits_for_locks):
+            if is_nested or (is_own_timeout(error) and not waits_for_locks):
                 raise
             if (delay := state.after_conflict(error)) is None:
                 raise
@@ -234,7 +239,7 @@ def is_outage(error: BaseException, using: str) -> bool:
         case ErrorKind.READ_ONLY:
             return _is_read_only(using)
         case ErrorKind.CONNECTION_LOST:
-            return _has_lost_connection(error, using)
+            return not _is_from_another_server(error, connections[using]) and _has_lost_connection(using)
     return False
 
 
@@ -275,11 +280,10 @@ def watch_connection(using: str) -> None:
     count.expected = count.opened + (count.last is None or count.last.connection is None)
 
 
-def _has_lost_connection(error: BaseException, using: str) -> bool:
+def _has_lost_connection(using: str) -> bool:
     connection, count = connections[using], _get_count(using)
     is_replaced = count.opened > count.expected and not connection.in_atomic_block
-    count.expected = max(count.opened, count.expected)
-    return not _is_from_another_server(error, connection) and (is_replaced or not _is_alive(connection))
+    return is_replaced or not _is_alive(connection)
 
 
 def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:

@@ -88,6 +88,10 @@ class PayloadUnreadable(DurableError, ValueError):
         self.reason = reason
 
 
+class MalformedPayload(PayloadUnreadable):
+    """A stored payload is not in the expected format, so no version of the project's code could read it."""
+
+
 class UnknownSerialization(DurableError, LookupError):
     """A row was written by a serializer that this process lacks."""
 
@@ -130,7 +134,7 @@ class WorkflowNotFound(DurableError, LookupError):
     """No run has this id."""
 
     def __init__(self, workflow_id: str, hint: str = "") -> None:
-        super().__init__(f"no workflow has the id {shown(workflow_id)}{'; ' if hint else ''}{hint}")
+        super().__init__(f"no run has the id {shown(workflow_id)}{'; ' if hint else ''}{hint}")
         self.workflow_id = workflow_id
 
 
@@ -232,6 +236,10 @@ class CallLeftBehind(UnexpectedStep):
         self.number = int(number)  # An int subclass would be stored by its import path.
         self.recorded = recorded
         self.called = ""
+
+
+class ArgumentMismatch(DurableError, TypeError):
+    """The stored arguments of a run don't fit the signature of its function."""
 
 
 class StepFailed(DurableError):
@@ -508,13 +516,20 @@ class UnknownPatch(ControlFlow):
 
 
 class UnknownUndo(ControlFlow):
-    """This code lacks a step that is stored as an undo, so the run is left for workers that have it."""
+    """This code can't execute a stored undo, so the run is left for workers that can."""
 
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, reason: str = "") -> None:
         super().__init__(
-            f"this process has no step {shown(path)} to undo a run with. If the step was moved, import it in "
-            "its old module. If it was renamed, restore its old name."
+            f"the undo {shown(path)} does not fit the arguments that were stored for it: {reason}. Restore "
+            "its old parameters, and give new ones a default."
+            if reason
+            else f"this process has no step {shown(path)} to undo a run with. If the step was moved, import "
+            "it in its old module. If it was renamed, restore its old name."
         )
+
+
+class WorkerStopping(ControlFlow):
+    """Work was interrupted while the worker is stopping, so the run is left to another worker."""
 
 
 class GivenUp(ControlFlow):
@@ -529,7 +544,7 @@ class SoftTimeout(ControlFlow):
 
 
 class Snooze(ControlFlow):
-    """Raise this in a workflow body to execute the run again after `delay`, without using up an attempt."""
+    """Raise this to execute a step, a workflow or a task again after `delay`, without using up an attempt."""
 
     def __init__(self, delay: timedelta | float) -> None:
         super().__init__(f"snoozed for {delay}")

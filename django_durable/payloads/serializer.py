@@ -15,11 +15,13 @@ from functools import lru_cache
 from typing import Any, Protocol
 
 from django.core.exceptions import ImproperlyConfigured
+from django.db import Error
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.exceptions import (
     DurableError,
+    MalformedPayload,
     NotSerializable,
     PayloadTooLarge,
     PayloadUnreadable,
@@ -32,6 +34,7 @@ from django_durable.payloads.values import ROOT, UNREADABLE, from_json, to_json
 
 NATIVE = "json"
 CALL = {"args", "kwargs"}
+FROM_DECODING = "_django_durable_decoding"  # the attribute that marks an error of `Serializer.loads()`
 
 
 class Serializer(Protocol):
@@ -39,6 +42,8 @@ class Serializer(Protocol):
 
     `tag` is stored with the string and selects the serializer that reads it. `where` names the value in error
     messages. The arguments of a call are passed as `{"args": [...], "kwargs": {...}}`.
+
+    If `loads()` raises an exception in a run, the worker leaves that run to others.
     """
 
     @property
@@ -51,8 +56,10 @@ class JsonSerializer:
     tag = NATIVE
 
     def dumps(self, value: Any, where: str = ROOT) -> str:
+        # Another serializer may compress this text or store it elsewhere.
+        limit = settings().max_payload if own() is self else None
         try:
-            return to_json(value)
+            return to_json(value, where, limit)
         except NotSerializable as error:
             raise _locate(error, where, ROOT) from error.__cause__
 
@@ -73,10 +80,28 @@ def decode(text: str, tag: str) -> Any:
     serializer = by_tag(tag)
     try:
         return serializer.loads(text)
-    except DurableError:
+    except MalformedPayload as error:
+        if serializer is json_serializer:
+            raise
+        # The stored text may be intact. For example, it may have been decrypted with the wrong key.
+        raise PayloadUnreadable(f"serializer {tag!r} failed: {error.reason}") from error
+    except (DurableError, Error):
         raise
     except UNREADABLE as error:
         raise PayloadUnreadable(f"serializer {tag!r} failed: {error}") from error
+    except Exception as error:
+        vars(error)[FROM_DECODING] = True
+        raise
+
+
+def is_unreadable(error: BaseException) -> bool:
+    """Return whether the error says that this process can't read a payload which another one might.
+
+    That includes the errors of a serializer or a codec, for example if it lacks a key or its storage is down.
+    """
+    if isinstance(error, PayloadUnreadable):
+        return not isinstance(error, MalformedPayload)
+    return isinstance(error, UnknownSerialization) or FROM_DECODING in vars(error)
 
 
 def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str] = ()) -> str:
@@ -100,10 +125,10 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
     """
     call = decode(text, tag)
     if not isinstance(call, dict) or not call.keys() <= CALL:
-        raise PayloadUnreadable('the arguments must be an object with only the keys "args" and "kwargs"')
+        raise MalformedPayload('the arguments must be an object with only the keys "args" and "kwargs"')
     args, kwargs = call.get("args", []), call.get("kwargs", {})
     if not isinstance(args, list) or not isinstance(kwargs, dict):
-        raise PayloadUnreadable('"args" must be an array and "kwargs" an object')
+        raise MalformedPayload('"args" must be an array and "kwargs" an object')
     return tuple(args), kwargs
 
 
@@ -116,7 +141,7 @@ def _dump(value: Any, where: str, root: str, serializer: Serializer) -> str:
     except DurableError:
         raise
     except Exception as error:
-        hint = f"serializer {serializer.tag!r} failed: {error}"
+        hint = f"serializer {serializer.tag!r} failed: {str(error) or type(error).__name__}"
         raise NotSerializable(where, root, type_name(type(value)), hint) from error
     _check_size(text, where, serializer)
     return text

@@ -1,6 +1,6 @@
 """Turns the result or error of a body into an outcome: the run succeeds, fails, waits or is deferred.
 
-A worker that lacks a run's workflow, patch or serializer defers the run for other workers. Such runs keep
+A worker whose code doesn't fit a run defers the run for other workers, or for a later deploy. Such runs keep
 their positions, which may be at the front of the queue, so their delays are spread out. Otherwise a worker
 with thousands of them would do nothing but claim and defer them. A worker that sees many runs of one unknown
 workflow stops claiming that workflow for a while, so that they don't delay the runs behind them.
@@ -27,9 +27,10 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.core.validators import check_duration
-from django_durable.database.retry import is_outage, retry_on_outage, transaction, wait_for_database
+from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.exceptions import (
+    ArgumentMismatch,
     Cancel,
     ContinuedAsNew,
     DeadlinePassed,
@@ -40,10 +41,6 @@ from django_durable.exceptions import (
     Snooze,
     Superseded,
     Suspended,
-    UnexpectedStep,
-    UnknownPatch,
-    UnknownSerialization,
-    UnknownUndo,
     UnknownWorkflow,
     WorkflowCancelled,
 )
@@ -57,9 +54,10 @@ from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidenc
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
+from django_durable.workflows.faults import Fault, blame, must_wait_for_deploy
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.guards import warn_once
-from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
+from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
 
 DEADLINE = "deadline"
 SNOOZED_AFTER_REPLAY = (
@@ -80,7 +78,7 @@ logger = logging.getLogger("django_durable.worker")
 def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
     """Turn the body's value or error into an outcome. Return None if the body must be called again.
 
-    Raise if this worker lacks the run's code, or if a signal receiver rejects a suspension or a retry.
+    Raise if the run must wait for other code, or if a signal receiver rejects a suspension or a retry.
     """
     context, run = body.context, body.context.run
     if error is None:
@@ -90,10 +88,6 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
             )
         except BaseException as unserializable:
             error = unserializable
-    if error is body.argument_error:
-        return _reject_arguments(context, error)
-    if isinstance(error, UnknownPatch | UnknownUndo):
-        raise error
     if isinstance(error, ChildrenRejected):
         return None
     try:
@@ -101,21 +95,34 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
             return _suspend(context, error)
         if isinstance(error, ContinuedAsNew):
             return restart(context, error)
-        if context.lost_connections.wait(error):
-            return None
-        return _handle_error(error, context, body.declaration)
+        return _handle_fault(body, error)
     except Superseded:
         return NoLongerOwned()
 
 
-def _reject_arguments(context: WorkflowContext, error: BaseException) -> Outcome | None:
-    """Fail a run whose arguments are unusable, unless an outage kept a model instance from loading."""
-    if isinstance(error, UnknownSerialization):
-        raise error
-    if not is_outage(error, context.using):
+def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
+    """Act on whose fault the error is. An outage that the body keeps causing ends up as its own error."""
+    context, run = body.context, body.context.run
+    is_in_arguments = error is body.argument_error
+    if is_in_arguments and type(error) is TypeError:
+        error = ArgumentMismatch(str(error))
+    fault = blame(error, run, context.using, context.stopping)
+    if fault is Fault.DEPLOY:
+        # Another program may have enqueued the run with JSON that no code can read.
+        is_new_json = is_in_arguments and not run.has_history and run.serialization == serializer.NATIVE
+        if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json):
+            raise error
+        return Failed(_encode(error, context.get_failure_origin(error)), error)
+    if fault is Fault.INFRASTRUCTURE:
+        if context.stopping is not None and context.stopping.is_set():
+            return Deferred(0, forgiven=1, keeps_position=True, was_interrupted=True)
+        if (delay := context.lost_connections.after_outage(error)) is not None:
+            time.sleep(delay)
+            check_writable(context, error)
+            return None
+    elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
-    wait_for_database(context.using)
-    return None
+    return _handle_error(error, context, body.declaration)
 
 
 def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:
@@ -164,13 +171,10 @@ def _classify(
             return _snooze(error.delay)
         case Cancel():
             return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, error.reason)))
-        case Fail() | UnexpectedStep() | NotSerializable() | PayloadTooLarge():
+        case Fail() | NotSerializable() | PayloadTooLarge():
             return Failed(_encode(error, origin), error)
-    failures = run.attempt + 1
-    if failures < run.max_attempts and declaration.retries.allows(error):
-        return Deferred(
-            declaration.retries.delay(failures, error), failures=1, error=_encode(error, origin), cause=error
-        )
+    if (delay := declaration.get_retry_delay(run, error)) is not None:
+        return Deferred(delay, failures=1, forgiven=1, error=_encode(error, origin), cause=error)
     return Failed(_encode(error, origin), error)
 
 
@@ -228,7 +232,9 @@ class Deferrals:
             self._count_unknown(run)
         seconds = self.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
         error = serializer.encode_error(reason)
-        return Deferred(min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error)
+        return Deferred(
+            min(seconds, LONGEST_DEFERRAL), forgiven=1, keeps_position=True, error=error, cause=reason
+        )
 
     def _count_unknown(self, run: Run) -> None:
         with self._lock:

@@ -32,15 +32,7 @@ from django_durable.core.run import (
 )
 from django_durable.database import routing
 from django_durable.database.retry import retry_on_outage, watch_connection
-from django_durable.exceptions import (
-    Refused,
-    Superseded,
-    UnknownPatch,
-    UnknownSerialization,
-    UnknownUndo,
-    UnknownWorkflow,
-    WorkflowParked,
-)
+from django_durable.exceptions import Refused, Superseded, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
@@ -51,6 +43,7 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import ChildrenRejected, Ending
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
+from django_durable.workflows.faults import is_deploy_error
 from django_durable.workflows.follow_ups import add_handler, lacks_handler
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
@@ -60,7 +53,6 @@ from django_durable.workflows.steps.call import call_step
 
 DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed without an outcome
 DELAY_AFTER_REFUSAL = 5.0  # seconds to defer a run whose transition a signal receiver rejected
-MISSING_CODE = (UnknownPatch, UnknownUndo, UnknownWorkflow, UnknownSerialization)
 FINAL = (Completed, Failed, Cancelled, Parked)
 
 History = dict[int, StoredCheckpoint]
@@ -201,9 +193,9 @@ class Runner:
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _begin(self, execution: Execution) -> Parked | None:
-        """Start the execution's clock. Return an outcome if the run was claimed too often to be executed."""
+        """Start the execution's clock. Return an outcome if the run has crashed too often to be executed."""
         execution.started_at, run = time.monotonic(), execution.run
-        if run.claims > 1 and run.claims > settings().max_recovery_attempts + 1:
+        if run.crashes and run.crashes > settings().max_recovery_attempts:
             return Parked(serializer.encode_error(WorkflowParked(run.id)))
         return None
 
@@ -294,7 +286,7 @@ class Runner:
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
         """Defer a run that cannot continue here and now. Any other error is a crash, and is raised."""
-        if isinstance(error, MISSING_CODE):
+        if is_deploy_error(error, execution.run):
             return self.deferrals.leave_to_others(execution.run, error)
         if isinstance(error, Refused):  # A signal receiver rejected a suspension or a retry.
             extra = {"event": "refused", "workflow_id": execution.run.id, "verb": error.verb}

@@ -103,14 +103,16 @@ def test_an_error_of_another_database_is_not_an_outage_on_a_threads_first_connec
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_replaced_connection_counts_as_an_outage_once():
+def test_a_replaced_connection_counts_as_an_outage_until_the_work_starts_over():
     def judge():
         for _ in range(2):
             connections["default"].close()
             connections["default"].ensure_connection()
-        return [is_outage(AWAY, "default"), is_outage(AWAY, "default")]
+        before = [is_outage(AWAY, "default"), is_outage(AWAY, "default")]
+        watch_connection("default")
+        return [*before, is_outage(AWAY, "default")]
 
-    assert in_a_thread_of_its_own(judge) == [True, False]
+    assert in_a_thread_of_its_own(judge) == [True, True, False]
 
 
 @pytest.mark.django_db(transaction=True)

@@ -150,7 +150,7 @@ def test_commands_list_one_database_and_find_ids_in_all():
     assert run_id in manage("durable_runs", "show", run_id)
     assert "bulk" in manage("durable_status", "--database=second")
     assert manage("durable_runs", "cancel", run_id, "--dry-run").startswith("1 ")
-    with pytest.raises(CommandError, match="no workflow has the id"):
+    with pytest.raises(CommandError, match="no run has the id"):
         manage("durable_runs", "cancel", run_id, "--database=default")
     assert manage("durable_runs", "cancel", run_id) == "1 cancelled\n"
 

@@ -124,7 +124,7 @@ MUTANTS = {
         ("undo",),
     ),
     "batch-repeated": Mutant(
-        in_python(batches.BatchCall, "has_committed", lambda _: False),
+        in_python(batches.BatchCall, "has_committed", lambda *_: False),
         "has changed the rows",
         ("in_batches",),
     ),

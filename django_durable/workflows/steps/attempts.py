@@ -13,7 +13,7 @@ from django.db.transaction import atomic
 
 from django_durable.database import routing
 from django_durable.database.retry import after_attempt
-from django_durable.exceptions import ControlFlow, StepRetriesExhausted, StepTimeout
+from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
 from django_durable.registry import StepDeclaration
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
@@ -107,6 +107,8 @@ class StepCall:
         token = after_attempt.set(postponed)
         try:
             return self.invoke(), None
+        except Snooze as snooze:
+            return None, snooze
         except ControlFlow:
             raise
         except BaseException as error:  # Even SystemExit fails the step instead of ending the worker.
@@ -125,6 +127,8 @@ class StepCall:
                     return await self.function(), None
                 async with limit:
                     return await self.function(), None
+        except Snooze as snooze:
+            return None, snooze
         except ControlFlow:
             raise
         except BaseException as error:
@@ -154,6 +158,8 @@ class StepCall:
 
     def recover(self, error: BaseException) -> Operation:
         """Return whether to repeat the attempt without counting it, after waiting if necessary."""
+        if isinstance(error, Snooze):  # An unrecorded call leaves the wait to the step or run around it.
+            raise error
         return False
         yield
 

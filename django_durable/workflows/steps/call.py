@@ -9,6 +9,7 @@ cheaper. Anything that may have to wait is an `Operation`, which serves both syn
 from __future__ import annotations
 
 import json
+import logging
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from functools import partial
@@ -18,14 +19,29 @@ from django.db.transaction import atomic
 
 from django_durable.claims.rates import StartRequest
 from django_durable.conf import settings
-from django_durable.database.retry import UserCodeRetryState, is_outage, retry_on_outage
-from django_durable.exceptions import NotSerializable, PayloadTooLarge
+from django_durable.core.run import Wait, from_microseconds
+from django_durable.database.retry import (
+    UserCodeRetryState,
+    remember_outage,
+    retry_on_outage,
+    wait_for_database,
+)
+from django_durable.exceptions import (
+    ControlFlow,
+    Fail,
+    InvalidOption,
+    NotSerializable,
+    PayloadTooLarge,
+    Snooze,
+    WorkerStopping,
+)
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
 from django_durable.registry import StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
-from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt
-from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until
+from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
+from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until, to_seconds
+from django_durable.workflows.faults import Fault, blame, is_deploy_error
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
@@ -52,7 +68,11 @@ from django_durable.workflows.runtime.context import (
 from django_durable.workflows.runtime.driver import LOST, adrive, drive, perform, record_loss, wants_coroutine
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
-from django_durable.workflows.steps.limits import check_run, wait_in_body
+from django_durable.workflows.steps.limits import check_run, check_writable, wait_in_body
+
+CALLBACK_FAILED = "The transaction of %s in workflow %s is committed, but an on_commit() callback failed: %r"
+
+logger = logging.getLogger("django_durable.bodies")
 
 
 def call_step(
@@ -71,7 +91,7 @@ def call_step(
         return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
     number, recorded = context.begin_call(step.name, step.title)
     if recorded is not None:
-        return context.unwrap(replayed(recorded))
+        return drive(context, FromRecord(recorded))
     return (AtomicStepCall if step.atomic else RecordedStepCall)(
         context, number, step, args, kwargs
     ).execute_now()
@@ -97,6 +117,8 @@ class RecordedStepCall(StepCall):
     receipt: Receipt | None = None  # An async body waits for the checkpoint with this.
     _retries: UserCodeRetryState | None = None
     _recorded_errors: tuple[str, ...] = ()
+    _snoozed = 0.0  # the total of the delays that the step has asked for in this execution
+    has_recorded_attempts = False  # whether this execution has written the record of failed attempts
     _undo: Change | None = None  # the write that stores the undo, unless it has been committed
 
     def __init__(
@@ -138,8 +160,9 @@ class RecordedStepCall(StepCall):
             value, error = self.attempt()
             if error is None:
                 return context.unwrap(self.finish(value, None))
-        except LOST as loss:
-            record_loss(loss, context)
+        except BaseException as loss:
+            if isinstance(loss, LOST) or is_deploy_error(loss, context.run):
+                record_loss(loss, context)
             raise
         return drive(context, self.execute((value, error)))
 
@@ -179,32 +202,89 @@ class RecordedStepCall(StepCall):
         self._store_undo()
 
     def recover(self, error: BaseException) -> Operation:
-        """Wait out an outage, or a conflict of an atomic step. Neither counts as an attempt."""
+        """Wait out a snooze, an outage or a conflict of an atomic step. None of them counts as an attempt."""
         context = self.context
+        if isinstance(error, Snooze):
+            yield from self._snooze(error)
+            return True
+        fault = blame(error, context.run, context.using, context.stopping)
+        is_stopping = context.stopping is not None and context.stopping.is_set()
+        if fault is Fault.DEPLOY or (fault is Fault.INFRASTRUCTURE and is_stopping):
+            ending = error if fault is Fault.DEPLOY else WorkerStopping()
+            record_loss(ending, context)
+            raise ending
         retries = self._retries = self._retries or UserCodeRetryState(
             context.using, f"{self.step.title} of workflow {context.run.id}", is_atomic=self.step.atomic
         )
-        if is_outage(error, context.using):
+        if fault is Fault.INFRASTRUCTURE:
             if delay := retries.after_outage(error):
                 yield Pause(delay)
+                check_writable(context, error)
             check_run(context)
-            return self.has_committed() or delay is not None
+            return delay is not None
         if (delay := retries.after_conflict(error)) is None:
             retries.conflicts = 0
             return False
         yield Pause(delay)
         return True
 
-    def has_committed(self) -> bool:
-        """Return whether the last attempt took effect although the connection was lost."""
-        return False
+    def call_atomically(self) -> tuple[Any, str]:
+        """Call the function in one transaction with `write_result()`. Return its value and the stored output.
+
+        Once that has committed, the attempt has succeeded, even if the response to the commit is lost or an
+        `on_commit()` callback raises an exception.
+        """
+        context, step = self.context, self.build_context()
+        reached_commit = False
+        try:
+            with context.writer.joining() as write, step_transaction(step, context.using):
+                with running_step(step):
+                    value = self.function()
+                context.check_result_wanted(self.number)
+                output = self.write_result(write, value)
+                reached_commit = True
+        except BaseException as error:
+            if not reached_commit or (isinstance(error, ControlFlow) and not isinstance(error, Snooze)):
+                raise
+            remember_outage(error, context.using)  # The lookup may replace the connection.
+            if not self.has_committed(output):
+                raise
+            if blame(error, context.run, context.using) is Fault.INFRASTRUCTURE:
+                wait_for_database(context.using)
+            else:
+                logger.exception(CALLBACK_FAILED, self.step.title, context.run.id, error)
+        return value, output
+
+    def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
+        """Record the success of an atomic attempt in its transaction, and return the record's output."""
+        raise NotImplementedError
+
+    def build_lookup(self) -> Change:
+        """Build the statement that reads the record of `write_result()`."""
+        return Change(self.context.fence, "select_step", {"step": self.number}, Evidence.CHECKPOINT)
+
+    def has_committed(self, output: str) -> bool:
+        # The lookup locks the run's row first, and so waits for a commit that is still in progress.
+        return any(stored == output for _, _, stored, *_ in self.context.commit(self.build_lookup()))
 
     def back_off(self, seconds: float) -> Operation:
         """Record the failed attempts, and wait. A long wait suspends the run."""
-        context = self.context
-        is_short = seconds <= settings().suspend_after
-        until = 0.0 if is_short else database_time(context) + seconds
         self._recorded_errors = (*self._recorded_errors, describe(self.errors[-1]))[-KEPT_ERRORS:]
+        return self._wait(seconds, is_short=seconds <= settings().suspend_after)
+
+    def _snooze(self, snooze: Snooze) -> Operation:
+        """Wait as for a retry. Short snoozes add up, or a step that polls would never give its slot back."""
+        try:
+            seconds = to_seconds("the delay of Snooze", snooze.delay)
+        except InvalidOption as invalid:
+            raise Fail(invalid) from invalid
+        self._snoozed += seconds
+        return self._wait(seconds, is_short=seconds > 0 and self._snoozed <= settings().suspend_after)
+
+    def _wait(self, seconds: float, *, is_short: bool) -> Operation:
+        """Record the attempts so far, and wait for the next one. Only a short wait keeps the slot."""
+        context = self.context
+        until = 0.0 if is_short else database_time(context) + seconds
         state = {
             "until": until,
             "failures": self.failures,
@@ -220,21 +300,24 @@ class RecordedStepCall(StepCall):
             "output": json.dumps(state),
         }
         context.commit(Change(context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT))
+        self.has_recorded_attempts = True
         if is_short:
             yield Pause(seconds)
             check_run(context)
         else:
-            yield from self._await_next_attempt(until)
+            yield Wait(from_microseconds(int(until * 1_000_000)), purpose=self._purpose)
+            yield from sleep_until(context, until, self._purpose)
 
     def _resume(self, state: dict[str, Any]) -> Operation:
-        """Restore what `back_off` recorded, and wait for the rest of the delay."""
+        """Restore what `_wait` recorded, and wait for the rest of the delay."""
         self.failures = state.get("failures", len(state["errors"]))  # Older releases kept all errors instead.
         self._recorded_errors = tuple(state["errors"][-KEPT_ERRORS:])
         self.errors = [restore(record) for record in self._recorded_errors]
-        yield from self._await_next_attempt(state["until"])
+        yield from sleep_until(self.context, state["until"], self._purpose)
 
-    def _await_next_attempt(self, until: float) -> Operation:
-        return sleep_until(self.context, until, f"the next attempt of step {self.step.name}")
+    @property
+    def _purpose(self) -> str:
+        return f"the next attempt of step {self.step.name}"
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         """Hand the checkpoint to the writer, and return the result as a replay would."""
@@ -287,39 +370,21 @@ class AtomicStepCall(RecordedStepCall):
     """A step whose writes are committed in the same transaction as its checkpoint."""
 
     _unstorable: BaseException | None = None  # the error from serializing the result
-    _reached_commit = False
-    _is_committed = False
 
     def invoke(self) -> Any:
-        context = self.context
-        if self._is_committed:
-            return self._read_result()
-        step = self.build_context()
-        try:
-            with context.writer.joining() as write, step_transaction(step, context.using):
-                with running_step(step):
-                    value = self.function()
-                context.check_result_wanted(self.number)
-                seconds, output = self.seconds, self.encode(value)
-                write(self.build_checkpoint(output, None, self.failures + 1, seconds))
-                if self._undo is not None:
-                    write(self._undo._replace(evidence=Evidence.NONE))  # The checkpoint is its evidence.
-                self._reached_commit = True
-        except CommittedBefore:
-            return self._read_result()
-        return as_replayed(value, output, context.run.serialization)
-
-    def _read_result(self) -> Any:
-        """Return the result of an earlier attempt that committed although its response was lost."""
         run, using = self.context.run, self.context.using
-        return replayed(retry_on_outage(lambda: read_step(run.id, self.number, using), using))
+        try:
+            value, output = self.call_atomically()
+        except CommittedBefore:  # An earlier attempt committed, although its response was lost.
+            return replayed(retry_on_outage(lambda: read_step(run.id, self.number, using), using))
+        return as_replayed(value, output, run.serialization)
 
-    def has_committed(self) -> bool:
-        context = self.context
-        # The write locks the run's row first, and so waits for a commit that is still in progress.
-        lookup = Change(context.fence, "select_step", {"step": self.number}, Evidence.CHECKPOINT)
-        self._is_committed = self._reached_commit and bool(context.commit(lookup))
-        return self._is_committed
+    def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
+        seconds, output = self.seconds, self.encode(value)
+        write(self.build_checkpoint(output, None, self.failures + 1, seconds))
+        if self._undo is not None:
+            write(self._undo._replace(evidence=Evidence.NONE))  # The checkpoint is its evidence.
+        return output
 
     def encode(self, value: Any) -> str:
         try:
