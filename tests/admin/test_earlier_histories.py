@@ -8,33 +8,28 @@ from unittest.mock import patch
 import pytest
 from django.contrib.auth.models import User
 from django.core.management import call_command
-from django.db import connection
 from django.urls import reverse
 from django.utils.html import strip_tags
 
 from django_durable.models import WorkflowStatus
 from django_durable.schedules.declare import declared
+from tests.releases.dumps import DUMPS, restored
 from tests.releases.stored_schedules import declare
-from tests.releases.test_stored_runs import DUMPS, NEW_SERVER, database
 
 
-@pytest.fixture(params=DUMPS, ids=lambda path: path.stem)
-def pages(request, client, django_db_blocker):
+@pytest.fixture
+def pages(dump, client, django_db_blocker):
     """The page of each stored run, by its id."""
-    with django_db_blocker.unblock(), patch.dict(declared):
-        for _ in database("CREATE DATABASE {}"):
-            with connection.cursor() as cursor:
-                cursor.execute(request.param.read_text())
-                cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
-                cursor.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
-            declare()
-            call_command("migrate", verbosity=0)
-            client.force_login(User.objects.create_superuser("ann"))
-            ids = WorkflowStatus.objects.values_list("pk", flat=True)
-            yield {id: client.get(reverse("admin:durable_workflowstatus_change", args=[id])) for id in ids}
+    with django_db_blocker.unblock(), patch.dict(declared), restored(dump):
+        declare()
+        call_command("migrate", verbosity=0)
+        client.force_login(User.objects.create_superuser("ann"))
+        ids = WorkflowStatus.objects.values_list("pk", flat=True)
+        yield {id: client.get(reverse("admin:durable_workflowstatus_change", args=[id])) for id in ids}
 
 
-def test_stored_histories_show_calls_and_no_internal_records(pages):
+@pytest.mark.parametrize("dump", DUMPS, ids=lambda path: path.stem)
+def test_stored_histories_show_calls_and_no_internal_records(dump, pages):
     for id, page in pages.items():
         text = strip_tags(page.text)
         assert not re.search(r"\b1[78]\d{8}\b|durable\.(sleep|re|enqueue)|workflow &#x27;&#x27;", text), id
@@ -45,4 +40,7 @@ def test_stored_histories_show_calls_and_no_internal_records(pages):
     titles = [rows[id][-1].title for id in ("message", "timeout", "event")]
     assert titles == ["Wait for message", "Wait for message", "Wait for event"]
     (problem,) = pages["retry"].context["durable"]["problems"]
-    assert (problem.title, problem.failure.type) == ("Step 10 failed (attempt 1)", "ConnectionError")
+    assert problem.failure.type == "ConnectionError"
+    assert problem.title == (  # Before 0.3.0, a failed attempt was recorded without the name of its step.
+        "Step 10 failed (attempt 1)" if dump in DUMPS[:2] else "Step later failed (attempt 1 of 2)"
+    )

@@ -157,8 +157,7 @@ def fill_features() -> None:
         f.announce.using(id=name).enqueue(name, key)
         execute()
 
-    for group in ("paused", "failed", "selected", "selected later"):
-        Ledger.objects.bulk_create(Ledger(step=group, amount=0) for _ in range(5))
+    f.create_rows()
     f.count_rows.using(id="batch failed").enqueue("failed")
     with fail_step(f.increment, ValueError("bad row")):
         execute()
@@ -194,12 +193,12 @@ def leave_in_flight(run: Any) -> None:
 
 
 def dump() -> str:
-    """The tables, functions and rows of the package, and the rows that its batches change."""
+    """The tables, functions and rows of the package alone."""
     from django.db import connection
 
     with connection.cursor() as cursor:
         cursor.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
-    tables = ("auth_*", "django_admin*", "django_content*", "django_session*", "testapp_probe*")
+    tables = ("auth_*", "django_admin*", "django_content*", "django_session*", "testapp_*")
     options = [
         "--no-owner",
         "--no-privileges",

@@ -1,4 +1,4 @@
-"""The code of earlier releases, taken from the Git history."""
+"""The code of the previous release, taken from the Git history."""
 
 from __future__ import annotations
 
@@ -11,17 +11,16 @@ import pytest
 
 from tests.meta.tree import PACKAGE, ROOT
 
-COMMITS = {"0.1.0": "23315f8", "0.2.0": "e46308a"}
-PREVIOUS = max(COMMITS)
+PREVIOUS, COMMIT = "0.3.0", "a20076b9"
 
 
-def extract(release: str, folder: Path) -> Path:
-    """Write the package of a release into a folder. Skip the test if the history does not have it."""
-    command = ["git", "-C", str(ROOT), "archive", COMMITS[release], PACKAGE]
+def extract(folder: Path) -> Path:
+    """Write the package into a folder. Skip the test if the history does not have it."""
+    command = ["git", "-C", str(ROOT), "archive", COMMIT, PACKAGE]
     try:
         archive = subprocess.run(command, capture_output=True, check=True).stdout
     except (FileNotFoundError, subprocess.CalledProcessError):
-        pytest.skip(f"needs Git, and a history that includes release {release} ({COMMITS[release]})")
+        pytest.skip(f"needs Git, and a history that includes release {PREVIOUS} ({COMMIT})")
     with tarfile.open(fileobj=io.BytesIO(archive)) as files:
         files.extractall(folder, filter="data")
     return folder

@@ -84,6 +84,12 @@ def announce(name, key):
     return post(name, key)
 
 
+def create_rows():
+    """Create five rows for each run that works in batches. The dump doesn't include them."""
+    groups = [group for group in ("paused", "failed", "selected", "selected later") for _ in range(5)]
+    Ledger.objects.bulk_create(Ledger(pk=pk, step=group, amount=0) for pk, group in enumerate(groups, 1))
+
+
 @step(atomic=True)
 def increment(rows):
     rows.update(amount=F("amount") + 1)

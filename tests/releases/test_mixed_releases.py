@@ -1,4 +1,4 @@
-"""Workers of earlier releases, taken from the Git history, share the tables with today's."""
+"""Workers of the previous release, taken from the Git history, share the tables with today's."""
 
 from __future__ import annotations
 
@@ -22,13 +22,31 @@ from tests.factories import ExecutorFactory
 from tests.lifecycle.workers import database_url, until
 from tests.meta.tree import ROOT
 from tests.releases import old_code
-from tests.releases.mixed.workflows import TOPICS, Currency, Price, blocking, branches, once, rounds, waits
+from tests.releases.mixed.workflows import (
+    TOPICS,
+    Currency,
+    Price,
+    blocking,
+    branches,
+    buy,
+    once,
+    rounds,
+    waits,
+)
 from tests.releases.old_code import PREVIOUS
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
 PRICE = Price(Decimal("9.90"), Currency.EUR)
+
+
+def environment_with(package):
+    return os.environ | {
+        "DATABASE_URL": database_url(),
+        "DJANGO_SETTINGS_MODULE": "tests.releases.mixed.settings",
+        "PYTHONPATH": os.pathsep.join([str(package), str(ROOT)]),
+    }
 
 
 @pytest.fixture
@@ -39,13 +57,7 @@ def worker(tmp_path):
     def worker(release, *options):
         folder = tmp_path / release
         folder.mkdir(exist_ok=True)
-        package = ROOT if release == TODAY else old_code.extract(release, folder)
-        environment = os.environ | {
-            "DATABASE_URL": database_url(),
-            "DJANGO_SETTINGS_MODULE": "tests.releases.mixed.settings",
-            "PYTHONPATH": os.pathsep.join([str(package), str(ROOT)]),
-            "WITH_WORKFLOWS": str(release != "0.1.0"),
-        }
+        environment = environment_with(ROOT if release == TODAY else old_code.extract(folder))
         command = [sys.executable, "-m", "django", "run_queues", *options]
         log = folder / "log"
         with (
@@ -115,14 +127,10 @@ def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
     newer = [once.using(limit_key=key).enqueue() for key in [None, "limited"] * 3]
     for run in woken, *newer:
         require(run, formats.current())
-    newer += [once.using(limit_key=key).enqueue() for key in ("customer:1", "held")]
-    Limit.objects.set("customer:*", max_running=1, pattern=True)
-    Limit.objects.set("customer:2", max_running=1)
-    Limit.objects.hold("held", 600)
-    behind = [once.using(limit_key=key).enqueue() for key in (None, "limited", "customer:2", "unlimited")]
+    behind = [once.using(limit_key=key).enqueue() for key in (None, "limited", "unlimited")]
 
     with worker(PREVIOUS, "--slots", "2"):
-        assert [run.result(timeout=30) for run in behind] == [PREVIOUS] * 4
+        assert [run.result(timeout=30) for run in behind] == [PREVIOUS] * 3
         until(lambda: woken.record.wake_at > woken.record.updated_at)
         assert control.why_waiting(newer[0].id)[0].cause == "no_code"
     assert [run.record.claims for run in newer] == [0] * len(newer)
@@ -164,7 +172,60 @@ def test_a_fork_requires_the_format_of_its_original():
 
 
 def test_workers_warn_about_a_worker_of_the_first_release_and_about_no_other(worker):
-    with worker("0.1.0"), worker(PREVIOUS), worker(TODAY) as log:
-        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 2, formats.current()]
+    ExecutorFactory.create(format=1)
+    with worker(PREVIOUS), worker(TODAY) as log:
+        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 3, formats.current()]
         until(lambda: "0.1.0" in log.read_text())
     assert PREVIOUS not in log.read_text()
+
+
+def test_both_releases_pass_on_the_turns_of_a_key(worker):
+    ordered = once.using(limit_key="k", ordered=True)
+    first = ordered.using(delay=3600, expires_in=7200).enqueue()
+    second = ordered.enqueue()
+    third = waits.using(limit_key="k", ordered=True).enqueue()
+    fourth = ordered.enqueue()
+    drain()
+    shift(7200)
+    with worker(PREVIOUS):
+        until(lambda: third.status == "WAITING")
+    assert (first.status, second.result_now, fourth.status) == ("CANCELLED", PREVIOUS, "DELAYED")
+    send(third, None)
+    drain()
+    assert (third.result_now, fourth.result_now) == (TODAY, TODAY)
+
+
+@pytest.mark.parametrize(("buyer", "undoer"), [(TODAY, PREVIOUS), (PREVIOUS, TODAY)])
+def test_one_release_undoes_and_handles_a_run_that_the_other_executed(worker, buyer, undoer):
+    run = buy.enqueue()
+    with worker(buyer):
+        until(lambda: run.status == "WAITING")
+    send(run, None)
+    with worker(undoer):
+        until(lambda: run.status == "ERROR" and is_quiet())
+    entries = Ledger.objects.order_by("pk").values_list("step", flat=True)
+    assert list(entries) == ["reserve", "release", "close"]
+    assert [each.status for each in run.follow_ups()] == ["SUCCESS", "SUCCESS"]
+    assert run.follow_ups()[1].result() == undoer
+
+
+def test_the_previous_release_cancels_a_run_and_cannot_continue_it_once_it_is_undone(tmp_path):
+    run = buy.using(id="order").enqueue()
+    drain()
+    program = """
+import django; django.setup()
+from django_durable import control
+control.cancel("order")
+print(control.resume(["order", "another"]), control.rewind(["order", "another"]))
+"""
+    environment = environment_with(old_code.extract(tmp_path))
+    output = subprocess.check_output(
+        [sys.executable, "-c", program], cwd=tmp_path, env=environment, text=True
+    )
+    drain()
+    assert (output, run.status) == ("[] []\n", "CANCELLED")
+    assert list(Ledger.objects.order_by("pk").values_list("step", flat=True)) == [
+        "reserve",
+        "release",
+        "close",
+    ]

@@ -2,28 +2,25 @@
 
 from __future__ import annotations
 
-import os
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
-from itertools import count
-from pathlib import Path
 from unittest.mock import patch
 
-import psycopg
 import pytest
 from django.core.management import call_command
 from django.db import connection
-from psycopg import sql
 
 from django_durable import control, get_event, read_stream, retrieve, schedules, send
+from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import TransitionRefused, WorkflowCancelled, WorkflowParked
 from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
 from tests.releases import stored_features as features
+from tests.releases.dumps import DUMPS, new_database, restored
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
@@ -44,56 +41,28 @@ STATUSES = dict.fromkeys(WAITING, "WAITING") | {"step": "PENDING", "forked": "EN
 STATUSES |= {"branches": "WAITING", "child": "WAITING", "values": "SUCCESS", "fails": "ERROR"}
 STATUSES |= {"parked": "MAX_RECOVERY_ATTEMPTS_EXCEEDED", "cancelled": "CANCELLED", "delayed": "DELAYED"}
 STATUSES |= {"closed": "ENQUEUED", "limited 1": "SUCCESS", "limited 2": "ENQUEUED", "limited 3": "ENQUEUED"}
-NEW_SERVER = (
-    "UPDATE durable_workflow_status SET enqueued_xid = pg_current_xact_id() WHERE enqueued_xid IS NOT NULL"
-)
-DUMPS = sorted(Path(__file__).parent.glob("stored-*.sql"))
-_numbers = count()
 since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=lambda path: path.stem)
 since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=lambda path: path.stem)
 
 
-def administer(statement: str, *names: str) -> None:
-    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
-        server.execute(sql.SQL(statement).format(*map(sql.Identifier, names)))
-
-
-def database(statement: str, *more: str) -> Iterator[str]:
-    """A new database in the place of the tests' own."""
-    name, own = f"released_{os.getpid()}_{next(_numbers)}", connection.settings_dict["NAME"]
-    connection.close()
-    administer(statement, name, *more)
-    connection.settings_dict["NAME"] = name
-    try:
-        yield name
-    finally:
-        connection.close()
-        connection.settings_dict["NAME"] = own
-        administer("DROP DATABASE {} WITH (FORCE)", name)
-
-
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
 def migrated(request, django_db_blocker) -> Iterator[str]:
-    with django_db_blocker.unblock():
-        for name in database("CREATE DATABASE {}"):
-            with connection.cursor() as cursor:
-                cursor.execute(request.param.read_text())
-                cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
-            with patch.dict(declared):  # migrate deletes the schedules that the code no longer declares
-                report = declare()
-                call_command("migrate", "durable", verbosity=0)
-                workflows.remove(report.declaration)
-            connection.close()
-            yield name
+    with django_db_blocker.unblock(), restored(request.param) as name:
+        with patch.dict(declared):  # migrate deletes the schedules that the code no longer declares
+            report = declare()
+            call_command("migrate", verbosity=0)
+            workflows.remove(report.declaration)
+        features.create_rows()
+        connection.close()
+        yield name
 
 
 @pytest.fixture(autouse=True)
 def _opened(migrated, django_db_blocker, settings, _only_the_declarations_of_the_project) -> Iterator[None]:
     settings.TASKS = TASKS
     declare()
-    with django_db_blocker.unblock():
-        for _ in database("CREATE DATABASE {} TEMPLATE {}", migrated):
-            yield
+    with django_db_blocker.unblock(), new_database(template=migrated):
+        yield
 
 
 def test_runs_have_their_statuses_results_and_errors():
@@ -217,6 +186,12 @@ def about(effects: list[str], *subjects: str) -> list[str]:
     return [effect for effect in effects if effect.partition(" ")[2] in subjects]
 
 
+def test_stored_runs_break_no_invariant_before_or_after_they_continue():
+    assert violations("default") == []
+    drain()
+    assert violations("default") == []
+
+
 def test_the_history_of_each_unfinished_run_fits_its_code():
     runs = [row.id for row in control.list_workflows(status=["WAITING", "DELAYED"], limit=None)]
     assert {run: divergence for run in runs if (divergence := control.replay(run).divergence)} == {}
@@ -282,7 +257,8 @@ def test_stored_patterns_holds_and_step_limits_apply(effects):
 
 @since_0_3
 def test_stored_batches_and_selections_change_each_row_once(effects):
-    assert Counter(Ledger.objects.values_list("amount", flat=True)) == {0: 16, 1: 4}
+    changed_before_the_dump = Ledger.objects.filter(pk__in=[1, 2, 11, 12])
+    changed_before_the_dump.update(amount=1)
     retrieve("batch failed").retry()
     for _ in range(3):
         shift(HOUR)

@@ -51,7 +51,7 @@ print(__version__, run.result_now, *(call["id"] for call in get_event(run, "appr
 
 
 def test_an_agent_continues_under_either_release(project, tmp_path_factory):
-    old = old_code.extract(old_code.PREVIOUS, tmp_path_factory.mktemp("previous"))
+    old = old_code.extract(tmp_path_factory.mktemp("previous"))
     old_path = os.pathsep.join([str(old), project.environment["PYTHONPATH"]])
     project.write("app/workflows.py", WORKFLOWS)
     project.manage("migrate")
@@ -60,6 +60,6 @@ def test_an_agent_continues_under_either_release(project, tmp_path_factory):
         return project.python(TURN.format(approvals=approvals), **environment).splitlines()[-1].split()
 
     assert take_turn(0)[1:] == ["None", "call"]
-    assert take_turn(1, PYTHONPATH=old_path) == [old_code.PREVIOUS, "None", "call"]
-    assert take_turn(1)[1:] == ["None", "call#2"]  # it still listens on the id that was published
+    assert take_turn(1, PYTHONPATH=old_path) == [old_code.PREVIOUS, "None", "call#2"]
+    assert take_turn(1)[1:] == ["None", "call#3"]
     assert take_turn(1)[1:] == ["done"]

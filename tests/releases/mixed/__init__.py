@@ -1,1 +1,1 @@
-"""A project that workers of earlier releases can load too, so it uses only their public names."""
+"""A project that workers of the previous release can load too, so it uses only their public names."""

@@ -104,3 +104,25 @@ def rounds(releases):
 def waits():
     recv()
     return book("woken")
+
+
+@step(atomic=True)
+def release():
+    write("release")
+
+
+@step(atomic=True, undo=release)
+def reserve():
+    write("reserve")
+
+
+@workflow(name="mixed.close")
+def close(run):
+    return book("close")
+
+
+@workflow(name="mixed.buy", on_failure=close)
+def buy():
+    reserve()
+    recv()
+    raise LookupError("out of stock")

@@ -1,0 +1,50 @@
+"""Restore the dumps of released versions into databases of their own."""
+
+from __future__ import annotations
+
+import os
+from collections.abc import Iterator
+from contextlib import contextmanager
+from itertools import count
+from pathlib import Path
+
+import psycopg
+from django.db import connection
+from psycopg import sql
+
+DUMPS = sorted(Path(__file__).parent.glob("stored-*.sql"))
+NEW_SERVER = (
+    "UPDATE durable_workflow_status SET enqueued_xid = pg_current_xact_id() WHERE enqueued_xid IS NOT NULL"
+)
+_numbers = count()
+
+
+def _administer(statement: str, *names: str) -> None:
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(sql.SQL(statement).format(*map(sql.Identifier, names)))
+
+
+@contextmanager
+def new_database(template: str = "template1") -> Iterator[str]:
+    """Use a new database instead of the tests' own, and yield its name."""
+    name, own = f"released_{os.getpid()}_{next(_numbers)}", connection.settings_dict["NAME"]
+    connection.close()
+    _administer("CREATE DATABASE {} TEMPLATE {}", name, template)
+    connection.settings_dict["NAME"] = name
+    try:
+        yield name
+    finally:
+        connection.close()
+        connection.settings_dict["NAME"] = own
+        _administer("DROP DATABASE {} WITH (FORCE)", name)
+
+
+@contextmanager
+def restored(dump: Path) -> Iterator[str]:
+    """Use a new database with the contents of a dump. It has not been migrated yet."""
+    with new_database() as name:
+        with connection.cursor() as cursor:
+            cursor.execute(dump.read_text())
+            cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
+            cursor.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
+        yield name
