@@ -20,8 +20,18 @@ repos:
         language: system
         files: ^django_durable/.*\.py$
         pass_filenames: false
+      - id: words
+        name: no paths of one machine, package indexes, unfinished marks or merge conflicts
+        entry: >-
+          (?x) (?<![\w.~-])/(?:work|root|home|Users|tmp)/\w
+          | --(?:extra-)?index-url | https?://\S+/simple\b
+          | \b(?:FIXME|XXX|HACK)\b | (?i:lorem[ ]ipsum)
+          | ^(?:<{7}|>{7})[ ]
+        language: pygrep
+        types: [text]
+        exclude: ^\.pre-commit-config\.yaml$
       - id: house
-        name: budgets, names, SQL headers
+        name: imports, SQL headers, translations, the wheel
         entry: python -m pytest -q tests/meta
         language: system
         pass_filenames: false

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import os
+import signal
 from collections.abc import Callable, Iterator
 from pathlib import Path
 from typing import Any
@@ -17,8 +18,15 @@ from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from tests.crashes import DieOnce
 from tests.shares import Shares, is_short
+from tests.stages import select_stage
 
 MOST_PROCESSES = 4
+
+
+def pytest_addoption(parser: pytest.Parser) -> None:
+    parser.addoption(
+        "--slow", action="store_true", help="Also run the slow tests. Add -m slow to run only those."
+    )
 
 
 def pytest_report_header() -> str:
@@ -42,13 +50,25 @@ def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Shares:
     return Shares(config, log)
 
 
-def pytest_collection_modifyitems(items: list[pytest.Item]) -> None:
+def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:
+    select_stage(config, items)
     if "PYTEST_XDIST_WORKER" in os.environ:
         items.sort(key=lambda item: is_short(item.path))
 
 
 def pytest_collection_finish() -> None:
     gc.freeze()  # or each full collection walks all collected tests
+
+
+@pytest.fixture(scope="session", autouse=True)
+def _signals_as_in_a_terminal() -> None:
+    """Replace an inherited SIG_IGN, as under nohup or in the background, by a handler that does nothing.
+
+    The run survives these signals as before, but workers and child processes no longer find them ignored.
+    """
+    for number in (signal.SIGHUP, signal.SIGINT, signal.SIGQUIT):
+        if signal.getsignal(number) == signal.SIG_IGN:
+            signal.signal(number, lambda *_: None)
 
 
 @pytest.fixture(autouse=True)

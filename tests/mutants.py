@@ -1,18 +1,13 @@
-"""Break one rule of the claim at a time, to see that its tests notice."""
+"""Change a statement or a function of the package for the length of a test."""
 
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import Any, NamedTuple
+from typing import Any
 
 from django_durable import sql
 
 Break = Callable[[Any], None]  # is given pytest's monkeypatch
-
-
-class Mutant(NamedTuple):
-    rule: str
-    break_it: Break
 
 
 def in_sql(statement: str, old: str, new: str) -> Break:

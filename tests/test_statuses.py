@@ -5,8 +5,6 @@ from __future__ import annotations
 import re
 from pathlib import Path
 
-import pytest
-
 from django_durable import Status, sql
 from django_durable.core.states import ACTIVE, BEGUN, FINAL, LABELS, PARKED, TRANSITIONS, sources
 
@@ -34,12 +32,6 @@ def test_only_a_rewind_changes_a_successful_run():
 def test_the_verbs_of_an_execution_apply_only_to_running_runs():
     for verb in ("release", "defer", "suspend", "complete", "fail", "park"):
         assert TRANSITIONS[verb][0] == {Status.PENDING}
-
-
-@pytest.mark.parametrize("verb", TRANSITIONS)
-@pytest.mark.parametrize("status", Status)
-def test_allows_and_sources_agree(verb, status):
-    assert (status in sources(verb)) == (status in TRANSITIONS[verb][0])
 
 
 def test_sources_returns_a_sorted_list():

@@ -41,6 +41,9 @@ def test_stored_histories_show_calls_and_no_internal_records(dump, pages):
     assert titles == ["Wait for message", "Wait for message", "Wait for event"]
     (problem,) = pages["retry"].context["durable"]["problems"]
     assert problem.failure.type == "ConnectionError"
-    assert problem.title == (  # Before 0.3.0, a failed attempt was recorded without the name of its step.
-        "Step 10 failed (attempt 1)" if dump in DUMPS[:2] else "Step later failed (attempt 1 of 2)"
+    assert (
+        problem.title
+        == (  # Before 0.3.0, a failed attempt was recorded without the name of its step.
+            "Step 10 failed (attempt 1)" if dump in DUMPS[:2] else "Step later failed (attempt 1 of 2)"
+        )
     )

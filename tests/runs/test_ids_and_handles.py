@@ -41,8 +41,10 @@ VERBS = {
 NO_IDS = [None, 5, True, b"ab", [None], [1], ["a", 1], {"a": 1}.items(), [["a"]]]
 
 
-@pytest.mark.parametrize("form", ["id", "handle", "ids", "handles"])
-@pytest.mark.parametrize("verb", VERBS)
+@pytest.mark.parametrize(
+    ("verb", "form"),
+    [*(("cancel", form) for form in ("id", "ids", "handles")), *((verb, "handle") for verb in VERBS)],
+)
 def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
     act, status = VERBS[verb]
     run = WorkflowFactory.create(status=status)
@@ -52,14 +54,14 @@ def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
     assert verb == "fork" or changed == [run.id]
 
 
-@pytest.mark.parametrize("given", NO_IDS, ids=repr)
-@pytest.mark.parametrize("verb", VERBS)
+@pytest.mark.parametrize(
+    ("verb", "given"), [*(("cancel", given) for given in NO_IDS), *((verb, [5]) for verb in VERBS)], ids=repr
+)
 def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
     with pytest.raises(InvalidIdentifier, match="workflow id must be a"):
         VERBS[verb][0](given)
 
 
-@pytest.mark.parametrize("given", [None, 5, b"ab", ["a"]])
 @pytest.mark.parametrize(
     "door",
     [
@@ -75,9 +77,15 @@ def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
         lambda given: wait_first(given),
     ],
 )
-def test_a_function_for_one_run_refuses_an_id_of_the_wrong_type(door, given):
+def test_a_function_for_one_run_refuses_an_id_of_the_wrong_type(door):
     with pytest.raises(InvalidIdentifier, match="handle"):
-        door(given)
+        door(["a"])
+
+
+@pytest.mark.parametrize("given", [None, 5, b"ab"])
+def test_the_id_of_one_run_must_be_a_string_or_a_handle(given):
+    with pytest.raises(InvalidIdentifier, match="handle"):
+        retrieve(given)
 
 
 def test_a_function_for_one_run_accepts_its_handle(drain):

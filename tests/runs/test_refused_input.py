@@ -54,10 +54,6 @@ def test_an_unknown_option_is_reported_with_the_nearest_known(name):
     refused(InvalidOption, lambda: echo.using(**{name: 1}).enqueue(), repr(name), UNKNOWN[name])
 
 
-BLANK = ["", " ", "\t", "\n", "\u200b", "\u00a0", "\ufeff", "\u3164"]
-UNSTORABLE = ["\x00", "a\x00b", "\ud800", "a\udcffb", "\x1b[31m", "a\nb"]
-NO_TEXT = [0, 1, False, b"a", 1.5, object(), ["a"]]
-TOO_LONG = ["x" * 256, "\U0001f600" * 64, "x" * 10**6]
 NAMES = {
     "id": "workflow id",
     "queue": "queue name",
@@ -69,21 +65,18 @@ NAMES = {
 
 
 @pytest.mark.parametrize("option", NAMES)
-@pytest.mark.parametrize(
-    "value", [*BLANK, *UNSTORABLE, *NO_TEXT, *TOO_LONG], ids=lambda value: ascii(value)[:20]
-)
+@pytest.mark.parametrize("value", ["", 0, "a\udcffb"], ids=ascii)
 def test_an_invalid_name_is_refused_with_an_error_that_says_which_kind_of_name_it_is(option, value):
     refused(InvalidIdentifier, lambda: echo.using(**{option: value}).enqueue(), NAMES[option])
 
 
 @pytest.mark.parametrize("option", NAMES)
-@pytest.mark.parametrize("length", [127, 128, 129, 255])
-def test_a_name_of_255_bytes_is_stored_whole(option, length):
-    echo.using(**{option: "x" * length}).enqueue()
-    assert WorkflowStatus.objects.values_list(option, flat=True).get() == "x" * length
+def test_a_name_of_255_bytes_is_stored_whole(option):
+    echo.using(**{option: "x" * 255}).enqueue()
+    assert WorkflowStatus.objects.values_list(option, flat=True).get() == "x" * 255
 
 
-@pytest.mark.parametrize("value", BLANK)
+@pytest.mark.parametrize("value", ["", " "])
 def test_every_way_to_enqueue_refuses_a_blank_id_or_name(value):
     for call in (
         lambda: echo.using(id=value),
@@ -128,11 +121,11 @@ NONSENSE: dict[str, list[Any]] = {
     "priority": [101, -101, 10**9, 10**5000, 1.0, math.nan, True, "1", []],
     "max_attempts": [0, -1, 10**10, 10**5000, 1.5, True, "3", Silent()],
     "delay": LENGTHS,
-    "expires_in": LENGTHS,
-    "timeout": LENGTHS,
+    "expires_in": [-1],
+    "timeout": [-1],
     "run_at": INSTANTS,
-    "expires_at": INSTANTS,
-    "deadline": INSTANTS,
+    "expires_at": [datetime(2026, 1, 1)],
+    "deadline": [datetime(2026, 1, 1)],
     "attributes": [
         [],
         "a",

@@ -3,15 +3,8 @@
 from __future__ import annotations
 
 import re
-import subprocess
 
-from tests.meta.tree import ROOT
-from tests.simulation.__main__ import COMMAND
-
-
-def simulate(*arguments: str) -> subprocess.CompletedProcess[str]:
-    """The simulation replaces the engine's threads and clock for good, so it needs a process of its own."""
-    return subprocess.run([*COMMAND, *arguments], cwd=ROOT, capture_output=True, text=True)
+from tests.simulation.process import simulate
 
 
 def test_seeds_pass_and_repeat_exactly():

@@ -1,4 +1,7 @@
-"""The simulation finds each of the faults in `tests/simulation/mutants.py` within 2,000 seeds."""
+"""The simulation finds each of the faults in `tests/simulation/mutants.py` within 2,000 seeds.
+
+This takes long, so it runs only when it is named: python -m pytest tests/simulation/check_mutants.py
+"""
 
 from __future__ import annotations
 
@@ -7,7 +10,7 @@ import re
 import pytest
 
 from tests.simulation.mutants import MUTANTS
-from tests.simulation.test_seeds import simulate
+from tests.simulation.process import simulate
 
 
 @pytest.mark.timeout(1200)

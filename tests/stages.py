@@ -1,0 +1,65 @@
+"""The two stages of the suite. The slow one runs with `--slow`, or when its files or folders are named."""
+
+from __future__ import annotations
+
+import pytest
+
+# Prefixes of node ids, below tests/. A test can also be marked with `pytest.mark.slow`.
+SLOW = (
+    # Query plans and costs, which need large tables.
+    "admin/test_plans_of_lists.py",
+    "claims/test_count_from_oldest.py",
+    "claims/test_patterns.py::test_the_cost_of_a_claim",
+    "database/test_plans.py",
+    "planner/test_claim_plan_reads.py",
+    "runs/test_cancel_with_children.py::test_a_tree_of",
+    # Browsers, and whole projects.
+    "admin/browser/",
+    "admin/test_other_sites.py",
+    "docs/test_command_blocks.py",
+    "example_project/",
+    "test_progress_in_browser.py",
+    # Many processes, or processes that wait for leases and timeouts. The quick stage keeps test_kill.py.
+    "lifecycle/test_agents.py",
+    "lifecycle/test_few_connections.py",
+    "lifecycle/test_isolated_tasks.py",
+    "lifecycle/test_kill_matrix.py",
+    "lifecycle/test_lost_leases_and_connections.py",
+    "lifecycle/test_processes.py",
+    "lifecycle/test_shutdown.py",
+    "lifecycle/test_standby.py",
+    "lifecycle/test_unreachable.py",
+    "releases/test_mixed_",
+    "stress/",
+    # New databases, each migrated from the start.
+    "admin/test_earlier_histories.py",
+    "migrations/test_history.py",
+    # Random inputs, and long tables of cases.
+    "admin/test_bad_input.py::test_odd_query_parameters",
+    "admin/test_runs.py::test_a_row_of_any_content",
+    "claims/test_cursors.py",
+    "fuzz/",
+    "payloads/test_serializer.py::test_a_call_comes_back_as_its_arguments",
+    "payloads/test_serializer.py::test_plain_values_are_written",
+    "races/test_verbs.py::test_two_concurrent_control_calls",
+    "runs/test_names.py::test_a_name_with_special_characters",
+    "schedules/test_against_croniter.py",
+)
+
+
+def select_stage(config: pytest.Config, items: list[pytest.Item]) -> None:
+    """Mark the slow tests, and deselect them unless they were asked for."""
+    for item in items:
+        if item.nodeid.removeprefix("tests/").startswith(SLOW):
+            item.add_marker(pytest.mark.slow)
+    if config.getoption("slow"):
+        return
+    named = {(config.invocation_params.dir / each.partition("::")[0]).resolve() for each in config.args}
+    named -= {config.rootpath, config.rootpath / "tests"}
+    kept: list[pytest.Item] = []
+    deselected: list[pytest.Item] = []
+    for item in items:
+        is_wanted = not item.get_closest_marker("slow") or named & {item.path, *item.path.parents}
+        (kept if is_wanted else deselected).append(item)
+    config.hook.pytest_deselected(items=deselected)
+    items[:] = kept
