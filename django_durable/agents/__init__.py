@@ -6,10 +6,31 @@ every module.
 
 from __future__ import annotations
 
+import logging
+import re
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, NoReturn
 
+TESTED_VERSION = (2, 82)  # of pydantic-ai; the extra in pyproject.toml has the same
+
+
+def _check_version() -> None:
+    """Agents use private names of pydantic-ai, which older releases lack and newer ones may change."""
+    import pydantic_ai
+
+    installed, tested = pydantic_ai.__version__, ".".join(map(str, TESTED_VERSION))
+    release = tuple(map(int, re.findall(r"\d+", installed)[:2]))
+    remedy = f"Install it with: pip install 'pydantic-ai-slim=={tested}.*'"
+    if release < TESTED_VERSION:
+        raise ImportError(f"django_durable.agents requires pydantic-ai {tested}, not {installed}. {remedy}")
+    if release > TESTED_VERSION:
+        message = "django_durable.agents was tested with pydantic-ai %s, and may not work with %s. %s"
+        logging.getLogger(__name__).warning(message, tested, installed, remedy)
+
+
 if TYPE_CHECKING or find_spec("pydantic_ai"):
+    _check_version()
+
     from django_durable.agents.approvals import Approvals
     from django_durable.agents.durability import DjangoDurability
     from django_durable.agents.external_events import aanswer, adecline, answer, decline

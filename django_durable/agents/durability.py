@@ -31,7 +31,7 @@ from django_durable.agents.operations import (
     new_run_id,
     run_as_step,
 )
-from django_durable.agents.usage import ProviderLimit, save_usage
+from django_durable.agents.usage import ProviderLimit, save_usage, track_usage
 from django_durable.exceptions import (
     DeadlinePassed,
     GivenUp,
@@ -40,6 +40,7 @@ from django_durable.exceptions import (
     Suspended,
     UnexpectedStep,
     UnknownPatch,
+    WorkerStopping,
 )
 from django_durable.workflows.runtime.context import current, enclosing_workflow
 
@@ -63,7 +64,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
             "dynamic": "enter-never",
         },
         unsupported_runtime_toolset_kinds=frozenset({"function", "mcp", "dynamic"}),
-        control_flow_error_types=(Suspended, Superseded, Snooze, GivenUp, UnknownPatch),
+        control_flow_error_types=(Suspended, Superseded, Snooze, GivenUp, UnknownPatch, WorkerStopping),
         cancellation_error_types=(DeadlinePassed,),
         nondeterminism_error_types=(UnexpectedStep,),
         replays_orchestrator_code=True,
@@ -103,8 +104,9 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
         """Run tools concurrently, but emit their events in call order, as a replay does."""
-        if self.agent is None or current() is None:
+        if self.agent is None or (workflow := current()) is None:
             return await super().wrap_run(ctx, handler=handler)
+        track_usage(workflow, ctx.usage)
         try:
             with self.agent.parallel_tool_call_execution_mode("parallel_ordered_events"):
                 return await super().wrap_run(ctx, handler=handler)

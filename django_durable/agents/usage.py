@@ -18,6 +18,7 @@ from weakref import WeakKeyDictionary
 from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from pydantic_ai.usage import RunUsage
 
+from django_durable.core.validators import is_number
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.workflows.replay.numbering import Numbering
@@ -30,19 +31,47 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 @dataclass(slots=True)
 class UsageTotals:
-    """The usage in one execution, including replayed responses. A RunUsage that agents share counts once."""
+    """The usage of a run: that of its earlier rounds, and that of this execution, including its replays.
 
-    by_agents: dict[int, RunUsage] = field(default_factory=dict)
+    A RunUsage that agents share counts once. What it held when this execution first saw it doesn't count,
+    because it may have been carried over from an earlier round.
+    """
+
+    earlier: dict[str, float]
+    by_agents: dict[int, tuple[RunUsage, RunUsage]] = field(default_factory=dict)  # now, and at first
     written_at: float = field(default_factory=time.monotonic)
 
     def as_json(self) -> str:
-        usages = self.by_agents.values()
-        total: dict[str, float] = {name: sum(getattr(usage, name) for usage in usages) for name in COUNTS}
-        costs = [usage.cost for usage in usages if usage.cost is not None]
-        return json.dumps(total | ({"cost": float(sum(costs))} if costs else {}))
+        total = dict.fromkeys(COUNTS, 0) | self.earlier
+        for name in (*COUNTS, "cost"):
+            added = [
+                getattr(usage, name) - (getattr(at_first, name) or 0)
+                for usage, at_first in self.by_agents.values()
+                if getattr(usage, name) is not None
+            ]
+            if added:
+                total[name] = total.get(name, 0) + (float(sum(added)) if name == "cost" else sum(added))
+        return json.dumps(total)
 
 
 _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
+
+
+def track_usage(workflow: WorkflowContext, usage: RunUsage) -> UsageTotals:
+    """Count toward the run's totals whatever is added to `usage` from now on."""
+    if workflow.numbering not in _used:
+        _used[workflow.numbering] = UsageTotals(_get_earlier_usage(workflow))
+    used = _used[workflow.numbering]
+    used.by_agents.setdefault(id(usage), (usage, copy(usage)))
+    return used
+
+
+def _get_earlier_usage(workflow: WorkflowContext) -> dict[str, float]:
+    """Return the totals at the run's last continue_as_new(). The attribute could hold anything."""
+    stored = json.loads(workflow.run.headers).get("earlier_usage") if workflow.run.restarts else None
+    if not isinstance(stored, dict):
+        return {}
+    return {name: stored[name] for name in (*COUNTS, "cost") if is_number(stored.get(name))}
 
 
 async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
@@ -53,8 +82,7 @@ async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
     workflow = current()
     if workflow is None or workflow.is_dry_run:
         return
-    used = _used.setdefault(workflow.numbering, UsageTotals())
-    used.by_agents[id(usage)] = usage
+    used = track_usage(workflow, usage)
     if has_ended or time.monotonic() - used.written_at >= PAUSE:
         used.written_at = time.monotonic()
         await in_thread(lambda: _write(workflow, used.as_json()))

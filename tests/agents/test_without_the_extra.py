@@ -18,3 +18,16 @@ def test_the_import_error_names_the_missing_extra():
     done = subprocess.run([sys.executable, "-c", PROGRAM], capture_output=True, text=True)
     told = "ImportError: django_durable.agents.DjangoDurability requires the pydantic-ai extra"
     assert done.stderr.splitlines()[-1].startswith(told)
+
+
+def test_the_import_error_names_the_version_that_is_needed():
+    program = """
+import sys, types, importlib.machinery
+old = sys.modules["pydantic_ai"] = types.ModuleType("pydantic_ai")
+old.__version__, old.__spec__ = "2.81.0", importlib.machinery.ModuleSpec("pydantic_ai", None)
+import django_durable.agents
+"""
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    assert done.stderr.splitlines()[-1].startswith(
+        "ImportError: django_durable.agents requires pydantic-ai 2."
+    )

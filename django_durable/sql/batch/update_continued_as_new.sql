@@ -1,7 +1,8 @@
 -- Restart a run with new arguments, for continue_as_new(). This deletes its checkpoints, undos and received messages.
 -- Events and streams are kept, as if written before the first step. Messages with an idempotency key are kept too, so
 -- that none is delivered twice. The header `restarts` gives the steps new idempotency keys, and children new ids.
--- The header `restarted_at` tells retention which children belong to earlier rounds.
+-- The header `restarted_at` tells retention which children belong to earlier rounds, and `earlier_usage` lets
+-- agents add to what those rounds have used.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
 --              durable_stream_entry_pkey, durable_event_history_pkey, durable_undo_of_run
 --   locks      the rows it writes
@@ -44,7 +45,8 @@ WITH {{own_run}}, steps AS (
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
     headers = w.headers - 'undo' || jsonb_build_object(
-        'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp()
+        'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp(),
+        'earlier_usage', w.attributes -> 'usage'
     )
 FROM owned
 WHERE w.id = owned.id

@@ -1,0 +1,45 @@
+"""The usage of a run's agents adds up over its rounds."""
+
+from __future__ import annotations
+
+from decimal import Decimal
+
+import pytest
+
+pytest.importorskip("pydantic_ai")
+
+from pydantic_ai import Agent
+from pydantic_ai.messages import ModelResponse, TextPart
+from pydantic_ai.models.function import FunctionModel
+from pydantic_ai.usage import RequestUsage, RunUsage
+
+from django_durable import asleep, continue_as_new, workflow
+from django_durable.agents import DjangoDurability
+from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.django_db
+
+
+def respond(messages, info):
+    used = RequestUsage(input_tokens=100, output_tokens=10, cost=Decimal("0.25"))
+    return ModelResponse(parts=[TextPart("Hello")], usage=used)
+
+
+@pytest.mark.parametrize("carries_usage", [False, True])
+def test_usage_is_kept_when_the_run_continues_as_new(carries_usage):
+    agent = Agent(FunctionModel(respond), name="chat", capabilities=[DjangoDurability()])
+
+    @workflow(name="chat")
+    async def chat(rounds, requests=0):
+        result = await agent.run("Hello", usage=RunUsage(requests=requests) if carries_usage else None)
+        await asleep(60)  # Each round is replayed once.
+        if rounds > 1:
+            continue_as_new(rounds - 1, result.usage.requests)
+
+    run = chat.enqueue(3)
+    for _ in range(4):
+        drain()
+        shift(61)
+    assert run.status == "SUCCESS"
+    used = {"requests": 3, "tool_calls": 0, "input_tokens": 300, "output_tokens": 30, "cost": 0.75}
+    assert run.record.attributes == {"usage": used}
