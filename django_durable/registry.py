@@ -41,7 +41,7 @@ def get_signature(function: Callable[..., Any]) -> inspect.Signature:
 
 
 @lru_cache(maxsize=1024)
-def _explain_mismatch(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
+def explain_mismatch(function: Callable[..., Any], count: int, names: tuple[str, ...]) -> str:
     """Return why the function cannot take `count` positional arguments and these keywords, or else ""."""
     try:
         get_signature(function).bind(*range(count), **dict.fromkeys(names))
@@ -238,7 +238,7 @@ class StepDeclaration:
         undo = self.undo
         assert undo is not None
         names = (*kwargs, KEY) if undo.lacks_idempotency_key(args, kwargs) else tuple(kwargs)
-        if mismatch := _explain_mismatch(undo.function, len(args), names):
+        if mismatch := explain_mismatch(undo.function, len(args), names):
             raise TypeError(f"{undo.title} must take the arguments of {self.title} to undo it: {mismatch}")
         if steps.get(undo.path) is not undo:
             raise DuplicateDeclaration(
@@ -279,7 +279,7 @@ def check_handler(on_failure: object) -> WorkflowDeclaration | None:
             f"on_failure must be a @workflow function, without using(), got {quoted(on_failure)}"
         )
     title = f"the failure handler {declared.name!r}"
-    if mismatch := _explain_mismatch(declared.function, 1, ()):
+    if mismatch := explain_mismatch(declared.function, 1, ()):
         raise InvalidOption(f"{title} must take one argument, the handle of the run: {mismatch}")
     if declared.fills_keys or declared.options.ordered:
         raise InvalidOption(f"{title} cannot be ordered, or have keys that refer to its arguments")
@@ -369,7 +369,7 @@ class WorkflowDeclaration:
 
     def check_call(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> None:
         """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""
-        if mismatch := _explain_mismatch(self.function, len(args), tuple(kwargs)):
+        if mismatch := explain_mismatch(self.function, len(args), tuple(kwargs)):
             raise TypeError(
                 f"workflow {self.name!r} cannot be called with these arguments: "
                 f"{mismatch}{self._suggest_using(kwargs)}"

@@ -6,7 +6,17 @@ Enable it with TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBack
 from __future__ import annotations
 
 from django_durable.exceptions import SoftTimeout
+from django_durable.tasks.attempts import Retry, TaskContext
 from django_durable.tasks.backend import DummyBackend, DurableBackend, ImmediateBackend
 from django_durable.tasks.declaration import DurableTask, task
 
-__all__ = ["DummyBackend", "DurableBackend", "DurableTask", "ImmediateBackend", "SoftTimeout", "task"]
+__all__ = [
+    "DummyBackend",
+    "DurableBackend",
+    "DurableTask",
+    "ImmediateBackend",
+    "Retry",
+    "SoftTimeout",
+    "TaskContext",
+    "task",
+]

@@ -3,15 +3,17 @@
 from __future__ import annotations
 
 from collections.abc import Callable, Mapping, Sequence
+from copy import deepcopy
 from datetime import datetime
 from functools import cached_property
-from typing import Any, cast
+from typing import Any
 from uuid import uuid4
 
 from django.apps import apps
 from django.core import checks
 from django.core.exceptions import ImproperlyConfigured
 from django.db.models import Func
+from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
@@ -21,6 +23,14 @@ from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.registry import Limits, isolated_steps
 from django_durable.tasks import contract
+from django_durable.tasks.arguments import (
+    TaskCall,
+    check_storable,
+    keeps_types,
+    normalize_call,
+    normalize_result,
+)
+from django_durable.tasks.attempts import build_context
 from django_durable.tasks.contract import (
     AnyTask,
     BaseTaskBackend,
@@ -28,19 +38,24 @@ from django_durable.tasks.contract import (
     Task,
     TaskResult,
     TaskResultDoesNotExist,
-    normalize_json,
+    TaskResultStatus,
+    task_enqueued,
+    task_finished,
+    task_started,
 )
 from django_durable.tasks.declaration import (
     KEYS,
     OWN_OPTIONS,
     DurableTask,
     build_deduplication_id,
+    check_call,
     check_options,
     check_values,
     fill_key,
     get_limits,
     hash_call,
 )
+from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
 from django_durable.workflows.runtime.driver import perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
@@ -64,13 +79,59 @@ class BaseBackend(BaseTaskBackend):
             self.queues.add(task.queue_name)
         super().validate_task(task)
 
+    def prepare_call(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskCall:
+        """Validate the task and its arguments, and return those as the function will receive them."""
+        self.validate_task(task)
+        if keeps_types(task):
+            check_call(task, args, kwargs)
+        return normalize_call(task, args, kwargs)
 
-class ImmediateBackend(BaseBackend, contract.ImmediateBackend):
+
+class LocalBackend(BaseBackend):
+    """The base of the backends for tests. Django's own can't hold arguments that aren't JSON."""
+
+    def create_result(
+        self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]
+    ) -> TaskResult[..., Any]:
+        call = self.prepare_call(task, args, kwargs)
+        if not call.is_json:  # Reject the values that DurableBackend would.
+            check_storable(call)
+        return create_local_result(task, call.args, call.kwargs)
+
+
+class ImmediateBackend(LocalBackend, contract.ImmediateBackend):
     """Runs each task immediately, in the process that enqueues it."""
 
+    def enqueue(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
+        result = self.create_result(task, args, kwargs)
+        task_enqueued.send(type(self), task_result=result)
+        mark_started(result, self.worker_id)
+        task_started.send(type(self), task_result=result)
+        try:
+            context = build_context(task, result, max_attempts=1)
+            value = normalize_result(task, task.call(*context, *result.args, **result.kwargs))
+        except KeyboardInterrupt:
+            raise
+        except BaseException as error:
+            result.errors.append(describe_error(error))
+            self._finish(result, status=TaskResultStatus.FAILED)  # Receivers read sys.exc_info().
+        else:
+            self._finish(result, status=TaskResultStatus.SUCCESSFUL, _return_value=value)
+        return result
 
-class DummyBackend(BaseBackend, contract.DummyBackend):
+    def _finish(self, result: TaskResult[..., Any], **fields: Any) -> None:
+        update_result(result, finished_at=timezone.now(), **fields)
+        task_finished.send(type(self), task_result=result)
+
+
+class DummyBackend(LocalBackend, contract.DummyBackend):
     """Stores enqueued tasks in `results` without running them."""
+
+    def enqueue(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
+        result = self.create_result(task, args, kwargs)
+        self.results.append(result)
+        task_enqueued.send(type(self), task_result=result)
+        return deepcopy(result)
 
 
 class DurableBackend(BaseBackend):
@@ -104,10 +165,11 @@ class DurableBackend(BaseBackend):
         from django_durable.tasks import storage
         from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
 
-        self.validate_task(task)
-        call = cast("storage.JsonCall", (normalize_json(args), normalize_json(kwargs)))
-        options = self.get_run_options(task, *call)
+        call = self.prepare_call(task, args, kwargs)
         is_unique_call = self.option(task, "unique") is True
+        if is_unique_call:  # Refuse arguments that can't be stored before they are hashed.
+            check_storable(call)
+        options = self.get_run_options(task, call.args, call.kwargs)
         with unrecorded_in_task_transaction():
             return perform(
                 "enqueue()",

@@ -36,17 +36,20 @@ R = TypeVar("R")
 # Django's Task is generic only in the stubs for type checkers.
 if TYPE_CHECKING:
     AnyTask = Task[..., Any]
+    AnyTaskContext = TaskContext[..., Any]
 
     class GenericTask(Task[P, R]): ...
 
 else:
     AnyTask = Task
+    AnyTaskContext = TaskContext
 
     class GenericTask(Task, Generic[P, R]): ...
 
 
 __all__ = [
     "AnyTask",
+    "AnyTaskContext",
     "BaseTaskBackend",
     "DummyBackend",
     "GenericTask",

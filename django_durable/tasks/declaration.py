@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable, Coroutine, Iterable, Mapping
+from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from dataclasses import FrozenInstanceError, dataclass, fields, replace
 from datetime import datetime, timedelta
 from hashlib import sha256
@@ -25,7 +25,7 @@ from typing import (
 
 from django_durable.core.options import OnDuplicate, Options
 from django_durable.core.retry import RetryOn, RetryPolicy
-from django_durable.core.validators import MAX_BYTES, check_boolean, check_template
+from django_durable.core.validators import MAX_BYTES, check_boolean, check_duration, check_template
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
@@ -33,11 +33,16 @@ from django_durable.registry import (
     Limits,
     WorkflowDeclaration,
     check_handler,
+    explain_mismatch,
     get_signature,
     schedulable_tasks,
+    several,
     workflows,
 )
-from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
+from django_durable.tasks.arguments import keeps_types
+from django_durable.tasks.attempts import TaskContext, build_context
+from django_durable.tasks.contract import AnyTask, AnyTaskContext, GenericTask, TaskResult, task_backends
+from django_durable.tasks.results import create_local_result, mark_started
 
 if TYPE_CHECKING:
     from django_durable.decorators import Handler
@@ -48,10 +53,19 @@ TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | floa
 
 KEYS = ("limit_key", "partition_key", "unique")
 ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
-OWN_OPTIONS = ("max_attempts", "backoff", "retry_on", "expires_in", "on_duplicate", *ISOLATION, *KEYS)
+RETRIES = ("interval", "backoff", "max_interval", "retry_on")
+OWN_OPTIONS = ("max_attempts", *RETRIES, "expires_in", "on_duplicate", *ISOLATION, *KEYS)
 DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
-CELERY_OPTIONS = {"bind": "takes_context", "countdown": "run_after", "eta": "run_after"}
+CELERY_OPTIONS = {
+    "bind": "takes_context",
+    "countdown": "run_after",
+    "eta": "run_after",
+    "retry_backoff": "interval",
+    "retry_backoff_max": "max_interval",
+}
+LONGEST_DEFAULT_DELAY = timedelta(hours=1)
+INTERNAL_FIELDS = ("func", "declared_name", "keeps_types")
 
 
 class TaskOptions(TypedDict, total=False):
@@ -70,10 +84,14 @@ class TaskOptions(TypedDict, total=False):
 
 
 class DecoratorOptions(TaskOptions, total=False):
+    name: str | None
+    aliases: Iterable[str]
+    interval: timedelta | float | None
     backoff: float | TaskBackOff | None
+    max_interval: timedelta | float | None
     retry_on: RetryOn | None
-    priority: int
-    queue_name: str
+    priority: int | None
+    queue_name: str | None
     schedulable: bool
     on_failure: Handler | None
 
@@ -89,7 +107,8 @@ class ScheduledTask:
     """A task with its schedule's arguments. Lookups are lazy, because its module may still be loading."""
 
     def __init__(self, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-        self.name = self.origin = task.module_path
+        self.name = get_run_name(task)
+        self.origin = task.module_path
         self.function = task.func
         self._task = task
         self._call = list(args), kwargs
@@ -119,8 +138,13 @@ class ScheduledTask:
 class TaskFields(GenericTask[P, R]):
     """The fields of DurableTask. They are separate because a frozen dataclass can't define __setattr__()."""
 
+    declared_name: str | None = None  # the option `name`; Django's attribute of that name is the function's
+    aliases: tuple[str, ...] = ()
+    keeps_types: bool = False  # true for the tasks of this package's decorator, but not for those of Django's
     max_attempts: int | None = None
+    interval: timedelta | float | None = None
     backoff: float | TaskBackOff | None = None
+    max_interval: timedelta | float | None = None
     retry_on: RetryOn | None = None
     expires_in: timedelta | float | None = None
     isolated: bool | None = None
@@ -143,8 +167,9 @@ class DurableTask(TaskFields[P, R]):
     An `isolated` task runs in a separate process, which is killed when an attempt exceeds `timeout` or the
     task is cancelled. At `soft_timeout`, SoftTimeout is raised inside it. `max_memory` is in megabytes.
 
-    `backoff` is either a factor or a callable. The callable takes (exception, task_result) and returns the
-    seconds until the next attempt, or None to stop retrying.
+    The delay between attempts starts at `interval` and grows by the factor `backoff`, up to `max_interval`.
+    `backoff` can also be a callable, which takes (exception, task_result) and returns the seconds until the
+    next attempt, or None to stop retrying.
 
     Keys are strings that can contain argument names in braces, as in "account:{account_id}". With
     `unique=True`, the key consists of the task and all of its arguments. A duplicate returns the existing
@@ -159,8 +184,14 @@ class DurableTask(TaskFields[P, R]):
 
     def __post_init__(self) -> None:
         AnyTask.__post_init__(self)
+        workflows.add_task_names(get_chosen_names(self), self.module_path)
         if self.schedulable:
             schedulable_tasks.add(self.module_path)
+
+    @property
+    def run_name(self) -> str:
+        """The name of the task's runs: the `name` that it was declared with, or else its dotted path."""
+        return self.module_path if self.declared_name is None else self.declared_name
 
     def as_scheduled(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> ScheduledTask:
         """Prepare the task for a schedule. Raise TypeError if it does not accept the arguments."""
@@ -180,6 +211,13 @@ class DurableTask(TaskFields[P, R]):
                 f"or {self.name}.call() to run it here."
             )
 
+        def call(self, /, *args: Any, **kwargs: Any) -> Any:
+            """Call the function here. If it takes a context and none is passed, it gets a new one."""
+            return AnyTask.call(self, *_supply_context(self, args, kwargs), *args, **kwargs)
+
+        async def acall(self, /, *args: Any, **kwargs: Any) -> Any:
+            return await AnyTask.acall(self, *_supply_context(self, args, kwargs), *args, **kwargs)
+
         def __getattr__(self, name: str) -> NoReturn:
             hint = f". Use {CELERY_METHODS[name]} instead." if name in CELERY_METHODS else ""
             raise AttributeError(f"{type(self).__name__!r} object has no attribute {name!r}{hint}")
@@ -195,12 +233,41 @@ class DurableTask(TaskFields[P, R]):
             object.__delattr__(self, name)
 
 
+def get_run_name(task: AnyTask) -> str:
+    return task.run_name if isinstance(task, DurableTask) else task.module_path
+
+
+def get_chosen_names(task: AnyTask) -> tuple[str, ...]:
+    """Return the name and the aliases that a task was declared with."""
+    if not isinstance(task, DurableTask):
+        return ()
+    aliases = several("aliases", task.aliases)
+    return aliases if task.declared_name is None else (task.declared_name, *aliases)
+
+
+def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[TaskContext, ...]:
+    """Return the context to put before the arguments of a direct call, unless the caller has passed one."""
+    if not (task.takes_context and keeps_types(task)) or "context" in kwargs:
+        return ()
+    if args and isinstance(args[0], AnyTaskContext):
+        return ()
+    if args and not explain_mismatch(task.func, len(args), tuple(kwargs)):
+        # Tests also pass a mock or None as the context.
+        is_stand_in = args[0] is None or hasattr(args[0], "attempt") or hasattr(args[0], "task_result")
+        if is_stand_in or explain_mismatch(task.func, len(args) + 1, tuple(kwargs)):
+            return ()
+    result = create_local_result(task, args, kwargs)
+    mark_started(result, worker_id="")
+    return build_context(task, result, max_attempts=1)
+
+
 def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -> None:
     """Raise TypeError for an option that the task class doesn't have."""
     known = [field.name for field in fields(task_class)]
     for name in names:
         if name not in known:
-            hint = suggestion(CELERY_OPTIONS.get(name, name), [each for each in known if each != "func"])
+            options = [each for each in known if each not in INTERNAL_FIELDS]
+            hint = suggestion(CELERY_OPTIONS.get(name, name), options)
             if name == "time_limit" and "isolated" in known:
                 hint += " To stop the task at that limit, also pass isolated=True."
             raise TypeError(f"{caller} has no option {name!r}{hint}")
@@ -209,7 +276,7 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
 def check_values(options: Mapping[str, Any]) -> None:
     """Raise InvalidOption if a task's options, or the defaults in the settings, have an invalid value."""
     Options().changed(**{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout")})
-    build_retry_policy(options.get("backoff"), options.get("retry_on"))
+    build_retry_policy(options)
     if options.get("on_duplicate") is not None:
         Options(on_duplicate=options["on_duplicate"])
     if options.get("isolated") is not None:
@@ -267,10 +334,22 @@ def check_options(task: AnyTask) -> None:
             raise InvalidOption(f"{name} must be a string, got {type(template).__name__}")
 
 
-def build_retry_policy(backoff: float | TaskBackOff | None, retry_on: RetryOn | None) -> RetryPolicy:
-    """Build a task's retry policy. If `backoff` is a callable, the caller must apply it."""
-    factor = 2.0 if backoff is None or callable(backoff) else backoff
-    return RetryPolicy(backoff=factor, retry_on=retry_on)
+def build_retry_policy(options: Mapping[str, Any]) -> RetryPolicy:
+    """Build a task's retry policy from its options. If `backoff` is a callable, the caller must apply it."""
+    given = {name: options[name] for name in RETRIES if options.get(name) is not None}
+    if callable(given.get("backoff")):
+        del given["backoff"]
+    if "interval" in given and "max_interval" not in given:  # The default must not be below the first delay.
+        given["max_interval"] = max(check_duration("interval", given["interval"]), LONGEST_DEFAULT_DELAY)
+    return RetryPolicy(**given)
+
+
+def check_call(task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> None:
+    """Raise TypeError for wrong arguments now, in the caller, rather than later in a worker."""
+    if hasattr(task.func, "__wrapped__"):  # A decorator may supply some of the arguments.
+        return
+    if mismatch := explain_mismatch(task.func, task.takes_context + len(args), tuple(kwargs)):
+        raise TypeError(f"task {get_run_name(task)!r} cannot be called with these arguments: {mismatch}")
 
 
 def bind_call(task: AnyTask, args: Iterable[Any], kwargs: Mapping[str, Any]) -> BoundArguments:
@@ -286,8 +365,8 @@ def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, An
 
 
 def build_deduplication_id(task: AnyTask, *call: Any) -> str:
-    """Build a deduplication id from the task's path and the call, hashing it if it is too long."""
-    text = json.dumps([task.module_path, *call], sort_keys=True, ensure_ascii=False)
+    """Build a deduplication id from the task's name and the call, hashing it if it is too long."""
+    text = _describe_call(task, call, ensure_ascii=False)
     return text if len(text.encode()) <= MAX_BYTES else sha256(text.encode()).hexdigest()
 
 
@@ -308,15 +387,26 @@ def hash_call(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
         call = {
             name: value for name, value in given if not _is_default(value, signature.parameters[name].default)
         }
-    return sha256(json.dumps([task.module_path, call], sort_keys=True).encode()).hexdigest()
+    return sha256(_describe_call(task, [call], ensure_ascii=True).encode()).hexdigest()
+
+
+def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> str:
+    """Return a string that is the same for equal calls of a task."""
+    name = get_run_name(task)
+    try:
+        return json.dumps([name, *call], sort_keys=True, ensure_ascii=ensure_ascii)
+    except TypeError:  # The arguments aren't JSON.
+        from django_durable.workflows.calls.enqueues import fingerprint_call  # This imports the models.
+
+        return json.dumps([name, fingerprint_call(name, None, (tuple(call), {}))], ensure_ascii=ensure_ascii)
 
 
 def _is_default(value: Any, default: Any) -> bool:
     """Compare as JSON, where 1 differs from True and from 1.0."""
     try:
         return json.dumps(value, sort_keys=True) == json.dumps(default, sort_keys=True)
-    except (TypeError, ValueError):  # The parameter has no default, or has one that no caller can pass.
-        return False
+    except (TypeError, ValueError):  # One of them isn't JSON, or the parameter has no default.
+        return type(value) is type(default) and (value == default) is True
 
 
 class TaskDecorator(Protocol):
@@ -360,14 +450,23 @@ def task(
     *, backend: str = ..., takes_context: Literal[True], **options: Unpack[DecoratorOptions]
 ) -> ContextTaskDecorator: ...
 def task(function: Callable[..., Any] | None = None, /, *, backend: str = "default", **options: Any) -> Any:
-    """Declare a module-level function as a task. The decorator works with or without parentheses."""
+    """Declare a module-level function as a task. The decorator works with or without parentheses.
+
+    Unlike with Django's decorator, the arguments and the result can have any type that a workflow's can.
+    `name` replaces the dotted path as the name of the task's runs, and `aliases` are its former names.
+    """
     if "run_after" in options:
         raise TypeError("run_after applies to a single call. Use my_task.using(run_after=...).enqueue().")
 
     def declare(function: Callable[..., Any]) -> AnyTask:
         task_backend = task_backends[backend]
         caller = f"@task with the {type(task_backend).__name__} of TASKS[{backend!r}]"
-        _check_names(caller, options, task_backend.task_class)
-        return task_backend.task_class(func=function, backend=backend, **{**DEFAULTS, **options})
+        task_class = task_backend.task_class
+        given = {key: value for key, value in options.items() if value is not None or key not in DEFAULTS}
+        if issubclass(task_class, DurableTask):
+            aliases = several("aliases", given.pop("aliases", ()))
+            given |= {"declared_name": given.pop("name", None), "aliases": aliases, "keeps_types": True}
+        _check_names(caller, given, task_class)
+        return task_class(func=function, backend=backend, **(DEFAULTS | given))
 
     return declare if function is None else declare(function)

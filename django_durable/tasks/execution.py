@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import asyncio
 import logging
 import sys
 import time
@@ -11,7 +10,6 @@ from contextlib import AbstractContextManager, contextmanager, nullcontext
 from dataclasses import dataclass
 from functools import partial
 from inspect import iscoroutinefunction
-from traceback import format_exception
 from typing import Any
 
 from asgiref.sync import sync_to_async
@@ -23,34 +21,40 @@ from django_durable.core.options import Options
 from django_durable.core.retry import LONGEST_INTERVAL, RetryPolicy
 from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import routing
-from django_durable.database.retry import is_outage
-from django_durable.exceptions import ControlFlow
+from django_durable.database.retry import retry_on_outage
+from django_durable.exceptions import ArgumentMismatch
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.payloads.errors import RECORDED_TRACEBACK
 from django_durable.payloads.imports import ImportRefused
+from django_durable.registry import workflows
 from django_durable.runs.headers import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
+from django_durable.tasks.arguments import normalize_result
+from django_durable.tasks.attempts import Retry, build_context
+from django_durable.tasks.backend import DurableBackend
 from django_durable.tasks.contract import (
     AnyTask,
-    TaskContext,
-    TaskError,
     TaskResult,
     TaskResultStatus,
     log_task_finished,
-    normalize_json,
     task_backends,
     task_finished,
     task_started,
 )
 from django_durable.tasks.declaration import (
+    RETRIES,
     ScheduledTask,
+    TaskBackOff,
     bind_call,
     build_retry_policy,
+    check_call,
+    get_chosen_names,
     get_handler,
     get_limits,
+    get_run_name,
 )
+from django_durable.tasks.results import describe_error, update_result
 from django_durable.tasks.storage import (
     TaskNotFound,
     build_first_result,
@@ -71,13 +75,16 @@ from django_durable.workflows.runtime.driver import drive, is_eager
 from django_durable.workflows.steps.isolated import call_in_process
 from django_durable.workflows.steps.process import Target, convert_soft_timeout
 
-DELAY = "_django_durable_delay"  # the attribute of an error that holds the seconds until the next attempt
 STEP_NOT_RECORDED = (
     "Task %s is isolated, so its step %r is not recorded and will run again if the task is retried. "
     "To record steps, declare the task with isolated=False."
 )
 
 logger = logging.getLogger("django_durable.tasks")
+
+
+class UnstorableResult(Exception):
+    """Why a task's return value can't be stored. The task isn't retried, because its work is already done."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -94,12 +101,24 @@ class TaskDeclaration(BaseTaskDeclaration):
         bound.apply_defaults()
         return dict(list(bound.arguments.items())[self.task.takes_context :])
 
+    def get_retry_delay(self, run: Run, error: BaseException) -> float | None:
+        failures = run.attempt + 1
+        if failures >= run.max_attempts or isinstance(error.__cause__, UnstorableResult):
+            return None
+        if isinstance(error, Retry) and error.after is not None:
+            return error.after
+        options = _get_retry_options(self.task, run)
+        policy, backoff = build_retry_policy(options), options.get("backoff")
+        if not (isinstance(error, Retry) or policy.allows(error)):
+            return None
+        return _call_backoff(backoff, run, error) if callable(backoff) else policy.delay(failures, error)
+
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
         return isinstance(outcome, Completed) and compat.is_only_receiver(task_finished, log_task_finished)
 
     def log_finished(self, run: Run) -> None:
         result = build_first_result(run, [], {})  # The log line uses only the id, path and status.
-        object.__setattr__(result, "status", TaskResultStatus.SUCCESSFUL)
+        update_result(result, status=TaskResultStatus.SUCCESSFUL)
         task_finished.send_robust(None, task_result=result)
 
     def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
@@ -118,22 +137,33 @@ class TaskDeclaration(BaseTaskDeclaration):
                 _send(task_finished, result)
 
 
-class TaskRetries(RetryPolicy):
-    """A retry policy that returns the decision that `TaskAttempt._get_retry_delay()` has already made.
+def _get_retry_options(task: AnyTask, run: Run) -> dict[str, Any]:
+    """Return the task's options for retries, with the defaults of the backend that it was enqueued on."""
+    backend = build_first_result(run, [], {}).task.get_backend()
+    return (
+        {name: backend.option(task, name) for name in RETRIES} if isinstance(backend, DurableBackend) else {}
+    )
 
-    The decision is made when the error is caught, because the TaskResult is available at that point.
-    """
 
-    def allows(self, error: BaseException) -> bool:
-        return DELAY in vars(error)
-
-    def delay(self, attempt: int, error: BaseException | None = None, random: Any = None) -> float:
-        return float(vars(error).pop(DELAY))
+def _call_backoff(backoff: TaskBackOff, run: Run, error: BaseException) -> float | None:
+    """Return the delay that a task's `backoff` function chooses, or None if it ends the retries."""
+    result = retry_on_outage(partial(_read_result, run), routing.current())
+    result.errors.append(describe_error(error))
+    try:
+        with restored(run.headers, run.id):
+            chosen = backoff(error, result)
+    except Exception as failure:
+        error.add_note(f"not retried, because backoff raised {failure!r}")
+        return None
+    if chosen is None:
+        return None
+    return RetryPolicy(backoff=lambda *_: chosen, max_interval=LONGEST_INTERVAL).delay(run.attempt + 1, error)
 
 
 def find_task(name: str) -> TaskDeclaration | None:
-    """Import the task at this dotted path and return its declaration, or None if there is no such task."""
-    if "." not in name or name.partition(".")[0] in sys.stdlib_module_names:
+    """Import the task with this name and return its declaration, or None if there is no such task."""
+    path = workflows.get_task_path(name)
+    if "." not in path or path.partition(".")[0] in sys.stdlib_module_names:
         return None
     try:
         task = import_task(name)
@@ -150,13 +180,14 @@ def find_task(name: str) -> TaskDeclaration | None:
 
 def declare_task(task: AnyTask) -> TaskDeclaration:
     body = _wrap_async(task) if iscoroutinefunction(task.func) else _wrap(task)
-    path = task.module_path
+    name, path = get_run_name(task), task.module_path
     return TaskDeclaration(
-        name=path,
+        name=name,
+        aliases=tuple(each for each in (*get_chosen_names(task), path) if each != name),
         function=body,
         origin=path,
         options=Options(),
-        retries=TaskRetries(),
+        retries=RetryPolicy(),
         schedulable=getattr(task, "schedulable", False),
         on_failure=get_handler(task),
         headers=build_headers(task),
@@ -167,16 +198,12 @@ def declare_task(task: AnyTask) -> TaskDeclaration:
 def _wrap(task: AnyTask) -> Callable[..., Any]:
     def body(*args: Any, **kwargs: Any) -> Any:
         attempt = TaskAttempt.begin(args, kwargs)
-        try:
-            with attempt.enter_step():
-                if attempt.target is None:
-                    value = _call(task, attempt.result, args, kwargs)
-                else:
-                    value = _call_isolated(attempt.context, attempt.target, args, kwargs)
-        except BaseException as error:
-            attempt.handle_error(error)
-            raise
-        return _unwrap(value)
+        with attempt.enter_step():
+            if attempt.target is None:
+                value = _call(task, attempt.run, attempt.result, args, kwargs)
+            else:
+                value = _call_isolated(attempt.context, attempt.target, args, kwargs)
+        return _unwrap(task, value)
 
     return body
 
@@ -186,20 +213,12 @@ def _wrap_async(task: AnyTask) -> Callable[..., Any]:
 
     async def body(*args: Any, **kwargs: Any) -> Any:
         attempt = await sync_to_async(TaskAttempt.begin)(args, kwargs)
-        try:
-            with attempt.enter_step():
-                if attempt.target is None:
-                    value = await _acall(task, attempt.result, args, kwargs)
-                else:
-                    value = await call_in_process(attempt.target, args, kwargs)
-        except asyncio.CancelledError:
-            raise
-        except BaseException as error:
-            traceback = error.__traceback__  # sync_to_async() adds its own frame to the current exception.
-            await sync_to_async(attempt.handle_error)(error)
-            error.__traceback__ = traceback
-            raise
-        return _unwrap(value)
+        with attempt.enter_step():
+            if attempt.target is None:
+                value = await _acall(task, attempt.run, attempt.result, args, kwargs)
+            else:
+                value = await call_in_process(attempt.target, args, kwargs)
+        return _unwrap(task, value)
 
     return body
 
@@ -224,34 +243,31 @@ def _call_isolated(
     return value
 
 
-def _call(task: AnyTask, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    return _normalize(task, task.func(*_build_context(task, result), *args, **kwargs))
+def _call(
+    task: AnyTask, run: Run, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> Any:
+    return _normalize(task, task.func(*build_context(task, result, run.max_attempts), *args, **kwargs))
 
 
 async def _acall(
-    task: AnyTask, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
+    task: AnyTask, run: Run, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
-    return _normalize(task, await task.func(*_build_context(task, result), *args, **kwargs))
-
-
-def _build_context(task: AnyTask, result: TaskResult[..., Any]) -> tuple[TaskContext[..., Any], ...]:
-    return (TaskContext(task_result=result),) if task.takes_context else ()
+    return _normalize(task, await task.func(*build_context(task, result, run.max_attempts), *args, **kwargs))
 
 
 def _normalize(task: AnyTask, value: Any) -> Any:
-    """Return the value in its stored form, or a TypeError for `_unwrap()` if it can't be serialized.
-
-    Raising the error here would lead to a retry, although the task's work is already done.
-    """
+    """Return the value in its stored form, or an UnstorableResult, which can leave an isolated process."""
     try:
-        return normalize_json(value)
-    except (TypeError, ValueError, RecursionError) as error:
-        return TypeError(f"The return value of task {task.module_path} is not JSON serializable: {error}")
+        return normalize_result(task, value)
+    except (TypeError, ValueError) as error:
+        return UnstorableResult(str(error))
 
 
-def _unwrap(value: Any) -> Any:
-    if isinstance(value, TypeError):
-        raise value
+def _unwrap(task: AnyTask, value: Any) -> Any:
+    if isinstance(value, UnstorableResult):
+        raise TypeError(
+            f"The return value of task {task.module_path} is not JSON serializable: {value}"
+        ) from value
     return value
 
 
@@ -262,16 +278,20 @@ def _load_result(
     context = enclosing_workflow()
     assert context is not None, "a task's body is called by a worker"
     if context.run.attempt:  # Earlier attempts are stored in the run's row.
-        return context, build_result(WorkflowStatus.objects.using(routing.current()).get(pk=context.run.id))
+        return context, _read_result(context.run)
     return context, build_first_result(context.run, list(args), kwargs)
+
+
+def _read_result(run: Run) -> TaskResult[..., Any]:
+    return build_result(WorkflowStatus.objects.using(routing.current()).get(pk=run.id))
 
 
 def bind_task(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
     """Prepare the call of an isolated task. This runs in the task's process."""
-    _, result = _load_result(args, kwargs)
+    context, result = _load_result(args, kwargs)
     around_steps.append(partial(_warn_about_step, result.task.module_path, set()))
     call = _acall if iscoroutinefunction(result.task.func) else _call
-    return partial(call, result.task, result, args, kwargs)
+    return partial(call, result.task, context.run, result, args, kwargs)
 
 
 def _warn_about_step(name: str, warned: set[str], step: StepContext) -> AbstractContextManager[None]:
@@ -282,14 +302,13 @@ def _warn_about_step(name: str, warned: set[str], step: StepContext) -> Abstract
 
 
 class TaskAttempt:
-    """One attempt of a task. It sends `task_started`, and decides whether to retry after an error."""
+    """One attempt of a task. It sends `task_started`, and decides whether the task gets a process."""
 
     def __init__(self, context: WorkflowContext, result: TaskResult[..., Any]) -> None:
         self.context = context
         self.run = context.run
         self.result = result
         self.task = result.task
-        self.backend = task_backends[result.backend]
         # A run that recorded calls before its task became isolated has to replay them in the worker.
         self.limits = None if context.history or context.is_dry_run else get_limits(self.task)
         self.target: Target | None = None
@@ -299,6 +318,11 @@ class TaskAttempt:
     @classmethod
     def begin(cls, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
         attempt = cls(*_load_result(args, kwargs))
+        if attempt.context.history:  # The arguments used to fit, so a deploy has changed the function.
+            try:
+                check_call(attempt.task, args, kwargs)
+            except TypeError as mismatch:
+                raise ArgumentMismatch(str(mismatch)) from None
         _send(task_started, attempt.result)
         return attempt
 
@@ -324,36 +348,6 @@ class TaskAttempt:
                 yield
         finally:
             step_here.reset(token)
-
-    def handle_error(self, error: BaseException) -> None:
-        """Decide whether the task is retried after this error, and mark the error for `TaskRetries`."""
-        if isinstance(error, ControlFlow) or is_outage(error, routing.current()):
-            return
-        path = f"{type(error).__module__}.{type(error).__qualname__}"
-        traceback = vars(error).get(RECORDED_TRACEBACK) or "".join(format_exception(error))
-        self.result.errors.append(TaskError(exception_class_path=path, traceback=traceback))
-        if (delay := self._get_retry_delay(error)) is not None:
-            vars(error)[DELAY] = delay
-
-    def _get_retry_delay(self, error: BaseException) -> float | None:
-        """Return the seconds until the next attempt, or None if there is none."""
-        failures = self.run.attempt + 1
-        if failures >= self.run.max_attempts:
-            return None
-        backoff, retry_on = (self._option(name) for name in ("backoff", "retry_on"))
-        policy = build_retry_policy(backoff, retry_on)
-        if not policy.allows(error):
-            return None
-        if not callable(backoff):
-            return policy.delay(failures, error)
-        custom = backoff(error, self.result)
-        if custom is None:
-            return None
-        return RetryPolicy(backoff=lambda *_: custom, max_interval=LONGEST_INTERVAL).delay(failures, error)
-
-    def _option(self, name: str) -> Any:
-        option = getattr(self.backend, "option", None)  # Other backends have no option() method.
-        return option(self.task, name) if option is not None else None
 
 
 def _send(signal: Signal, result: TaskResult[..., Any]) -> None:

@@ -20,10 +20,11 @@ from django_durable.models.workflow import CALL_HEADER
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import summary
 from django_durable.payloads.imports import find_stored
-from django_durable.registry import Call
+from django_durable.registry import Call, workflows
 from django_durable.runs.enqueue import EnqueueResult
 from django_durable.runs.headers import build_handler_headers
 from django_durable.runs.tasks import HEADER, find_task
+from django_durable.tasks.arguments import TaskCall
 from django_durable.tasks.contract import (
     AnyTask,
     BaseTaskBackend,
@@ -33,16 +34,22 @@ from django_durable.tasks.contract import (
     TaskResultStatus,
     task_enqueued,
 )
-from django_durable.tasks.declaration import get_handler, get_isolation_changes, get_limits, hash_call
+from django_durable.tasks.declaration import (
+    get_handler,
+    get_isolation_changes,
+    get_limits,
+    get_run_name,
+    hash_call,
+)
+from django_durable.tasks.results import create_result, update_result
 from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
 from django_durable.workflows.runtime.context import current
 
-JsonCall = tuple[list[Any], dict[str, Any]]
-
 ENQUEUE = "durable.enqueue_task"
 ISOLATION_FORMAT = 3  # Older workers would run an isolated task without its limits.
+TYPES_FORMAT = 4  # Older workers would fail a task whose arguments aren't JSON.
 UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
 
 STATUSES: Mapping[str, TaskResultStatus] = {
@@ -62,14 +69,16 @@ class TaskNotFound(ImportError):
 
 
 def begin_enqueue(
-    backend: BaseTaskBackend, task: AnyTask, call: JsonCall, options: Options, *, is_unique_call: bool
+    backend: BaseTaskBackend, task: AnyTask, call: TaskCall, options: Options, *, is_unique_call: bool
 ) -> Operation:
     """Enqueue a task, as a recorded step in a workflow body and directly anywhere else, even in a task.
 
     `is_unique_call` is true if the task's deduplication id is built from its arguments.
     """
-    name, (args, kwargs) = task.module_path, call
+    name, args, kwargs = get_run_name(task), call.args, call.kwargs
     headers = build_headers(task)
+    if not call.is_json:
+        headers["min_format"] = TYPES_FORMAT
     if is_unique_call:
         headers[CALL_HEADER] = hash_call(task, args, kwargs)
     extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
@@ -91,26 +100,15 @@ def begin_enqueue(
 
 
 def _announce(
-    backend: BaseTaskBackend, task: AnyTask, call: JsonCall, enqueued: EnqueueResult
+    backend: BaseTaskBackend, task: AnyTask, call: TaskCall, enqueued: EnqueueResult
 ) -> TaskResult[..., Any]:
     """Return the run's TaskResult, and send `task_enqueued` if the run is new."""
     if enqueued.created_at is None:
         with routing.DatabaseScope(routing.for_enqueue(task.queue_name)):
             return backend.get_result(enqueued.id)
-    args, kwargs = call
-    result = TaskResult(
-        task=task,
-        id=enqueued.id,
-        status=TaskResultStatus.READY,
-        enqueued_at=_match_use_tz(enqueued.created_at),
-        started_at=None,
-        finished_at=None,
-        last_attempted_at=None,
-        args=args,
-        kwargs=kwargs,
-        backend=backend.alias,
-        errors=[],
-        worker_ids=[],
+    created_at = _match_use_tz(enqueued.created_at)
+    result = create_result(
+        task, call.args, call.kwargs, id=enqueued.id, enqueued_at=created_at, backend=backend.alias
     )
     task_enqueued.send(type(backend), task_result=result)
     return result
@@ -133,40 +131,36 @@ def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
     failed = run.failed_attempts or []
     forgotten = max(run.attempt - (run.status == Status.ERROR) - len(failed), 0)
     starts = [datetime.fromisoformat(attempt["started_at"]) for attempt in failed]
-    result = TaskResult(
-        task=task,
+    result = create_result(
+        task,
+        args,
+        kwargs,
         id=run.id,
         status=STATUSES[run.status],
         enqueued_at=run.created_at,
         started_at=_match_use_tz(starts[0]) if starts else run.started_at,
         finished_at=run.completed_at,
         last_attempted_at=run.started_at or (_match_use_tz(starts[-1]) if starts else None),
-        args=list(args),
-        kwargs=kwargs,
-        backend=task.backend,
         errors=[_build_error(attempt["error"]) for attempt in failed] + _get_final_errors(run),
         worker_ids=[UNKNOWN_WORKER] * forgotten + list(_list_workers(run, failed)),
     )
     if run.status == Status.SUCCESS and run.output is not None:
-        object.__setattr__(result, "_return_value", serializer.decode(run.output, run.serialization))
+        update_result(result, _return_value=serializer.decode(run.output, run.serialization))
     return result
 
 
 def build_first_result(run: Run, args: list[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
     """Build the TaskResult of a run that was just claimed, without a query."""
     task = _rebuild_task(run.name, run.queue, -run.rank, run.headers)
-    return TaskResult(
-        task=task,
+    return create_result(
+        task,
+        args,
+        kwargs,
         id=run.id,
         status=TaskResultStatus.RUNNING,
         enqueued_at=_match_use_tz(run.created_at),
         started_at=_match_use_tz(run.started_at),
-        finished_at=None,
         last_attempted_at=_match_use_tz(run.started_at),
-        args=args,
-        kwargs=kwargs,
-        backend=task.backend,
-        errors=[],
         worker_ids=[UNKNOWN_WORKER if run.executor is None else str(run.executor)],
     )
 
@@ -190,8 +184,8 @@ def _list_workers(run: WorkflowStatus, failed: list[dict[str, Any]]) -> Iterator
 
 
 def import_task(name: str) -> AnyTask:
-    """Return the task at a stored dotted path. Raise ImportError if there is none."""
-    module_name, _, attribute = name.rpartition(".")
+    """Return the task that a stored name refers to. Raise ImportError if there is none."""
+    module_name, _, attribute = workflows.get_task_path(name).rpartition(".")
     found = find_stored(module_name, attribute)
     if not isinstance(found, Task):
         raise TaskNotFound(f"module {module_name!r} has no task {attribute!r}")

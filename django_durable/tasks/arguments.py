@@ -1,0 +1,96 @@
+"""Converts the arguments and the return value of a task to the form in which they are stored.
+
+Django's contract allows only JSON, and converts what is close to it: any sequence becomes a list, any mapping
+a dict, and bytes a string. A task of this package's decorator gets the same conversions. Values that Django
+would reject, such as UUIDs, are left to the serializer instead.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from typing import Any, NamedTuple
+
+from django_durable.exceptions import NotSerializable
+from django_durable.payloads import serializer
+from django_durable.payloads.values import MAX_VALUES, ROOT, SCALARS, TOO_MANY
+from django_durable.tasks.contract import AnyTask, normalize_json
+
+TOO_DEEP = "it is nested too deeply, or it contains itself"
+
+
+class TaskCall(NamedTuple):
+    """The arguments of one call. `is_json` is false if any of them has a type that Django would reject."""
+
+    args: list[Any]
+    kwargs: dict[str, Any]
+    is_json: bool
+
+
+def keeps_types(task: AnyTask) -> bool:
+    return bool(getattr(task, "keeps_types", False))
+
+
+def normalize_call(task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskCall:
+    normalizer = _Normalizer(task, f"the arguments of task {task.module_path!r}")
+    return TaskCall(normalizer.normalize(args), normalizer.normalize(kwargs), normalizer.is_json)
+
+
+def normalize_result(task: AnyTask, value: Any) -> Any:
+    """Convert a return value. Raise TypeError or ValueError if it can't be stored."""
+    normalizer = _Normalizer(task, "the result")
+    converted = normalizer.normalize(value)
+    if not normalizer.is_json and _has_default_serializer():
+        serializer.json_serializer.dumps(converted, "the result")
+    return converted
+
+
+def check_storable(call: TaskCall) -> None:
+    """Raise NotSerializable or PayloadTooLarge if the arguments can't be stored."""
+    if _has_default_serializer():
+        serializer.encode_call(tuple(call.args), call.kwargs)
+
+
+def _has_default_serializer() -> bool:
+    """Another serializer can't be used for a mere check, because it may block or write to a storage."""
+    return serializer.own() is serializer.json_serializer
+
+
+class _Normalizer:
+    """Converts each container only once, so that shared references can't expand to exhaust memory."""
+
+    def __init__(self, task: AnyTask, where: str) -> None:
+        self.keeps_types = keeps_types(task)
+        self.where = where
+        self.is_json = True
+        self._converted: dict[int, tuple[Any, Any]] = {}  # The original is kept so that its id isn't reused.
+
+    def normalize(self, value: Any) -> Any:
+        try:
+            return self._convert(value)
+        except RecursionError:
+            raise NotSerializable(self.where, ROOT, type(value).__name__, TOO_DEEP) from None
+
+    def _convert(self, value: Any) -> Any:
+        """Convert a value. This uses loops, because a comprehension would take a second frame per level."""
+        if type(value) in SCALARS:
+            return value
+        if id(value) in self._converted:
+            return self._converted[id(value)][1]
+        converted: Any
+        if isinstance(value, str | bytes | int | float):
+            converted = normalize_json(value)
+        elif not isinstance(value, Mapping | Sequence):
+            self.is_json = False
+            converted = value if self.keeps_types else normalize_json(value)
+        elif len(value) > MAX_VALUES:
+            raise NotSerializable(self.where, ROOT, type(value).__name__, TOO_MANY)
+        elif isinstance(value, Mapping):
+            converted = {}
+            for key, item in value.items():
+                converted[self._convert(key)] = self._convert(item)
+        else:
+            converted = []
+            for item in value:
+                converted.append(self._convert(item))
+        self._converted[id(value)] = value, converted
+        return converted

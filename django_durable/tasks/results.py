@@ -1,0 +1,48 @@
+"""Builds Django's TaskResult objects."""
+
+from __future__ import annotations
+
+from collections.abc import Sequence
+from traceback import format_exception
+from typing import Any
+from uuid import uuid4
+
+from django.utils import timezone
+
+from django_durable.payloads.errors import RECORDED_TRACEBACK
+from django_durable.tasks.contract import AnyTask, TaskError, TaskResult, TaskResultStatus
+
+TIMES = ("enqueued_at", "started_at", "finished_at", "last_attempted_at")
+
+
+def create_result(
+    task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any], **fields: Any
+) -> TaskResult[..., Any]:
+    """Create a result. By default, it is that of a task that hasn't started."""
+    defaults = {"status": TaskResultStatus.READY, "backend": task.backend, "errors": [], "worker_ids": []}
+    result = TaskResult(task=task, args=[], kwargs={}, **(dict.fromkeys(TIMES) | defaults | fields))
+    update_result(result, args=list(args), kwargs=kwargs)  # The constructor accepts only JSON.
+    return result
+
+
+def create_local_result(task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
+    """Create the result of a task that has no run, because it is only called or kept in this process."""
+    return create_result(task, args, kwargs, id=uuid4().hex, enqueued_at=timezone.now())
+
+
+def mark_started(result: TaskResult[..., Any], worker_id: str) -> None:
+    now = timezone.now()
+    update_result(result, status=TaskResultStatus.RUNNING, started_at=now, last_attempted_at=now)
+    result.worker_ids.append(worker_id)
+
+
+def update_result(result: TaskResult[..., Any], **fields: Any) -> None:
+    """Change the fields of a result, which is frozen, as Django's own backends do."""
+    for name, value in fields.items():
+        object.__setattr__(result, name, value)
+
+
+def describe_error(error: BaseException) -> TaskError:
+    path = f"{type(error).__module__}.{type(error).__qualname__}"
+    traceback = vars(error).get(RECORDED_TRACEBACK) or "".join(format_exception(error))
+    return TaskError(exception_class_path=path, traceback=traceback)
