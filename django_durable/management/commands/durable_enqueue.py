@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import re
+from collections.abc import Callable
 from datetime import timedelta
+from inspect import formatannotation
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
@@ -17,7 +20,7 @@ from django_durable.exceptions.messages import escape_controls_in_json
 from django_durable.management.arguments import parse_duration, parse_value
 from django_durable.management.base import DurableCommand
 from django_durable.management.details import format_failure
-from django_durable.registry import WorkflowDeclaration, workflows
+from django_durable.registry import WorkflowDeclaration, get_signature, workflows
 from django_durable.workflows.calls.handle import Handle
 
 OPTIONS = ("queue", "priority", "delay", "id")
@@ -34,7 +37,7 @@ class Command(DurableCommand):
             nargs="*",
             default=[],
             metavar="ARGUMENT",
-            help="NAME=VALUE, or one JSON object; a value that is not valid JSON is passed as a string",
+            help="NAME=VALUE, or one JSON object; a value is read as JSON, unless its parameter is a str",
         )
         parser.add_argument("--queue", help="queue to use instead of the declared one")
         parser.add_argument("--priority", type=int, help="higher priorities start first")
@@ -53,14 +56,11 @@ class Command(DurableCommand):
 
     def work(self, using: str, options: dict[str, Any]) -> None:
         given = {name: options[name] for name in OPTIONS if options[name] is not None}
-        target = _prepare_target(workflows.get(options["workflow"]), given)
-        for name, _equals, value in (text.partition("=") for text in options["arguments"]):
-            if value in PYTHON_CONSTANTS:
-                meant = f"{name}={PYTHON_CONSTANTS[value]}"
-                hint = f"{name}={value} passes the string {value!r}; did you mean {meant}?"
-                self.stderr.write(hint, self.style.WARNING)
+        declaration = workflows.get(options["workflow"])
+        target = _prepare_target(declaration, given)
+        arguments = self._parse_arguments(options["arguments"], _get_function(declaration))
         try:
-            added = target.enqueue(**_parse_arguments(options["arguments"]))
+            added = target.enqueue(**arguments)
         except TypeError as error:
             raise CommandError(str(error)) from None
         # Enqueueing a task returns a TaskResult instead of a Handle.
@@ -69,6 +69,24 @@ class Command(DurableCommand):
         if options["wait"] is not None:
             result = _wait_for_result(run, options["wait"])
             self.stdout.write(escape_controls_in_json(json.dumps(result, default=str, ensure_ascii=False)))
+
+    def _parse_arguments(self, texts: list[str], function: Callable[..., Any]) -> dict[str, Any]:
+        if len(texts) == 1 and isinstance(whole := parse_value(texts[0]), dict):
+            return whole
+        named = {}
+        for argument in texts:
+            name, equals, text = argument.partition("=")
+            if not (equals and name.isidentifier()):
+                raise CommandError(f"expected NAME=VALUE or a single JSON object, got {argument!r}")
+            value, types = parse_value(text), _list_annotated_types(function, name)
+            is_optional = "None" in types
+            if types - {"None"} == {"str"} and not (is_optional and text == "None"):
+                if not (isinstance(value, str) or (value is None and is_optional)):
+                    value = text
+            elif surprise := _find_surprise(name, text, value):
+                self.stderr.write(f"{argument} {surprise}", self.style.WARNING)
+            named[name] = value
+        return named
 
 
 def _wait_for_result(run: Handle, wait: timedelta | bool) -> Any:
@@ -93,16 +111,39 @@ def _prepare_target(declaration: WorkflowDeclaration, given: dict[str, Any]) -> 
     options = {names.get(name, name): value for name, value in given.items()}
     if "run_after" in options:
         options["run_after"] += timezone.now()
-    return import_string(declaration.name).using(**options)
+    return import_string(declaration.origin).using(**options)
 
 
-def _parse_arguments(texts: list[str]) -> dict[str, Any]:
-    if len(texts) == 1 and isinstance(whole := parse_value(texts[0]), dict):
-        return whole
-    named = {}
-    for text in texts:
-        name, equals, value = text.partition("=")
-        if not (equals and name.isidentifier()):
-            raise CommandError(f"expected NAME=VALUE or a single JSON object, got {text!r}")
-        named[name] = parse_value(value)
-    return named
+def _get_function(declaration: WorkflowDeclaration) -> Callable[..., Any]:
+    is_workflow = type(declaration) is WorkflowDeclaration
+    return declaration.function if is_workflow else import_string(declaration.origin).func
+
+
+def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
+    """Return the names of the types in a parameter's annotation, which isn't evaluated if it is a string."""
+    parameter = get_signature(function).parameters.get(name)
+    if parameter is None or parameter.annotation is parameter.empty:
+        return set()
+    text = (
+        parameter.annotation
+        if isinstance(parameter.annotation, str)
+        else formatannotation(parameter.annotation)
+    )
+    return set(re.findall(r"\w+", text.replace("Optional", "None"))) - {"typing", "Union"}
+
+
+def _find_surprise(name: str, text: str, value: Any) -> str | None:
+    """Return a warning if `text` was read as a value that the user probably didn't mean."""
+    if text in PYTHON_CONSTANTS:
+        return f"passes the string {text!r}; did you mean {name}={PYTHON_CONSTANTS[text]}?"
+    if value == text and text.lstrip().startswith(("[", "{", '"')):
+        return "is not valid JSON, so it is passed as a string"
+    if (type(value) in (int, float) and json.dumps(value) != text) or text in (
+        "NaN",
+        "Infinity",
+        "-Infinity",
+    ):
+        return f"passes the number {value}; for a string, write {name}='\"{text}\"'"
+    if value == text and re.fullmatch(r"[-+]?[0-9]*\.?[0-9]+", text):
+        return "is not a valid JSON number, so it is passed as a string"
+    return None
