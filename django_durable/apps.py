@@ -8,7 +8,7 @@ from django.apps import AppConfig
 from django.conf import settings
 from django.core.checks import CheckMessage, register
 from django.core.signals import setting_changed
-from django.db import connections
+from django.db import DatabaseError, connections
 from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy
 
@@ -22,12 +22,27 @@ def _check_modules(**_: Any) -> list[CheckMessage]:
     return []
 
 
-def _sync_schedules(**arguments: Any) -> None:
-    """Import all modules first, because a schedule that seems to be undeclared would be deleted."""
+def _sync_declarations(*, using: str, **arguments: Any) -> None:
+    """Write the declared queues and schedules after `migrate` or `flush`.
+
+    An alias that the settings don't name may be a replica. It is written to only by an explicit `migrate`,
+    which is what passes a plan, and only if it accepts writes.
+    """
+    from django_durable.database import routing
+    from django_durable.database.errors import ErrorKind, classify_error
+    from django_durable.models.sync import sync_queues
     from django_durable.schedules.sync import sync_after_migrate
 
-    discovery.import_all()
-    sync_after_migrate(**arguments)
+    may_be_replica = using not in routing.aliases()
+    if may_be_replica and "plan" not in arguments:
+        return
+    try:
+        sync_queues(using=using, **arguments)
+        discovery.import_all()  # A schedule that seems to be undeclared would be deleted.
+        sync_after_migrate(using=using, **arguments)
+    except DatabaseError as error:
+        if not (may_be_replica and classify_error(error) is ErrorKind.READ_ONLY):
+            raise
 
 
 def _find_task(name: str) -> Any:
@@ -82,5 +97,4 @@ class DurableConfig(AppConfig):
         _load_eager_mode()
         setting_changed.connect(_load_eager_mode, dispatch_uid="django_durable.eager")
         post_migrate.connect(_complete_schema, sender=self, dispatch_uid="django_durable.schema")
-        post_migrate.connect(sync.sync_queues, sender=self, dispatch_uid="django_durable.queues")
-        post_migrate.connect(_sync_schedules, sender=self, dispatch_uid="django_durable.schedules")
+        post_migrate.connect(_sync_declarations, sender=self, dispatch_uid="django_durable.declarations")

@@ -6,6 +6,8 @@ from datetime import timedelta
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
+from django.core.management.sql import emit_post_migrate_signal
+from django.db import connection, transaction
 
 from django_durable.checks import check_settings
 from django_durable.models import Queue
@@ -121,3 +123,19 @@ def test_a_wrong_declaration_is_refused_with_its_place_and_leaves_the_table_alon
     assert f"DURABLE['QUEUES'][{next(iter(queues))!r}]" in str(refused.value)
     assert [(fault.id, fault.msg) for fault in check_settings()] == [("durable.E003", str(refused.value))]
     assert Queue.objects.count() == 1
+
+
+def test_an_alias_that_the_settings_do_not_name_gets_queues_only_from_migrate(settings):
+    settings.DURABLE = {"DATABASE": "primary", "QUEUES": {"mail": {}}}
+    emit_post_migrate_signal(verbosity=0, interactive=False, db="default")  # as flush does
+    assert not Queue.objects.using("default").filter(name="mail").exists()
+    emit_post_migrate_signal(verbosity=0, interactive=False, db="default", plan=[])
+    assert Queue.objects.using("default").filter(name="mail").exists()
+
+
+def test_migrate_leaves_a_read_only_replica_alone(settings):
+    settings.DURABLE = {"DATABASE": "primary", "QUEUES": {"mail": {}}}
+    with transaction.atomic(), connection.cursor() as cursor:
+        cursor.execute("SET TRANSACTION READ ONLY")
+        emit_post_migrate_signal(verbosity=0, interactive=False, db="default", plan=[])
+        assert not Queue.objects.using("default").filter(name="mail").exists()
