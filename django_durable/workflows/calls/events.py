@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 import time
 from datetime import timedelta
 from typing import Any
@@ -28,7 +29,7 @@ from django_durable.workflows.calls.base import (
     write_unrecorded,
 )
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import DurableCall, Operation, at_once, converted, replayed
+from django_durable.workflows.replay.records import DurableCall, Operation, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current,
@@ -43,6 +44,13 @@ GET_EVENT_TIMER = "durable.get_event.timer"
 
 PROGRESS = "progress"  # the key of the event
 INTERVAL = 1.0  # minimum seconds between writes of a fraction, and between polls for cancellation
+TIMED_OUT_IN_TRANSACTION = (
+    "get_event() timed out inside a transaction while it waited for event %r of run %r. Workers don't see "
+    "the runs and messages of a transaction until it commits, so wait after the commit. With "
+    "ATOMIC_REQUESTS, use transaction.non_atomic_requests or a later request."
+)
+
+logger = logging.getLogger("django_durable.result")
 
 
 def set_event(key: str, value: Any) -> DurableCall:
@@ -87,12 +95,20 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
 
 
 def _get_outside(run: RunAddress, key: str, seconds: float) -> Operation:
-    def poll(_: Wait | None) -> Any:
-        rows = statements.fetch("select_event", {"workflow": run.id, "key": key}, find_database(*run))
-        return _decode(rows, Wait())
+    is_in_transaction = False
 
-    waiting = wait_for(None, poll, time.monotonic() + seconds)
-    return converted(waiting, lambda found: None if found is TIMED_OUT else found)
+    def poll(_: Wait | None) -> Any:
+        nonlocal is_in_transaction
+        using = find_database(*run)
+        is_in_transaction = connections[using].in_atomic_block
+        return _decode(statements.fetch("select_event", {"workflow": run.id, "key": key}, using), Wait())
+
+    found = yield from wait_for(None, poll, time.monotonic() + seconds)
+    if found is not TIMED_OUT:
+        return found
+    if seconds and is_in_transaction:
+        logger.warning(TIMED_OUT_IN_TRANSACTION, key, run.id, extra={"event": "event_in_transaction"})
+    return None
 
 
 def _get(

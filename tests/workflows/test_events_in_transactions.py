@@ -1,0 +1,24 @@
+"""get_event() inside the transaction that enqueued the run."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import get_event, set_event, workflow
+from django_durable.testing import drain
+
+pytestmark = pytest.mark.django_db
+
+
+def test_a_wait_that_times_out_says_why(caplog):
+    @workflow(name="checkout")
+    def checkout():
+        set_event("payment", 7)
+
+    run = checkout.enqueue()
+    assert get_event(run, "payment") is None
+    assert not caplog.messages
+    assert get_event(run, "payment", timeout=0.01) is None
+    drain()
+    assert get_event(run, "payment", timeout=0.01) == 7
+    assert len([message for message in caplog.messages if "inside a transaction" in message]) == 1
