@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, fields
+from datetime import timedelta
 from functools import lru_cache, partial
 from typing import Any
 
@@ -116,6 +117,7 @@ class Settings:
 
 
 KEYS = {f.name.upper(): f.name for f in fields(Settings)}
+DURATIONS = ("LEASE", "SUSPEND_AFTER", "POLL_INTERVAL", "FULL_DISCOVERY_INTERVAL")
 
 
 @lru_cache(maxsize=1)
@@ -128,7 +130,14 @@ def settings() -> Settings:
         if key not in KEYS:
             hint = suggestion(str(key).upper(), sorted(KEYS), "keys")
             raise ImproperlyConfigured(f"DURABLE has no key {key!r}{hint}")
-    return Settings(**{KEYS[key]: value for key, value in given.items()})
+    values = {KEYS[key]: _in_seconds(value) if key in DURATIONS else value for key, value in given.items()}
+    if isinstance(retention := values.get("retention"), Mapping):
+        values["retention"] = {status: _in_seconds(value) for status, value in retention.items()}
+    return Settings(**values)
+
+
+def _in_seconds(value: object) -> Any:
+    return value.total_seconds() if isinstance(value, timedelta) else value
 
 
 def is_eager_configured() -> bool:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from dataclasses import FrozenInstanceError, fields
+from datetime import timedelta
 
 import pytest
 from django.core.exceptions import ImproperlyConfigured
@@ -17,6 +18,11 @@ def test_the_setting_is_cached_until_it_changes(settings):
     assert durable() is durable()
     settings.DURABLE = {"LEASE": 90}
     assert durable().lease == 90
+
+
+def test_durations_may_be_timedeltas(settings):
+    settings.DURABLE = {"LEASE": timedelta(minutes=1), "RETENTION": {"SUCCESS": timedelta(days=1)}}
+    assert (durable().lease, durable().retention) == (60, {"SUCCESS": 86_400})
 
 
 def test_a_project_without_the_setting_gets_the_defaults(settings):

@@ -4,10 +4,9 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass, field, fields, replace
 from datetime import UTC, datetime, timedelta
-from itertools import count
 from typing import Any, Literal, get_args
 
 from django_durable.core.retry import MAX_ATTEMPTS
@@ -26,6 +25,7 @@ from django_durable.exceptions.messages import quoted, suggestion
 MAX_DEPTH = 100  # the deepest nesting of attributes
 # The maximum number of values in a run's attributes. A list that appears ten times counts ten times.
 MAX_VALUES = 100_000
+MAX_CHARACTERS = 128 * 1024 * 1024  # in their strings; no DURABLE["MAX_PAYLOAD"] allows more
 NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless the backslash is itself escaped
 # A datetime in this range can be read back in any session time zone, and LONGEST_DURATION can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
@@ -123,7 +123,7 @@ NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
 def _check_attributes(attributes: object) -> None:
     if not isinstance(attributes, Mapping):
         raise invalid("attributes", "a dict", attributes)
-    _check_attribute(attributes, count())
+    _check_attribute(attributes, _Totals())
     try:
         text = json.dumps(dict(attributes), allow_nan=False, ensure_ascii=False)
         text.encode("utf-8")
@@ -133,11 +133,26 @@ def _check_attributes(attributes: object) -> None:
         raise InvalidOption("attributes contain a NUL character, which PostgreSQL cannot store in JSON")
 
 
-def _check_attribute(value: object, counter: Iterator[int], levels: int = MAX_DEPTH) -> None:
-    if next(counter) > MAX_VALUES:
-        raise InvalidOption(
-            f"attributes must not contain more than {MAX_VALUES} values; pass large data as arguments"
-        )
+@dataclass(slots=True)
+class _Totals:
+    values: int = -1  # The dict of attributes itself doesn't count.
+    characters: int = 0
+
+    def add(self, value: object) -> None:
+        self.values += 1
+        if isinstance(value, str):
+            self.characters += len(value)
+        elif isinstance(value, Mapping):
+            self.characters += sum(len(key) for key in value if isinstance(key, str))
+        if self.values > MAX_VALUES or self.characters > MAX_CHARACTERS:
+            limit = f"{MAX_VALUES} values" if self.values > MAX_VALUES else f"{MAX_CHARACTERS} characters"
+            raise InvalidOption(
+                f"attributes must not contain more than {limit}; pass large data as arguments"
+            )
+
+
+def _check_attribute(value: object, totals: _Totals, levels: int = MAX_DEPTH) -> None:
+    totals.add(value)
     if isinstance(value, Mapping):
         if not all(isinstance(key, str) for key in value):
             raise InvalidOption(f"attributes must have only strings as keys, got {quoted(list(value))}")
@@ -146,4 +161,4 @@ def _check_attribute(value: object, counter: Iterator[int], levels: int = MAX_DE
         if levels == 0:
             raise InvalidOption(f"attributes must not be nested deeper than {MAX_DEPTH} levels")
         for part in value:
-            _check_attribute(part, counter, levels - 1)
+            _check_attribute(part, totals, levels - 1)

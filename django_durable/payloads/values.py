@@ -21,7 +21,7 @@ from typing import Any, NamedTuple
 from django.http import HttpRequest, HttpResponseBase
 from django.utils.datastructures import MultiValueDict
 
-from django_durable.exceptions import NotSerializable, PayloadTooLarge, PayloadUnreadable
+from django_durable.exceptions import MalformedPayload, NotSerializable, PayloadTooLarge, PayloadUnreadable
 from django_durable.payloads.classes import Record, type_name
 from django_durable.payloads.supported_types import (
     BIG_INT,
@@ -270,14 +270,14 @@ def from_object(written: dict[str, Any]) -> Any:
     if MARK not in written:
         return written
     if written.keys() != {MARK, DATA}:
-        raise PayloadUnreadable(f'an object with the key "{MARK}" must have exactly one other key, "{DATA}"')
+        raise MalformedPayload(f'an object with the key "{MARK}" must have exactly one other key, "{DATA}"')
     tag = written[MARK]
     codec = BY_TAG.get(tag) if isinstance(tag, str) else None
     if codec is None:
         raise PayloadUnreadable(f"no type is registered under the tag {tag!r}; is its app in INSTALLED_APPS?")
     if codec.stored_as and type(written[DATA]) not in codec.stored_as:
         expected, found = codec.stored_as[0].__name__, type_name(type(written[DATA]))
-        raise PayloadUnreadable(f"data under the tag {tag!r}: expected a {expected}, got {found}")
+        raise MalformedPayload(f"data under the tag {tag!r}: expected a {expected}, got {found}")
     try:
         return codec.load(written[DATA])
     except PayloadUnreadable:
@@ -371,9 +371,9 @@ def from_json(text: str) -> Any:
     except PayloadUnreadable:
         raise
     except RecursionError as error:
-        raise PayloadUnreadable("its JSON is nested too deeply") from error
+        raise MalformedPayload("its JSON is nested too deeply") from error
     except ValueError as error:
-        raise PayloadUnreadable(f"invalid JSON: {error}") from error
+        raise MalformedPayload(f"invalid JSON: {error}") from error
 
 
 def is_plain_text(text: str) -> bool:

@@ -7,6 +7,7 @@ import json
 import os
 import socket
 import sys
+import tracemalloc
 from collections import OrderedDict, defaultdict
 from contextlib import closing
 from datetime import datetime, timedelta, tzinfo
@@ -14,6 +15,7 @@ from decimal import Decimal
 from pathlib import Path
 
 import pytest
+from django.http import HttpRequest, HttpResponse, QueryDict
 from hypothesis import HealthCheck, example, given, settings
 
 from django_durable.exceptions import NotSerializable, PayloadTooLarge, PayloadUnreadable
@@ -372,3 +374,32 @@ def test_the_default_serializer_uses_a_default_name_for_an_unnamed_value():
     with pytest.raises(NotSerializable) as caught:
         json_serializer.dumps(object())
     assert caught.value.where == "value"
+
+
+@pytest.mark.parametrize(
+    ("value", "hint"),
+    [
+        (HttpRequest(), "request.user.pk"),
+        (HttpRequest().headers, "dict(value)"),
+        (QueryDict("a=1"), "value.dict()"),
+        (HttpResponse(), "value.content"),
+    ],
+)
+def test_the_hint_fits_the_objects_of_a_view(value, hint):
+    assert hint in refusal(value).hint
+
+
+@pytest.mark.parametrize("container", [list, tuple])
+@pytest.mark.parametrize(
+    "member",
+    ["x" * 10**6, b"x" * 10**6, 1 << 4 * 10**6, {"x" * 10**6: 1}],
+    ids=["str", "bytes", "int", "key"],
+)
+def test_references_to_a_large_value_are_refused_without_being_expanded(container, member):
+    tracemalloc.start()
+    try:
+        with pytest.raises(PayloadTooLarge, match="the result"):
+            write(container([member] * 2000))
+        assert tracemalloc.get_traced_memory()[1] < 50 * 10**6
+    finally:
+        tracemalloc.stop()
