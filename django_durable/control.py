@@ -32,7 +32,14 @@ from django_durable.runs.enqueue import attributes_text
 from django_durable.workflows import dry_run
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls.events import read_events
-from django_durable.workflows.calls.handle import Handle, RecordedStep, get_addresses, read_steps, to_list
+from django_durable.workflows.calls.handle import (
+    AnyRun,
+    Handle,
+    RecordedStep,
+    get_addresses,
+    read_steps,
+    to_list,
+)
 from django_durable.workflows.dry_run import Replay
 from django_durable.workflows.filters import Counts, Filters, count, find
 from django_durable.workflows.replay.records import at_once
@@ -43,7 +50,7 @@ __all__ = ["Cause", "Counts", "Filters", "QueueAtWork", "Reason", "RecordedStep"
 
 FILTERS = tuple(each.name for each in fields(Filters))
 T = TypeVar("T")
-Runs = str | Handle | Iterable[str | Handle]
+Runs = AnyRun | Iterable[AnyRun]
 
 
 def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
@@ -131,17 +138,17 @@ def queues() -> list[QueueAtWork]:
     return _read("queues()", queues_at_work)
 
 
-def steps(run: str | Handle) -> list[RecordedStep]:
+def steps(run: AnyRun) -> list[RecordedStep]:
     """Return a run's recorded steps in order, or an empty list if the run does not exist."""
     return _read_run("steps()", read_steps, run)
 
 
-def events(run: str | Handle) -> dict[str, Any]:
+def events(run: AnyRun) -> dict[str, Any]:
     """Return the events that a run has set, as a dict of values by key."""
     return _read_run("events()", read_events, run)
 
 
-def why_waiting(workflow_id: str | Handle) -> tuple[Reason, ...]:
+def why_waiting(workflow_id: AnyRun) -> tuple[Reason, ...]:
     """Return the reasons why a run is not executing, or an empty tuple if it is running or has ended.
 
     Reasons that require action come first. Use `str()` to get a reason's description. Raise WorkflowNotFound
@@ -188,14 +195,14 @@ def set_latest_version(name: str) -> None:
     return promoted  # None, or an awaitable for the async variant
 
 
-def replay(workflow_id: str | Handle) -> Replay:
+def replay(workflow_id: AnyRun) -> Replay:
     """Run the current code against the history of a run, without writing anything."""
     run = Handle(workflow_id)
     with routing.DatabaseScope(run.using):
         return dry_run.replay(run.id, run.using)
 
 
-def handle(workflow_id: str | Handle) -> Handle:
+def handle(workflow_id: AnyRun) -> Handle:
     """Return a handle for a run, without checking that the run exists."""
     return Handle(workflow_id)
 
@@ -211,7 +218,7 @@ def use_database(alias: str) -> AbstractContextManager[None]:
     return routing.DatabaseScope(alias, pinned=True)
 
 
-def _read_run(call: str, read: Callable[[str, str], T], given: str | Handle) -> T:
+def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
     run = Handle(given)
     return _read(call, lambda _: read(run.id, run.using))
 

@@ -182,9 +182,7 @@ LINE = {
     ),
     "update_follower": Wanted({**ENQUEUED, "id": IDS[0], "input": "{}", "was_locked": True}),
     "update_deduplication_id_freed": Wanted({"id": IDS[0], "key": "key"}, 200),
-    "update_start_time": Wanted(
-        {"ids": IDS, "delay": timedelta(1), "run_at": None, "sources": sources("postpone")}, 900, sorts=True
-    ),
+    "update_start_time": Wanted({"ids": IDS, "delay": timedelta(1), "run_at": None}, 900, sorts=True),
 }
 EXECUTION = {
     "update_outcomes": Wanted(ENDED, 900, sorts=True),
@@ -280,7 +278,7 @@ MAILBOX = {
 }
 CONTROL = {
     "select_unfinished_children": Wanted({"ids": IDS}, 200),
-    "update_cancelled": Wanted({"ids": IDS, "error": "{}", "sources": sources("cancel")}, 900, sorts=True),
+    "update_cancelled": Wanted({"ids": IDS, "error": "{}"}, 900, sorts=True),
     "update_activity": Wanted({"ids": IDS, "entries": ["{}"] * len(IDS)}, 900, sorts=True),
     "update_back_off_ended": Wanted({"ids": IDS}, 900, sorts=True),
     "update_enqueued_again": Wanted(
@@ -289,7 +287,6 @@ CONTROL = {
             "queue": None,
             "drops_failure": True,
             "of_parents": True,
-            "sources": sources("retry"),
         },
         900,
         sorts=True,
@@ -303,11 +300,12 @@ CONTROL = {
     "insert_forks": Wanted({"ids": IDS, "copies": COPIES, "app_version": None, "step": 3}, 2000, sorts=True),
     "update_places_freed": Wanted({"ids": IDS, "tokens": TOKENS}, 900, sorts=True),
     "update_delayed_until_free": Wanted({"ids": IDS}, 200),
-    "lock_ended_runs": Wanted({"ids": IDS, "sources": sources("delete")}, 200, sorts=True),
+    "lock_ended_runs": Wanted({"ids": IDS, "ended": sources("delete")}, 200, sorts=True),
+    "lock_runs": Wanted({"ids": IDS}, 200, sorts=True),
+    "select_run_facts": Wanted({"ids": IDS, "starts_over": True, "selection": "x"}, 600),
+    "update_to_stand_ins": Wanted({"ids": IDS}, 200),
     "delete_runs": Wanted({"ids": IDS}, 900),
-    "update_priority_or_attributes": Wanted(
-        {"ids": IDS, "priority": 3, "attributes": None, "sources": sources("reprioritise")}, 900, sorts=True
-    ),
+    "update_priority_or_attributes": Wanted({"ids": IDS, "priority": 3, "attributes": None}, 900, sorts=True),
 }
 MAINTENANCE = {
     "update_past_deadline": Wanted({"batch": 100, "error": "late", "refused": []}, 400),

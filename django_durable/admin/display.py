@@ -29,7 +29,7 @@ from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, Reason, format_time, has_timed_out
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, Tally
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Tally
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
@@ -145,6 +145,7 @@ LABELS = {
     RETRYING: gettext_lazy("Retrying"),
     TIMED_OUT: gettext_lazy("Timed out"),
     WITHOUT_CODE: gettext_lazy("Missing code"),
+    UNDO_FAILED: gettext_lazy("Unsuccessful undos"),
 }
 TONES: dict[str, str] = {
     Status.DELAYED: "wait",
@@ -158,6 +159,7 @@ TONES: dict[str, str] = {
     RETRYING: "warn",
     TIMED_OUT: "warn",
     WITHOUT_CODE: "bad",
+    UNDO_FAILED: "bad",
 }
 
 

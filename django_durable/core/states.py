@@ -1,6 +1,6 @@
 """The statuses of a run, and the transitions between them.
 
-`TRANSITIONS` is the source for the status guards in SQL, and for the tests that try every command in every
+`runs.refusals` checks commands against these tables, and the tests use them to try every command in every
 status.
 """
 
@@ -64,9 +64,17 @@ IN_PLACE: dict[str, frozenset[Status]] = {
     "delete": FINAL,
     "reprioritise": ACTIVE,
     "annotate": frozenset(Status),
+    "fork": frozenset(Status),
+    "again": frozenset(Status),
+    "retry_now": frozenset({Status.DELAYED, Status.WAITING}),
+    "start_now": frozenset({Status.DELAYED}),
 }
+
+SOURCES = {verb: statuses for verb, (statuses, _result) in TRANSITIONS.items()} | IN_PLACE
+# The admin does not resume a queued run, because that would only cost the run its position in the queue.
+SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 
 
 def sources(verb: str) -> list[str]:
-    """Return the statuses that `verb` may start from, as a sorted list for use as a SQL parameter."""
-    return sorted(IN_PLACE[verb] if verb in IN_PLACE else TRANSITIONS[verb][0])
+    """Return the statuses that `verb` may start from, as a sorted list."""
+    return sorted(SOURCES[verb])

@@ -17,22 +17,17 @@ from django.utils.dateparse import parse_datetime, parse_time
 
 from django_durable.core.durations import LARGEST_FIRST, looks_like_duration, read
 from django_durable.core.options import Options
-from django_durable.core.states import LABELS, Status, sources
+from django_durable.core.states import Status, sources
 from django_durable.database.statements import aware, is_storable
 from django_durable.diagnostics.reasons import format_error_type
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, has_status
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.registry import workflows
-from django_durable.workflows.filters import Filters, build_queryset
+from django_durable.workflows.filters import STATUSES, Filters, build_queryset
 
 BATCH = 500  # runs in one transaction
-STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
-    "retrying": RETRYING,
-    "timed-out": TIMED_OUT,
-}
 OTHER_STATUS_NAMES = {status.lower().replace("_", "-"): status for status in Status} | {
     "canceled": Status.CANCELLED,
     "parked": Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED,
@@ -179,9 +174,8 @@ def has_filters(options: dict[str, Any]) -> bool:
 
 def filter_runs(options: dict[str, Any], using: str) -> QuerySet[WorkflowStatus]:
     """Return the runs that match the ids and filters on the command line."""
-    given = {name: options[name] for name in (*TEXT_FILTERS, *TIME_FILTERS)}
+    given = {name: options[name] for name in ("status", *TEXT_FILTERS, *TIME_FILTERS)}
     runs = build_queryset(Filters(ids=options.get("ids") or None, **given), using)
-    runs = runs.filter(Q(*map(has_status, options["status"] or ()), _connector=Q.OR))
     if options["error"]:
         names = [format_error_type(name) for name in options["error"] if is_storable(name)]
         runs = runs.filter(In(ErrorCause("error"), names), status=Status.ERROR)

@@ -1,33 +1,33 @@
 """The commands that change runs: cancel, fork, delete, postpone, edit, resume, retry and rewind.
 
-Each command takes many ids and changes them in one statement. It skips runs that don't exist or whose status
-doesn't allow the change. It raises an exception for such a run only if that was the only id given.
+Each command takes many ids and changes them in one statement. It skips runs that don't exist or that
+`runs.refusals` rules out. It raises an exception for such a run only if that was the only id given.
 
 If a retry or a rewind drops the checkpoint of a child's failure, the child is retried from its own failed
 step, and so are its children. Cancelled and parked children are not, because a person should decide that.
-A trigger makes every restart skip a run whose steps are undone.
 """
 
 from __future__ import annotations
 
 import json
 import logging
+from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
 from datetime import timedelta
-from functools import partial
 from itertools import islice
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.db import IntegrityError
 
 from django_durable.core.options import Options
-from django_durable.core.states import LABELS, TRANSITIONS, Status, sources
+from django_durable.core.states import TRANSITIONS, Status, sources
 from django_durable.core.validators import LARGEST_INTEGER, check_identifier, check_integer
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import run_in_transaction
+from django_durable.database.statements import Rows
 from django_durable.exceptions import (
     Deduplicated,
     InvalidOption,
@@ -37,10 +37,10 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.exceptions.messages import excerpt, legible
-from django_durable.models.history import Undo
-from django_durable.models.transitions import announce, together
+from django_durable.models.transitions import announce
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import beside, describe, root_cause
+from django_durable.runs import refusals
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.enqueue import with_call_hash
 from django_durable.runs.ids import uuid7
@@ -58,10 +58,6 @@ DROPPED_STEPS = (
     "steps before the failure are not repeated. If the discarded steps undid an earlier one, the run "
     "continues without its effect. Use @step(undo=...) instead"
 )
-
-UNDONE = "its steps are or will be undone. To start over, fork it from step 1 after the undo succeeds"
-BEING_UNDONE = "its steps are being undone. Wait for the undo to end, or cancel it"
-COPIES_UNDO = "the copy would keep step %d, which has an undo. Fork the run from that step or an earlier one"
 
 logger = logging.getLogger("django_durable.outcomes")
 
@@ -102,52 +98,86 @@ def storable_ids(ids: Sequence[str]) -> list[str]:
     return [each for each in ids if statements.is_storable(each)]
 
 
-def change_status(
-    verb: str, ids: Sequence[str], params: Mapping[str, object], statement: str, *, using: str
+def lock_allowed(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> list[str]:
+    """Lock the runs, and return in the given order those to which `verb` may be applied."""
+    if verb == "delete":
+        rows = statements.fetch("lock_ended_runs", {"ids": storable_ids(ids), "ended": sources(verb)}, using)
+    else:
+        rows = statements.fetch("lock_runs", {"ids": storable_ids(ids)}, using)
+    found = refusals.find_refusals(verb, [each for (each,) in rows], using, from_step)
+    return [each for each in ids if each in found and found[each] is None]
+
+
+def require_allowed(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> list[str]:
+    """Work like `lock_allowed()`, but raise an exception if a single run is given and refused."""
+    allowed = lock_allowed(verb, ids, using, from_step)
+    if len(ids) == 1 and not allowed:
+        raise explain_refusal(verb, ids[0], using, from_step)
+    return allowed
+
+
+def explain_refusal(verb: str, workflow_id: str, using: str, from_step: int = 1) -> Exception:
+    run = next(refusals.read_facts([workflow_id], using, starts_over=verb in refusals.STARTING_OVER), None)
+    if run is None:
+        return WorkflowNotFound(workflow_id)
+    refusal = refusals.find_refusal(verb, run, from_step)
+    reason = refusals.explain(refusal, run) if refusal else "it has just changed. Try again"
+    return TransitionRefused(verb, workflow_id, run.status, reason)
+
+
+class Preview(NamedTuple):
+    """What a command would do to some runs now."""
+
+    allowed: list[str]
+    refused: Counter[refusals.Refusal]
+    descendants: int = 0  # how many other runs a cancel would reach
+    running: int = 0  # how many of the cancelled runs are executing, including descendants
+    undone: int = 0  # how many of them would be undone
+
+
+def preview(
+    verb: str, ids: Sequence[str], using: str, *, from_step: int = 1, cascade: bool = False
+) -> Preview:
+    """Find out what a command would do, without changing or locking anything."""
+    found = refusals.find_refusals(verb, ids, using, from_step)
+    allowed = [each for each in dict.fromkeys(ids) if each in found and found[each] is None]
+    refused = Counter(filter(None, found.values()))
+    if verb != "cancel":
+        return Preview(allowed, refused)
+    descendants = _find_descendants(ids, using).difference(allowed) if cascade else set()
+    running = undone = 0
+    for run in refusals.read_facts([*allowed, *descendants], using):
+        running += run.status == Status.PENDING
+        undone += run.has_undo
+    return Preview(allowed, refused, len(descendants), running, undone)
+
+
+def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, object], using: str) -> Rows:
+    """Apply a statement to runs that `lock_allowed()` has returned, and announce their transition."""
+    rows = statements.fetch(statement, {"ids": ids, **params}, using) if ids else []
+    if verb in TRANSITIONS:
+        announce(verb, [row[0] for row in rows], using)
+    return rows
+
+
+def _update(
+    verb: str, statement: str, ids: Sequence[str], params: Mapping[str, object], using: str
 ) -> list[str]:
-    return [row[0] for row in change_runs(verb, ids, params, statement, using=using)]
+    """Carry out a command that takes a single statement, and return the changed ids."""
+    rows = run_in_transaction(
+        lambda: _change(verb, statement, require_allowed(verb, ids, using), params, using), using
+    )
+    return [row[0] for row in rows]
 
 
 def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
     """Cancel the runs that have not ended, and wake their waiters. Call this in a transaction."""
-    rows = change_runs(
-        "cancel", ids, {"error": error}, "update_cancelled", using=using, raises_if_refused=False
-    )
+    rows = _change("cancel", "update_cancelled", lock_allowed("cancel", ids, using), {"error": error}, using)
     ended = [row[0] for row in rows]
     wake_waiters(ended, using)
     if ended:
         notify_workers(using)  # A waiting run may have held a slot of a limit.
     return ended
-
-
-def change_runs(
-    verb: str,
-    ids: Sequence[str],
-    params: Mapping[str, object],
-    statement: str,
-    *,
-    using: str,
-    raises_if_refused: bool = True,
-) -> list[tuple[Any, ...]]:
-    given = {"ids": storable_ids(ids), "sources": sources(verb), **params}
-    with together(using):
-        changed = statements.fetch(statement, given, using)
-        if verb in TRANSITIONS:
-            announce(verb, [row[0] for row in changed], using)
-    if raises_if_refused and len(ids) == 1 and not changed:
-        raise explain_refusal(verb, ids[0], using)
-    return changed
-
-
-def explain_refusal(verb: str, workflow_id: str, using: str) -> Exception:
-    rows = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
-    run = rows.only("status", "headers").first() if statements.is_storable(workflow_id) else None
-    if run is None:
-        return WorkflowNotFound(workflow_id)
-    if run.status in sources(verb) and is_undone(run):
-        return TransitionRefused(verb, workflow_id, run.status, BEING_UNDONE if verb == "delete" else UNDONE)
-    reason = f"its status is {LABELS[Status(run.status)].lower()} ({run.status})"
-    return TransitionRefused(verb, workflow_id, run.status, reason)
 
 
 def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
@@ -158,13 +188,6 @@ def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
     runs = WorkflowStatus.objects.using(run._state.db).defer("input", "output", "error")
     found = runs.filter(headers__follows=run.pk).in_bulk(ids)
     return [found[each] for each in ids if each in found]
-
-
-def is_undone(run: WorkflowStatus) -> bool:
-    """Return whether an undo of the run's steps has been enqueued. Such a run cannot be restarted."""
-    undo = run.headers.get("undo")
-    is_marked = isinstance(undo, dict) and undo.get("run") == run.pk
-    return is_marked and run.status in (Status.ERROR, Status.CANCELLED)
 
 
 def cancel(
@@ -201,8 +224,13 @@ def _find_descendants(ids: Sequence[str], using: str) -> set[str]:
 def _cancel(ids: Sequence[str], reason: str, using: str, own: str | None) -> list[str]:
     error = describe(WorkflowCancelled(ids[0] if len(ids) == 1 else "", reason))
     others = [each for each in ids if each != own]
-    changed = run_in_transaction(partial(end_runs, others, error, using), using)
-    send_finished_on_commit(changed, using)
+
+    def write() -> list[str]:
+        ended = end_runs(others, error, using)
+        send_finished_on_commit(ended, using)  # With autocommit off, Django allows this only in atomic().
+        return ended
+
+    changed = run_in_transaction(write, using)
     return changed if own is None or own not in ids else [*changed, own]
 
 
@@ -220,32 +248,36 @@ def fork(
     check_identifier("app version", app_version, optional=True)
     if new_id is not None and len(ids) != 1:
         raise InvalidOption("new_id can be used only when forking a single run")
-    storable = storable_ids(ids)
-    copies = [new_id or uuid7() for _ in storable]
-    given = {"ids": storable, "copies": copies, "app_version": app_version, "step": first}
-    originals = dict(zip(copies, storable, strict=True))
 
     def write() -> list[str]:
-        created = [copy for (copy,) in statements.fetch("insert_forks", given, using)]
+        allowed = require_allowed("fork", ids, using, first)
+        copies = [new_id or uuid7() for _ in allowed]
+        given = {"copies": copies, "app_version": app_version, "step": first}
+        created = [copy for (copy,) in _change("fork", "insert_forks", allowed, given, using)]
+        if new_id is not None and not created:
+            raise WorkflowIDInUse(new_id)
+        originals = dict(zip(copies, allowed, strict=True))
         record_activity(
             {originals[copy]: {"event": "fork", "run": copy, "step": from_step} for copy in created}, using
         )
         return created
 
     created = run_in_transaction(write, using)
-    if len(ids) == 1 and not created:
-        raise _explain_failed_fork(ids[0], first, new_id, using)
     notify_workers(using)
     return created
 
 
 def delete(ids: Sequence[str], *, using: str) -> list[str]:
-    """Delete ended runs and their related rows. Return the deleted ids."""
+    """Delete ended runs and their related rows. Return the deleted ids.
+
+    If the body of a cancelled run is still executing, a stand-in keeps its turn and its place in limits.
+    """
 
     def write() -> list[str]:
-        locked = change_status("delete", ids, {}, "lock_ended_runs", using=using)
-        statements.change("delete_runs", {"ids": locked}, using)
-        return locked
+        params = {"ids": list(dict.fromkeys(require_allowed("delete", ids, using)))}
+        statements.change("update_to_stand_ins", params, using)
+        statements.change("delete_runs", params, using)
+        return params["ids"]
 
     return run_in_transaction(write, using)
 
@@ -255,9 +287,7 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
     if options.delay is None and options.run_at is None:
         raise InvalidOption("pass either delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
-    changed = run_in_transaction(
-        lambda: change_status("postpone", ids, times, "update_start_time", using=using), using
-    )
+    changed = _update("postpone", "update_start_time", ids, times, using)
     if changed:
         notify_workers(using)
     return changed
@@ -265,34 +295,20 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
 
 def end_back_off(ids: Sequence[str], *, using: str) -> list[str]:
     """Make the next attempt of these runs, or of their failed steps, due now. Return the changed ids."""
-    params = {"ids": storable_ids(ids)}
-    rows = run_in_transaction(lambda: statements.fetch("update_back_off_ended", params, using), using)
-    if rows:
+    changed = _update("retry_now", "update_back_off_ended", ids, {}, using)
+    if changed:
         notify_workers(using)
-    return [workflow_id for (workflow_id,) in rows]
+    return changed
 
 
 def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:
     """Change the priority of unfinished runs, or the attributes of any run. `attributes` is JSON."""
     verb = "reprioritise" if priority is not None else "annotate"
     columns = {"priority": priority, "attributes": attributes}
-    changed = run_in_transaction(
-        lambda: change_status(verb, ids, columns, "update_priority_or_attributes", using=using), using
-    )
+    changed = _update(verb, "update_priority_or_attributes", ids, columns, using)
     if priority is not None and changed:
         notify_workers(using)
     return changed
-
-
-def _explain_failed_fork(original: str, from_step: int, new_id: str | None, using: str) -> Exception:
-    runs = WorkflowStatus.objects.using(using).only("status")
-    run = runs.filter(pk=original).first() if statements.is_storable(original) else None
-    if run is None:
-        return WorkflowNotFound(original)
-    if new_id is not None and runs.filter(pk=new_id).exists():
-        return WorkflowIDInUse(new_id)
-    kept = Undo.objects.using(using).filter(workflow=run, step__lt=from_step).order_by("step").first()
-    return TransitionRefused("fork", original, run.status, COPIES_UNDO % kept.step if kept else BEING_UNDONE)
 
 
 def read_origin(error: str | None) -> FailureOrigin | None:
@@ -342,15 +358,11 @@ def _build_params(origins: Origins) -> dict[str, object]:
 def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> Origins:
     if not children:
         return {}
-    params = {"ids": children, "queue": None, "of_parents": True, "sources": sources("retry")}
-    rows = statements.fetch("update_enqueued_again", params, using)
-    errors = _record_restarts("retry", rows, using)
-    retried = list(errors)
-    announce("retry", retried, using)
-    if delay is not None and rows:
-        later = {"ids": retried, "delay": delay, "run_at": None, "sources": sources("postpone")}
-        statements.fetch("update_start_time", later, using)
-        announce("postpone", retried, using)
+    params = {"ids": lock_allowed("retry", children, using), "queue": None, "of_parents": True}
+    errors = _record_restarts("retry", statements.fetch("update_enqueued_again", params, using), using)
+    announce("retry", errors, using)
+    if delay is not None:
+        _change("postpone", "update_start_time", list(errors), {"delay": delay, "run_at": None}, using)
     return {workflow_id: read_origin(error) for workflow_id, error in errors.items()}
 
 
@@ -408,19 +420,19 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
     first = check_step("to_step", to_step)
 
     def write() -> list[str]:
-        changed = list(_requeue("rewind", ids, None, using))
+        changed = list(_requeue("rewind", ids, None, using, first))
         reset_failed_steps(dict.fromkeys(changed, FailureOrigin((), first)), using, is_rewind=True)
         return changed
 
     return run_in_transaction(write, using)
 
 
-def _requeue(verb: str, ids: Sequence[str], queue: str | None, using: str) -> dict[str, str | None]:
+def _requeue(
+    verb: str, ids: Sequence[str], queue: str | None, using: str, from_step: int = 1
+) -> dict[str, str | None]:
     """Enqueue runs again. Return the changed ids, each with its previous error."""
-    params = {"queue": queue, "of_parents": False}
-    changed = _record_restarts(
-        verb, change_runs(verb, ids, params, "update_enqueued_again", using=using), using
-    )
+    allowed, params = require_allowed(verb, ids, using, from_step), {"queue": queue, "of_parents": False}
+    changed = _record_restarts(verb, _change(verb, "update_enqueued_again", allowed, params, using), using)
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
     notify_workers(using)
     return changed

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import dataclass
@@ -14,13 +15,15 @@ from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import TruncDay, TruncHour
 
 from django_durable.core.options import Options
-from django_durable.core.states import Status
+from django_durable.core.states import LABELS, Status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
+from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, has_status
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
-from django_durable.workflows.calls.handle import Handle, get_run_ids, to_list
+from django_durable.runs.refusals import STAND_IN
+from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
 
 HEAVY = ("input", "output", "error", "headers")
 TIME_GROUPS = {
@@ -32,11 +35,17 @@ GROUPS = (
     *("status", "queue", "name", "app_version", "partition_key", "limit_key", "priority", "executor_id"),
     *TIME_GROUPS,
 )
+# The names that the admin and the commands use for statuses, and for the labels that say more.
+STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
+    "retrying": RETRYING,
+    "timed-out": TIMED_OUT,
+    "undo-failed": UNDO_FAILED,
+}
 
 Counts = dict[Any, int]
 LARGEST_NUMBER = 10**18  # the largest offset or limit; well within PostgreSQL's range
 Strings = str | Collection[str] | None
-ChosenIds = str | Handle | Collection[str | Handle] | None
+ChosenIds = AnyRun | Collection[AnyRun] | None
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -74,7 +83,7 @@ class Filters:
     limit: int | None = 100
 
     def __post_init__(self) -> None:
-        for name in (*COLUMNS, "id_prefix"):
+        for name in (*COLUMNS, "status", "id_prefix"):
             object.__setattr__(self, name, _check_strings(name, getattr(self, name)))
         for name in (f"{event}_{side}" for event in TIMESTAMPS for side in ("after", "before")):
             if getattr(self, name) is not None:
@@ -87,9 +96,19 @@ class Filters:
         if self.limit is not None:
             check_integer("limit", self.limit, 0, LARGEST_NUMBER)
         Options(attributes=self.attributes or {})
-        for status in self.status or ():
-            if status not in set(Status):
-                raise InvalidOption(f"unknown status {status!r}; choose from {', '.join(sorted(Status))}")
+        if self.status is not None:
+            object.__setattr__(self, "status", tuple(map(parse_status, self.status)))
+
+
+def parse_status(name: str) -> str:
+    """Return the status or label that has this value or name, such as "ERROR", "failed" or "Timed out"."""
+    if name in set(Status):
+        return name
+    if (status := STATUSES.get(re.sub(r"[ _]", "-", name.strip().lower()))) is None:
+        raise InvalidOption(
+            f"unknown status {quoted(name)}; choose from {', '.join(STATUSES)}, or pass a Status"
+        )
+    return status
 
 
 def _check_strings(name: str, value: Any) -> tuple[str, ...] | None:
@@ -104,7 +123,6 @@ def _check_strings(name: str, value: Any) -> tuple[str, ...] | None:
 
 COLUMNS = {
     "ids": "pk",
-    "status": "status",
     "queue": "queue",
     "name": "name",
     "app_version": "app_version",
@@ -145,7 +163,7 @@ def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
 
 
 def build_queryset(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
-    runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
+    runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using).exclude(name=STAND_IN)
     for name, column in COLUMNS.items():
         value = getattr(filters, name)
         if value is not None:
@@ -154,6 +172,8 @@ def build_queryset(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
         after, before = getattr(filters, f"{name}_after"), getattr(filters, f"{name}_before")
         runs = runs.filter(**{f"{column}__gte": after}) if after is not None else runs
         runs = runs.filter(**{f"{column}__lt": before}) if before is not None else runs
+    if filters.status is not None:
+        runs = runs.filter(reduce(or_, map(has_status, filters.status), Q(pk__in=[])))
     if filters.id_prefix is not None:
         begins = [Q(pk__startswith=prefix) for prefix in _storable(filters.id_prefix)]
         runs = runs.filter(reduce(or_, begins)) if begins else runs.none()

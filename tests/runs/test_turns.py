@@ -123,18 +123,20 @@ def test_every_end_lets_the_next_run_start(how):
     claim_only(second)
 
 
-@pytest.mark.parametrize("stop", ["returns", "crashes", "is deleted"])
-def test_the_next_run_waits_for_the_body_of_a_cancelled_one(stop):
+@pytest.mark.parametrize("is_deleted", [False, True])
+@pytest.mark.parametrize("stop", ["returns", "crashes"])
+def test_the_next_run_waits_for_the_body_of_a_cancelled_one(stop, is_deleted):
     first, second = ordered.enqueue(), ordered.enqueue()
     running = claim_only(first)
+    executor = owner(running)
     first.cancel()
+    if is_deleted:
+        first.delete()
     assert claim() == []
     if stop == "returns":
         free_slot(running.fence)
-    elif stop == "crashes":
-        recover(owner(running))
     else:
-        control.delete(first)
+        recover(executor)
     claim_only(second)
 
 

@@ -60,7 +60,7 @@ from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
     Cause,
     describe_cancellation,
-    describe_crashes,
+    describe_quarantine,
     format_error_type,
 )
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses, list_failure_causes
@@ -401,7 +401,7 @@ class ListRows:
                     describe_cancellation(run, error if may_search_payloads(self.request) else None)
                 )
             case Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED:
-                return describe_crashes(run.claims, run.last_event)
+                return describe_quarantine(cause, run.claims, run.last_event)
         return ""
 
     def _format_arguments(self, workflow: str, stored: str, attributes: dict[str, Any]) -> str:

@@ -46,7 +46,8 @@ from django_durable.diagnostics.payloads import Payload, format_value, parse_fai
 from django_durable.diagnostics.reasons import (
     Cause,
     describe_cancellation,
-    describe_crashes,
+    describe_quarantine,
+    format_error_type,
     format_time,
     has_timed_out,
 )
@@ -57,7 +58,8 @@ from django_durable.payloads.errors import Failure
 from django_durable.payloads.model_references import SELECTION
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
-from django_durable.runs.commands import is_undone, list_follow_ups, read_origin
+from django_durable.runs.commands import list_follow_ups, read_origin
+from django_durable.runs.refusals import find_refusals
 from django_durable.workflows.calls.events import SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
@@ -278,7 +280,8 @@ class RunPage:
             message = self.error.failure(run.name).message if self.error and self.may_see_payloads else None
             return describe_cancellation(run, message)
         if run.status == PARKED:
-            return describe_crashes(run.claims, last.get("event"))
+            cause = self.error and format_error_type(self.error.failure(run.name).type)
+            return describe_quarantine(cause, run.claims, last.get("event"))
         if run.status in FINAL:
             return _("%(ago)s ago, at %(time)s") % {**words, "ago": length(history.now - history.end)}
         if history.is_worker_silent:
@@ -376,7 +379,7 @@ class RunPage:
         return buttons
 
     def _offers(self, name: str) -> bool:
-        if name in ("retry", "resume") and is_undone(self.run):
+        if name in ("retry", "resume") and find_refusals(name, [self.run.pk], self.using).get(self.run.pk):
             return False
         return COMMANDS[name].allows(self.run.status) and may(self.request, COMMANDS[name].permission)
 

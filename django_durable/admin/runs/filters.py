@@ -28,7 +28,15 @@ from django_durable.database import statements
 from django_durable.database.statements import LAST_LETTER
 from django_durable.diagnostics.payloads import list_parameters
 from django_durable.diagnostics.reasons import format_error_type, format_time
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, WITHOUT_CODE, IsRetryingStep, has_status
+from django_durable.diagnostics.stats import (
+    APPROVAL,
+    RETRYING,
+    TIMED_OUT,
+    UNDO_FAILED,
+    WITHOUT_CODE,
+    IsRetryingStep,
+    has_status,
+)
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
@@ -51,7 +59,6 @@ JSON_SCALAR = r"""("([^"\\]|\\.)*"|[^,"[{]+)"""
 KEYS = {"id", "tool", "arguments"}
 
 IN_FLIGHT = "in_flight"
-APPROVAL = "approval"
 STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
     **LABELS,
@@ -63,6 +70,7 @@ STATUSES_OF_LABELS = {
     RETRYING: {Status.DELAYED, Status.PENDING, Status.WAITING},
     TIMED_OUT: {Status.CANCELLED},
     WITHOUT_CODE: {Status.DELAYED},
+    UNDO_FAILED: {Status.ERROR, Status.CANCELLED, PARKED},
     APPROVAL: {Status.WAITING},
     IN_FLIGHT: {Status.PENDING, Status.WAITING},
 }
@@ -71,7 +79,8 @@ SPANS = {
     "day": (timedelta(days=1), gettext_lazy("in the last day")),
     "week": (timedelta(days=7), gettext_lazy("in the last week")),
 }
-BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED, TIMED_OUT})  # These have an index by end time.
+# These have an index by end time.
+BY_END = frozenset({Status.ERROR, Status.CANCELLED, PARKED, TIMED_OUT, UNDO_FAILED})
 END_FILTERS = ("ended", "ended_after", "ended_before")
 RANGE_FILTERS = ("ended_after", "ended_before", "created_after", "created_before")
 # These conditions match those of the partial indexes, so that each index can be used to find a queue's runs.

@@ -3,6 +3,7 @@
 -- The exception is a child that ended before its parent last continued as new, unless the new round has started it
 -- again or has its id in its arguments, messages or events. A payload that is not plain JSON may hide the id.
 -- A run is also kept while one of its follow-ups has not succeeded, or if it is quarantined and has steps to undo.
+-- An undo that has not succeeded is kept as long as its run, because only the undo shows that steps remain to be undone.
 -- The run of a StartBackfill is kept unless it succeeded, because RequireBackfill passes if it is missing.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   rides on   durable_settled, durable_workflow_status_pkey, durable_mailbox, durable_event_pkey,
@@ -16,6 +17,10 @@ WHERE w.completed_at IS NOT NULL AND w.status = %(status)s AND w.executor_id IS 
     AND w.completed_at < statement_timestamp() - make_interval(secs => extract(epoch FROM %(age)s::interval)::float8)
     AND NOT (w.headers ? 'follow_ups' AND (SELECT true {{follow_ups}} AND f.status <> 'SUCCESS' LIMIT 1) IS NOT NULL)
     AND NOT (w.headers ? 'undo' AND w.status = 'MAX_RECOVERY_ATTEMPTS_EXCEEDED')
+    AND (w.status = 'SUCCESS' OR w.name <> 'django_durable.undo' OR (
+        SELECT true FROM durable_workflow_status AS undone
+        WHERE undone.id = w.headers ->> 'follows' AND undone.headers -> 'follow_ups' ? w.id
+    ) IS NULL)
     AND (w.status = 'SUCCESS' OR NOT w.headers ? 'is_backfill')
     AND NOT EXISTS (
         SELECT FROM durable_workflow_status AS starter

@@ -1,8 +1,7 @@
 -- Enqueue copies of runs under new ids, and copy their history before a given step, all from one snapshot.
--- Branches that began before that step are copied too. A copy is skipped if its id is taken or the original is missing.
--- It is also skipped if it would keep a step that the original may undo, or while the original is being undone.
+-- Branches that began before that step are copied too. A copy is skipped if its id is taken.
 --   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_event_history_pkey,
---              durable_stream_entry_pkey, durable_undo_of_run
+--              durable_stream_entry_pkey
 --   locks      the rows it inserts
 --   returns    the id of each copy
 WITH given AS MATERIALIZED (
@@ -16,11 +15,6 @@ WITH given AS MATERIALIZED (
             {{no_parent_or_deadline}}
         FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS pair (original, copy, position)
         JOIN durable_workflow_status AS w ON w.id = pair.original
-        WHERE NOT {{is_being_undone}} AND (
-            SELECT true FROM durable_undo AS u
-            WHERE w.headers ? 'undo' AND u.workflow_id = w.id AND u.step < %(step)s
-            LIMIT 1
-        ) IS NULL
         ORDER BY pair.position
     )
     {{insert_new_runs}}

@@ -1,13 +1,11 @@
 -- Enqueue ended or queued runs at a new position, and reset their counters.
 --   rides on   durable_workflow_status_pkey
---   locks      FOR NO KEY UPDATE in id order
+--   locks      the rows, which the transaction has already locked
 --   returns    id of each run, and its previous error, status, started_at and completed_at
 WITH chosen AS MATERIALIZED (
     SELECT w.id, w.error, w.status, w.started_at, w.completed_at
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(%(ids)s::text[])
-    ORDER BY w.id
-    FOR NO KEY UPDATE
 ), place AS MATERIALIZED (
     SELECT ordered.*, nextval('durable_line_seq') AS seq
     FROM (
@@ -35,10 +33,7 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
         WHEN w.executor_id IS NULL THEN NULL
         WHEN coalesce(%(queue)s, w.queue) = w.queue THEN w.claim_seq
         ELSE nextval('durable_claim_seq')
-    END,
-    -- these runs have no token, but the row version in the snapshot may have one, and PostgreSQL checks constraints
-    -- on that version before it fetches the newest
-    claim_token = NULL
+    END
 FROM place
-WHERE w.id = place.id AND place.status = ANY(%(sources)s::text[])
+WHERE w.id = place.id
 RETURNING w.id, place.error, place.status, place.started_at, place.completed_at

@@ -1,23 +1,16 @@
--- Stop counting cancelled runs toward limits, now that their bodies have ended.
+-- Stop counting cancelled runs toward limits, now that their bodies have ended. A deleted run has left a stand-in.
 --   rides on   durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order
 --   returns    id, token of each run that still counts because another transaction has locked its row
-WITH given AS MATERIALIZED (
-    SELECT * FROM unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS given (id, token)
-), held AS MATERIALIZED (
+WITH counted AS MATERIALIZED (
+    SELECT given.id, given.token, w.id AS row_id
+    FROM unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS given (id, token)
+    JOIN durable_workflow_status AS w ON w.id IN (given.id, {{stand_in_id given}}) AND w.cancelled_claim = given.token
+), stopped AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
-    WHERE w.id = ANY(%(ids)s::text[])
+    JOIN counted ON counted.row_id = w.id AND counted.token = w.cancelled_claim
     ORDER BY w.id
-    FOR NO KEY UPDATE SKIP LOCKED
-), freed AS (
-    UPDATE durable_workflow_status AS w
-    SET {{freed_columns}}
-    FROM held JOIN given USING (id)
-    WHERE w.id = held.id AND w.cancelled_claim = given.token
-    RETURNING w.id
-)
-SELECT given.id, given.token
-FROM given
-JOIN durable_workflow_status AS w ON w.id = given.id AND w.cancelled_claim = given.token
-WHERE w.id NOT IN (SELECT freed.id FROM freed)
+    FOR NO KEY UPDATE OF w SKIP LOCKED
+), {{free_places}}
+SELECT counted.id, counted.token FROM counted WHERE counted.row_id NOT IN (SELECT stopped.id FROM stopped)

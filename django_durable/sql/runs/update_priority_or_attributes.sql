@@ -1,8 +1,7 @@
 -- Change the priority of runs that have not ended, or replace the attributes of any runs.
 --   rides on   durable_workflow_status_pkey
---   locks      FOR NO KEY UPDATE in id order
+--   locks      the rows, which the transaction has already locked
 --   returns    the ids of the changed runs
-WITH {{chosen_runs}}
 UPDATE durable_workflow_status AS w
 SET priority = coalesce(%(priority)s, w.priority), attributes = coalesce(%(attributes)s::jsonb, w.attributes),
     enqueued_xid = CASE
@@ -10,6 +9,5 @@ SET priority = coalesce(%(priority)s, w.priority), attributes = coalesce(%(attri
         ELSE w.enqueued_xid
     END,
     updated_at = clock_timestamp()
-FROM chosen
-WHERE w.id = chosen.id AND w.status = ANY(%(sources)s::text[])
+WHERE w.id = ANY(%(ids)s::text[])
 RETURNING w.id

@@ -24,6 +24,7 @@ from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs import commands
+from django_durable.runs.tasks import AnyTaskResult
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, find, observe
@@ -95,33 +96,33 @@ def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
     return [RecordedStep(using, workflow_id, *row) for row in calls.values_list(*columns)]
 
 
-def get_run_id(run: str | Handle) -> str:
-    """Return the id of a run given as a string or a handle. Raise InvalidIdentifier for anything else."""
-    if isinstance(run, Handle):
-        return run.id
-    if not isinstance(run, str):
+def get_run_id(run: AnyRun) -> str:
+    """Return the id of a run given as a string, a handle or a task's result, or raise InvalidIdentifier."""
+    if isinstance(run, str):
+        return run
+    if not isinstance(run, Handle | AnyTaskResult):
         raise InvalidIdentifier("workflow id", f"must be a string or a handle, got {quoted(run)}")
-    return run
+    return run.id
 
 
-def get_run_ids(runs: str | Handle | Iterable[str | Handle]) -> list[str]:
+def get_run_ids(runs: AnyRun | Iterable[AnyRun]) -> list[str]:
     """Return the ids of one or several runs, or raise InvalidIdentifier."""
     return [get_run_id(run) for run in to_list("workflow id", runs)]
 
 
-def get_address(run: str | Handle) -> RunAddress:
+def get_address(run: AnyRun) -> RunAddress:
     """Return a run's id, with its database if the handle knows it, or raise InvalidIdentifier."""
     return RunAddress(get_run_id(run), run._using if isinstance(run, Handle) else None)
 
 
-def get_addresses(runs: str | Handle | Iterable[str | Handle]) -> list[RunAddress]:
+def get_addresses(runs: AnyRun | Iterable[AnyRun]) -> list[RunAddress]:
     """Return the addresses of one or several runs."""
     return [get_address(run) for run in to_list("workflow id", runs)]
 
 
 def to_list(kind: str, given: Any) -> list[Any]:
     """Turn one item or an iterable into a list, or raise InvalidIdentifier. A string is one item."""
-    if isinstance(given, str | Handle):
+    if isinstance(given, str | Handle | AnyTaskResult):
         return [given]
     if not isinstance(given, Iterable) or isinstance(given, bytes | bytearray):
         raise InvalidIdentifier(kind, f"must be a string or a list of strings, got {quoted(given)}")
@@ -131,12 +132,12 @@ def to_list(kind: str, given: Any) -> list[Any]:
 class Handle(Generic[R]):
     """A reference to a run with a result of type `R`. It queries on each access and caches only the alias."""
 
-    def __init__(self, id: str | Handle, using: str | None = None) -> None:
+    def __init__(self, id: AnyRun, using: str | None = None) -> None:
         self.id = get_run_id(id)
         self._using: str | None = using or (id._using if isinstance(id, Handle) else None) or routing.pinned()
 
     def __repr__(self) -> str:
-        return f"<workflow {self.id}>"
+        return f"<run {self.id}>"
 
     def __eq__(self, other: object) -> bool:
         return isinstance(other, Handle) and other.id == self.id
@@ -294,6 +295,8 @@ class Handle(Generic[R]):
             raise WorkflowNotFound(self.id)
         return status
 
+
+AnyRun = str | Handle | AnyTaskResult
 
 mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")
 

@@ -1,0 +1,177 @@
+"""Decides whether a command may be applied to a run, and if not, why.
+
+`find_refusal()` is the only answer to that question. Commands ask it once they have locked their runs. The
+admin's buttons, confirmations and `--dry-run` ask it beforehand, so they all count the same runs.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator, Sequence
+from enum import StrEnum
+from typing import NamedTuple
+
+from django.utils.translation import gettext_noop
+
+from django_durable.core.states import FINAL, LABELS, SOURCES, Status
+from django_durable.database import statements
+from django_durable.payloads.model_references import SELECTION
+
+STAND_IN = "django_durable.deleted"  # the name of a row that keeps the places of a deleted run
+CONTINUING = frozenset({"retry", "resume", "resume_stopped", "rewind"})
+STARTING_OVER = frozenset({"fork", "again", "rewind"})
+
+
+class RunFacts(NamedTuple):
+    """What a refusal depends on. The last three fields are read only for a command that starts over."""
+
+    id: str
+    name: str
+    status: str
+    follows: str | None  # the run whose undo or failure handler this is
+    has_undo: bool
+    undo_status: str | None  # None before the run's bad end, and once its undo has been deleted
+    is_held: bool
+    is_backing_off: bool
+    first_step_with_undo: int | None
+    last_child_to_undo: int | None  # the last step that started a run whose undo has yet to succeed
+    has_selection: bool
+
+    @property
+    def is_undone(self) -> bool:
+        """Whether the undo of its steps has been enqueued, whatever has become of it."""
+        return self.has_undo and self.status in (Status.ERROR, Status.CANCELLED)
+
+    @property
+    def is_being_undone(self) -> bool:
+        return self.undo_status is not None and self.undo_status not in FINAL
+
+    @property
+    def has_failed_undo(self) -> bool:
+        """Whether its undo has failed, was cancelled or is quarantined."""
+        return self.undo_status in FINAL - {Status.SUCCESS}
+
+
+class Obstacle(StrEnum):
+    """Something other than its status that keeps a command from being applied to a run."""
+
+    DELETED = "deleted"
+    UNDONE = "undone"
+    BEING_UNDONE = "being_undone"
+    UNDO_FAILED = "undo_failed"
+    CHILD_NOT_UNDONE = "child_not_undone"
+    KEEPS_UNDO = "keeps_undo"
+    FOLLOW_UP = "follow_up"
+    SELECTION = "selection"
+    HELD = "held"
+    NOT_BACKING_OFF = "not_backing_off"
+
+
+Refusal = Status | Obstacle
+
+
+class Wording(NamedTuple):
+    """The texts for a refusal, which the admin translates. `label` follows a number of runs."""
+
+    label: str
+    reason: str
+
+
+WORDINGS = {
+    Obstacle.DELETED: Wording(gettext_noop("deleted"), gettext_noop("it has been deleted")),
+    Obstacle.UNDONE: Wording(
+        gettext_noop("with an undo that rules out continuing"),
+        gettext_noop(
+            "its steps are or will be undone. To start over, fork it from step 1 after the undo succeeds"
+        ),
+    ),
+    Obstacle.BEING_UNDONE: Wording(
+        gettext_noop("being undone"), gettext_noop("its steps are being undone. Wait for the undo to succeed")
+    ),
+    Obstacle.UNDO_FAILED: Wording(
+        gettext_noop("with an undo that has not succeeded"),
+        gettext_noop(
+            "its undo has not succeeded. Retry or resume the undo, or delete the undo run if you have "
+            "reversed the steps yourself"
+        ),
+    ),
+    Obstacle.CHILD_NOT_UNDONE: Wording(
+        gettext_noop("with a descendant whose undo has not succeeded"),
+        gettext_noop(
+            "the undo of a run that step %(child)s started, or of one of its descendants, has yet to succeed"
+        ),
+    ),
+    Obstacle.KEEPS_UNDO: Wording(
+        gettext_noop("with an earlier step that has an undo"),
+        gettext_noop(
+            "the copy would keep step %(step)s, which has an undo. Fork the run from that step or an "
+            "earlier one"
+        ),
+    ),
+    Obstacle.FOLLOW_UP: Wording(
+        gettext_noop("following another run"),
+        gettext_noop("it is an undo or a failure handler, and has no arguments of its own"),
+    ),
+    Obstacle.SELECTION: Wording(
+        gettext_noop("with a selection"),
+        gettext_noop("a new run would not have its selection of rows. Select the rows again"),
+    ),
+    Obstacle.HELD: Wording(gettext_noop("waiting for a turn"), gettext_noop("it is waiting for its turn")),
+    Obstacle.NOT_BACKING_OFF: Wording(
+        gettext_noop("not waiting for a retry"), gettext_noop("it is not waiting for its next attempt")
+    ),
+}
+
+
+def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None:
+    """Return why `verb` may not be applied to the run, or None if it may.
+
+    `from_step` is the first step that a fork or a rewind would repeat.
+    """
+    if run.status not in SOURCES[verb]:
+        return Status(run.status)
+    copies = verb in ("fork", "again")
+    obstacles = {
+        Obstacle.DELETED: run.name == STAND_IN,
+        # The run would rely on effects that no longer exist.
+        Obstacle.UNDONE: verb in CONTINUING and run.is_undone,
+        # A copy would repeat effects that have yet to be reversed. The undo also needs the run's records.
+        Obstacle.BEING_UNDONE: (copies or verb == "delete") and run.is_being_undone,
+        Obstacle.UNDO_FAILED: copies and run.has_failed_undo,
+        Obstacle.CHILD_NOT_UNDONE: verb in STARTING_OVER and from_step <= (run.last_child_to_undo or 0),
+        # The original could still reverse a step that the copy relies on.
+        Obstacle.KEEPS_UNDO: copies and from_step > (run.first_step_with_undo or from_step),
+        Obstacle.FOLLOW_UP: verb == "again" and run.follows is not None,
+        Obstacle.SELECTION: verb == "again" and run.has_selection,
+        Obstacle.HELD: verb in ("start_now", "retry_now") and run.is_held,
+        Obstacle.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
+    }
+    return next((obstacle for obstacle, applies in obstacles.items() if applies), None)
+
+
+def read_facts(ids: Sequence[str], using: str, *, starts_over: bool = False) -> Iterator[RunFacts]:
+    """Yield the facts about those of the runs that exist, with one query for each thousand."""
+    storable = list(dict.fromkeys(filter(statements.is_storable, ids)))
+    for start in range(0, len(storable), statements.ROWS_A_STATEMENT):
+        part = statements.text_array(storable[start : start + statements.ROWS_A_STATEMENT])
+        params = {"ids": part, "starts_over": starts_over, "selection": SELECTION}
+        yield from map(RunFacts._make, statements.fetch("select_run_facts", params, using))
+
+
+def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> dict[str, Refusal | None]:
+    """Map the id of each of the runs that exists to why `verb` may not be applied to it, or to None."""
+    runs = read_facts(ids, using, starts_over=verb in STARTING_OVER)
+    return {run.id: find_refusal(verb, run, from_step) for run in runs}
+
+
+def get_label(refusal: Refusal) -> str:
+    """Return the words that describe the refused runs after their number, as in "3 succeeded"."""
+    return LABELS[refusal].lower() if isinstance(refusal, Status) else WORDINGS[refusal].label
+
+
+def explain(refusal: Refusal, run: RunFacts, translate: Callable[[str], str] = str) -> str:
+    """Return the reason for a refusal, and what to do about it, as the rest of a sentence."""
+    if isinstance(refusal, Status):
+        text = translate(gettext_noop("its status is %(label)s (%(status)s)"))
+        return text % {"label": translate(LABELS[refusal]).lower(), "status": refusal}
+    steps = {"step": run.first_step_with_undo, "child": run.last_child_to_undo}
+    return translate(WORDINGS[refusal].reason) % steps
