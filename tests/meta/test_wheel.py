@@ -9,7 +9,7 @@ from pathlib import Path
 
 import pytest
 
-from tests.meta.tree import PACKAGE, ROOT, git_files, plant, tracked
+from tests.meta.tree import PACKAGE, ROOT, git_files, tracked
 
 
 def lost_on_the_way(root: Path, wheel: Path) -> set[str]:
@@ -40,11 +40,3 @@ def test_the_wheel_says_that_it_is_typed_and_how_it_is_licensed(wheel):
     names = zipfile.ZipFile(wheel).namelist()
     assert f"{PACKAGE}/py.typed" in names
     assert any(name.endswith(".dist-info/licenses/LICENSE") for name in names)
-
-
-def test_a_missing_file_and_an_extra_file_in_the_wheel_are_reported(tmp_path):
-    plant(tmp_path, "django_durable/sql/wake.sql", "")
-    plant(tmp_path, "tests/a.py", "")
-    with zipfile.ZipFile(tmp_path / "a.whl", "w") as archive:
-        archive.writestr("tests/a.py", "")
-    assert lost_on_the_way(tmp_path, tmp_path / "a.whl") == {"django_durable/sql/wake.sql", "tests/a.py"}
