@@ -11,11 +11,12 @@ import asyncio
 import logging
 import subprocess
 import sys
+import threading
 from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import Executor
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import Context, Token
-from itertools import islice
+from itertools import dropwhile, islice
 from multiprocessing import spawn
 from pathlib import Path
 from types import FrameType
@@ -40,6 +41,11 @@ def imitate_parent(description: dict[str, Any]) -> None:
     spawn.prepare(description)
 
 
+def join_threads() -> None:
+    """Wait for executors and for all threads that aren't daemons, as the interpreter does before it exits."""
+    threading._shutdown()  # type: ignore[attr-defined]
+
+
 def get_loggers() -> list[logging.Logger]:
     named = logging.root.manager.loggerDict.copy().values()
     return [logging.root, *(each for each in named if isinstance(each, logging.Logger))]
@@ -60,6 +66,15 @@ def walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
     while frame is not None:
         yield frame
         frame = frame.f_back
+
+
+def walk_stack_of_query(frame: FrameType | None) -> Iterator[FrameType]:
+    """Given a frame within an execute wrapper, yield the frames that sent the query, without any wrappers."""
+    return dropwhile(lambda each: each.f_code.co_name != "_execute_with_wrappers", walk_stack(frame))
+
+
+def get_module_name(frame: FrameType) -> str:
+    return str(frame.f_globals.get("__name__", ""))
 
 
 def get_callback_context(frame: FrameType) -> Context | None:
@@ -180,6 +195,11 @@ def runs_commit_hooks(connection: Any) -> bool:
     """Return whether atomic(), rather than the caller or a TestCase, will end the open transaction."""
     blocks = connection.atomic_blocks
     return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase
+
+
+def get_execute_wrappers(connection: BaseDatabaseWrapper) -> list[Callable[..., Any]]:
+    """Return the live list of the connection's execute wrappers, the outermost first."""
+    return connection.execute_wrappers
 
 
 def add_execute_wrapper(connection: BaseDatabaseWrapper, wrapper: Callable[..., Any]) -> None:

@@ -1,0 +1,53 @@
+"""Keeps the package's own queries away from the execute wrappers that a context hook installs."""
+
+from __future__ import annotations
+
+import inspect
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager
+from functools import partial
+from typing import Any
+
+from django.db import connections
+
+from django_durable import compat
+
+Wrapper = Callable[..., Any]
+
+
+@contextmanager
+def hiding_own_queries(hook: AbstractContextManager[Any]) -> Iterator[None]:
+    """Enter a hook. The execute wrappers that it installs see only the project's queries."""
+    before = {each: len(compat.get_execute_wrappers(each)) for each in connections.all(initialized_only=True)}
+    with hook:
+        replaced: list[tuple[list[Wrapper], Wrapper, Wrapper]] = []
+        for connection in connections.all(initialized_only=True):
+            wrappers = compat.get_execute_wrappers(connection)
+            for index in range(before.get(connection, 0), len(wrappers)):
+                wrapper = wrappers[index]
+                if not _is_in_package(getattr(wrapper, "__module__", "")):
+                    wrappers[index] = partial(_call_unless_own, wrapper)
+                    replaced.append((wrappers, wrappers[index], wrapper))
+        try:
+            yield
+        finally:
+            for wrappers, substitute, wrapper in replaced:  # The hook may remove its wrappers by identity.
+                wrappers[:] = [wrapper if each is substitute else each for each in wrappers]
+
+
+def _call_unless_own(wrapper: Wrapper, execute: Wrapper, sql: Any, *rest: Any) -> Any:
+    return execute(sql, *rest) if _is_own_query(sql) else wrapper(execute, sql, *rest)
+
+
+def _is_own_query(sql: Any) -> bool:
+    """Return whether the package sent the current query, other than to read the project's models for it."""
+    if isinstance(sql, str) and sql.startswith("SELECT") and 'FROM "' in sql and 'FROM "durable_' not in sql:
+        return False
+    modules = map(compat.get_module_name, compat.walk_stack_of_query(inspect.currentframe()))
+    return _is_in_package(
+        next((name for name in modules if not name.startswith(("django.", "contextlib"))), "")
+    )
+
+
+def _is_in_package(module: str) -> bool:
+    return module.startswith("django_durable.")
