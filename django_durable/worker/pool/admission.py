@@ -136,7 +136,7 @@ class Suspects:
 
     def admit(self, claimed: list[Run]) -> list[Run]:
         """Return the runs to start. Release the others first, so that a crash doesn't count against them."""
-        if not any(run.claims > SUSPECT_AFTER and _is_suspect(run) for run in claimed):
+        if not any(map(_is_suspect, claimed)):
             return claimed
         sizes = [_group_size(run) for run in self.running() if _is_suspect(run)]
         count, limit = len(sizes), min(sizes, default=math.inf)
@@ -168,18 +168,13 @@ class Suspects:
 
 def _is_suspect(run: Run) -> bool:
     """Return whether the run has lost its worker repeatedly and will be executed rather than parked."""
-    return _count_crashes(run) >= SUSPECT_AFTER and _count_attempts_left(run) >= 0
-
-
-def _count_crashes(run: Run) -> int:
-    """Count the earlier claims that ended neither in a retry nor in a wait."""
-    return run.claims - 1 - run.attempt
+    return run.crashes >= SUSPECT_AFTER and _count_attempts_left(run) >= 0
 
 
 def _count_attempts_left(run: Run) -> int:
-    return settings().max_recovery_attempts + 1 - run.claims
+    return settings().max_recovery_attempts - run.crashes
 
 
 def _group_size(run: Run) -> int:
     """Return how many suspects, including this one, may run at the same time as this run."""
-    return int(SHRINK ** max(0, min(ALONE_AFTER - _count_crashes(run), _count_attempts_left(run))))
+    return int(SHRINK ** max(0, min(ALONE_AFTER - run.crashes, _count_attempts_left(run))))

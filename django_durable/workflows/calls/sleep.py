@@ -30,6 +30,9 @@ TIMED_OUT = object()
 # in the same batch, which raises Suspended.
 Poll = Callable[[Wait | None], Any]
 
+# Hooks that are called before each poll outside a body. In tests, they execute the runs that a step awaits.
+before_polls: list[Callable[[], None]] = []
+
 
 def wait_for(
     context: WorkflowContext | None, poll: Poll | None, until: float | None, expected: Wait | None = None
@@ -40,6 +43,9 @@ def wait_for(
     if that is known before the poll. Outside a body, there is no context, and the clock is the monotonic one.
     """
     for attempt in count(1):
+        if context is None:
+            for hook in before_polls:
+                hook()
         left = math.inf if until is None else _count_seconds_left(context, until)
         suspends = context is not None and left > settings().suspend_after
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None

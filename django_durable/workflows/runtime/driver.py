@@ -16,8 +16,16 @@ from django.core.exceptions import SynchronousOnlyOperation
 
 from django_durable.core.run import Wait
 from django_durable.database import tenants
-from django_durable.exceptions import AsyncBodyNeeded, AwaitNeeded, DeadlinePassed, Superseded, Suspended
+from django_durable.exceptions import (
+    AsyncBodyNeeded,
+    AwaitNeeded,
+    DeadlinePassed,
+    Superseded,
+    Suspended,
+    WorkerStopping,
+)
 from django_durable.runs.writes import ChildrenRejected
+from django_durable.workflows.faults import is_deploy_error
 from django_durable.workflows.replay.branches import UNRECORDED, cancelled_when
 from django_durable.workflows.replay.records import (
     AwaitAttempt,
@@ -47,7 +55,7 @@ from django_durable.workflows.runtime.threads import on_thread, wait_for_commit
 P = ParamSpec("P")
 R = TypeVar("R")
 
-LOST = (Superseded, Suspended, DeadlinePassed, ChildrenRejected)
+LOST = (Superseded, Suspended, DeadlinePassed, ChildrenRejected, WorkerStopping)
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
@@ -152,7 +160,7 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
 
 def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
     if isinstance(begun, FromRecord):
-        return _unwrap(context, replayed(begun.recorded))
+        return _replay(context, begun)
     if isinstance(begun, OnLoop):
         raise AsyncBodyNeeded
     operation = begun.operation if isinstance(begun, NonBlocking) else begun
@@ -160,10 +168,19 @@ def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
     try:
         while not isinstance(turn := _advance(operation, answer), _Finished):
             answer = _wait(context, turn)
-        return _unwrap(context, turn.value)
-    except LOST as loss:
-        record_loss(loss, context)
+    except BaseException as error:
+        record_loss(error, context)
         raise
+    return _unwrap(context, turn.value)
+
+
+def _replay(context: WorkflowContext | None, call: FromRecord) -> Any:
+    try:
+        result = replayed(call.recorded)
+    except BaseException as error:
+        record_loss(error, context)
+        raise
+    return _unwrap(context, result)
 
 
 def _wait(context: WorkflowContext | None, turn: Any) -> Any:
@@ -206,7 +223,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
     """Run a durable call of an async body."""
     if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
         context.deliveries.delivered(call.order)
-        return context.unwrap(replayed(begun.recorded))
+        return _replay(context, begun)
     branches = context.branches
     branches.running += 1
     if context.numbering.has_tasks:
@@ -219,8 +236,8 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
     except EndOfHistory:
         while True:  # Wait for the other branches to reach the end of their history.
             await suspend_or_linger(context, Wait())
-    except LOST as loss:
-        record_loss(loss, context)
+    except BaseException as error:
+        record_loss(error, context)
         raise
     else:
         return context.unwrap(result)
@@ -275,7 +292,12 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
             stack.enter_context(context.sync_body_tasks.calling())
             stack.enter_context(cancelled_when(lambda: context.broken_by))
         begun = await sync_to_async(begin, thread_sensitive=True)()
-        return _unwrap(None, await adrive(None, begun, lambda: None))
+        try:
+            result = await adrive(None, begun, lambda: None)
+        except BaseException as error:
+            record_loss(error, context)
+            raise
+        return _unwrap(None, result)
 
 
 async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:
@@ -295,7 +317,9 @@ async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable
     return None
 
 
-def record_loss(loss: BaseException, context: WorkflowContext | None) -> None:
-    """Remember the error that ended the execution, so that every later durable call raises it too."""
-    if context is not None and context.broken_by is None:
-        context.broken_by = loss
+def record_loss(error: BaseException, context: WorkflowContext | None) -> None:
+    """If the error ends the execution, make every later durable call raise it, even if it was caught."""
+    if context is None or context.broken_by is not None:
+        return
+    if isinstance(error, LOST) or is_deploy_error(error, context.run):
+        context.broken_by = error

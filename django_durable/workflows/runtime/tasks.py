@@ -25,7 +25,14 @@ from typing import Any, NamedTuple
 from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.database import tenants
-from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, UnexpectedStep
+from django_durable.exceptions import (
+    DeadlinePassed,
+    GivenUp,
+    Superseded,
+    Suspended,
+    UnexpectedStep,
+    WorkerStopping,
+)
 from django_durable.payloads import serializer
 from django_durable.runs.writes import Change
 from django_durable.workflows.replay.branches import LEAVING, Branches
@@ -36,7 +43,7 @@ from django_durable.workflows.runtime.threads import on_thread_uncancellable
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
 
-ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended)
+ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping)
 MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
 POLL_DURATION = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
