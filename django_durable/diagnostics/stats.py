@@ -18,6 +18,7 @@ from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
+from django_durable.models.workflow import UNDO_WORKFLOW
 
 MOST_QUEUES = 1000
 # Counting stops at this many runs per queue, so that the query stays cheap.
@@ -33,7 +34,6 @@ TIMED_OUT = "timed_out"
 WITHOUT_CODE = "no_code"
 UNDO_FAILED = "undo_failed"
 APPROVAL = "approval"
-UNDO_WORKFLOW = "django_durable.undo"
 # The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
 # use a small partial index. The failure statuses have their own index.
 INDEX_HINTS = {

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import ast
+import json
 from typing import TYPE_CHECKING, Any
 
 from django.db import models
@@ -40,6 +42,17 @@ class TextsField(TextsColumn):
 
     def db_type(self, connection: Any) -> str:
         return "text[]"
+
+    def value_to_string(self, obj: models.Model) -> str:
+        return json.dumps(self.value_from_object(obj))
+
+    def to_python(self, value: Any) -> list[str] | None:
+        if not isinstance(value, str):
+            return value  # type: ignore[no-any-return]
+        try:
+            return json.loads(value)  # type: ignore[no-any-return]
+        except ValueError:  # Fixtures of 0.2.0 and 0.3.0 have the repr() of the list.
+            return ast.literal_eval(value)  # type: ignore[no-any-return]
 
 
 class ElementsIndex(models.Index):

@@ -51,6 +51,7 @@ class Undo(models.Model):
     step_name = models.TextField()
     name = models.TextField(db_comment="Module and name of the step that undoes it")
     key = models.TextField(null=True, db_comment="The same for all attempts of one call")
+    idempotency_key = models.TextField(null=True, db_comment="Of the call to undo; null before 0.4.0")
     input = models.TextField()
     serialization = models.TextField(default="json")
 
@@ -124,6 +125,11 @@ class Message(models.Model):
         db_table = "durable_message"
         indexes = [
             models.Index(fields=["workflow", "topic", "id"], name="durable_mailbox"),
+            models.Index(
+                fields=["workflow", "topic", "id"],
+                condition=Q(consumed_step__isnull=True),
+                name="durable_message_unread",
+            ),
         ]
         constraints = [
             models.UniqueConstraint(

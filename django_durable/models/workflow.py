@@ -38,6 +38,7 @@ from django_durable.planner.cursors import Cursor
 from django_durable.planner.limits import SEPARATOR
 
 # The run header that stores the hash of the call, for tasks that have unique=True.
+UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
 CALL_HEADER = "unique_call"
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
 
@@ -348,6 +349,16 @@ INDEXES = [
         fields=["schedule_name", "-created_at", "-id"],
         condition=Q(schedule_name__isnull=False),
         name="durable_of_schedule",
+    ),
+    models.Index(
+        fields=["-completed_at", "-id"],
+        condition=Q(name=UNDO_WORKFLOW, status__in=sorted(FINAL - {Status.SUCCESS})),
+        name="durable_failed_undo",
+    ),
+    models.Index(
+        fields=["app_version"],
+        condition=Q(completed_at__isnull=True, headers__has_key="preferred_version"),
+        name="durable_versioned_follow_ups",
     ),
     ContentsIndex(
         fields=["attributes"],

@@ -11,16 +11,17 @@ import pytest
 
 from tests.meta.tree import PACKAGE, ROOT
 
-PREVIOUS, COMMIT = "0.3.0", "a20076b9"
+COMMITS = {"0.1.0": "23315f8", "0.2.0": "e46308a", "0.3.0": "a20076b9"}
+PREVIOUS = "0.3.0"
 
 
-def extract(folder: Path) -> Path:
+def extract(folder: Path, release: str = PREVIOUS) -> Path:
     """Write the package into a folder. Skip the test if the history does not have it."""
-    command = ["git", "-C", str(ROOT), "archive", COMMIT, PACKAGE]
+    command = ["git", "-C", str(ROOT), "archive", COMMITS[release], PACKAGE]
     try:
         archive = subprocess.run(command, capture_output=True, check=True).stdout
     except (FileNotFoundError, subprocess.CalledProcessError):
-        pytest.skip(f"needs Git, and a history that includes release {PREVIOUS} ({COMMIT})")
+        pytest.skip(f"needs Git, and a history that includes release {release} ({COMMITS[release]})")
     with tarfile.open(fileobj=io.BytesIO(archive)) as files:
         files.extractall(folder, filter="data")
     return folder

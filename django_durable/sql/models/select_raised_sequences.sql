@@ -1,5 +1,5 @@
 -- Advance the sequences of queue positions and claim numbers past the values in rows loaded from a fixture.
---   rides on   nothing: the table is read once
+--   rides on   nothing: each table is read once
 --   locks      nothing
 --   returns    the new value of each sequence; null if it was high enough
 SELECT
@@ -11,4 +11,12 @@ SELECT
         WHEN loaded.claim > (SELECT s.last_value FROM durable_claim_seq AS s)
             THEN setval('durable_claim_seq', loaded.claim)
     END
-FROM (SELECT max(w.seq) AS line, max(w.claim_seq) AS claim FROM durable_workflow_status AS w) AS loaded
+FROM (
+    SELECT
+        -- A run that goes first among those of its key has 2^62 subtracted from its position.
+        greatest(
+            max(w.seq), (SELECT max(greatest(t.position & ((1::bigint << 62) - 1), t.change_seq)) FROM durable_turn AS t)
+        ) AS line,
+        max(w.claim_seq) AS claim
+    FROM durable_workflow_status AS w
+) AS loaded

@@ -1,0 +1,2 @@
+-- Undo 0027_server_id.
+DROP FUNCTION durable_server_id()
