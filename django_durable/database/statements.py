@@ -136,7 +136,7 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
 def send(statements: Sequence[Statement], using: str) -> list[Result]:
     """Run statements in order, in one transaction, and in one round trip if the connection allows it.
 
-    Unless the caller has a transaction open, each statement gets its own snapshot.
+    Unless the caller has a transaction open, it is READ COMMITTED, whatever the database's default is.
     """
     connection = connections[using]
     require_postgresql(connection)
@@ -163,11 +163,9 @@ def setting_once(using: str) -> Iterator[None]:
 
 def _add_settings(statements: Sequence[Statement], plans: PreparedStatements, *, is_open: bool) -> Script:
     """Surround statements with the settings they need. These end with the transaction, or are restored."""
+    script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
     if len(statements) == 1 and statements[0][0] in NEEDS_NO_SETTINGS:
-        return statements
-    script: list[tuple[str, Mapping[str, Any] | None]] = []
-    if len(statements) > 1 and not is_open:
-        script.append(("set_read_committed", None))
+        return [*script, *statements]
     if not plans.has_settings:
         script.append(("set_plans_and_timeouts", None))
     plans.has_settings = plans.keeps_settings
