@@ -228,6 +228,7 @@ EXECUTION = {
     "insert_undo": Wanted(
         {
             **dict.fromkeys(("step_name", "name", "key", "input", "serialization"), "text"),
+            "idempotency_key": "key",
             "id": IDS[0],
             "step": 1,
             "headers": "{}",
@@ -311,6 +312,7 @@ MAINTENANCE = {
     "update_past_deadline": Wanted({"batch": 100, "error": "late", "refused": []}, 400),
     "update_expired": Wanted({"batch": 100, "error": "late", "refused": []}, 400),
     "select_lost_workers": Wanted({}, 1000, walks_graves=True),
+    "update_follow_up_versions": Wanted({"undo": "django_durable.undo", "batch": 100}, sorts=True),
     "delete_worker": Wanted({"executor": ME}, 50),
     "update_runs_of_crashed": Wanted(
         {"executor": ME, "batch": 100, "max_claims": 5, "refused": []}, 400, sorts=True

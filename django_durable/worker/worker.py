@@ -40,6 +40,7 @@ from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.listener import CapacityNotifier, Listener
 from django_durable.worker.services.maintenance import (
     MaintenanceTimer,
+    MoveFollowUps,
     Prune,
     RecoverCrashedWorkers,
     SyncSchedules,
@@ -201,6 +202,8 @@ class WorkerThreads:
                 *([SyncSchedules(using)] if self.options.schedules else []),
                 self.maintenance_timer,
                 RecoverCrashedWorkers(using, lease, on_work=self._recovered),
+                # A worker without a version takes the runs of all versions.
+                *([MoveFollowUps(using, lease, self._recovered)] if self.settings.app_version else []),
                 Prune(Pruner(using, self.settings.retention)),
                 ReportUnservedQueues(using, is_registered=lambda: self.heartbeat.executor is not None),
                 ReportOldWorkers(using),

@@ -14,6 +14,7 @@ from django_durable.instrumentation import Span, report
 from django_durable.maintenance.recovery import Recovery
 from django_durable.maintenance.retention import Pruner
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken, pass_turns
+from django_durable.maintenance.versions import move_follow_ups
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
 from django_durable.worker.services.base import Job
@@ -184,6 +185,23 @@ class RecoverCrashedWorkers(Job):
         if done.executors or done.runs:  # A run that was parked or had been cancelled may leave its turn.
             self.on_work()
         return 0.0 if done.is_cut_short else self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
+
+
+class MoveFollowUps(Job):
+    """Moves follow-ups between app versions, as often as workers renew their leases."""
+
+    name = "versions"
+
+    def __init__(self, using: str, lease: float, on_work: Callable[[], None]) -> None:
+        self.using = using
+        self.interval = lease / HEARTBEATS_PER_LEASE
+        self.on_work = on_work
+
+    def tick(self) -> float:
+        if not move_follow_ups(self.using):
+            return self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
+        self.on_work()
+        return 0.0
 
 
 class Prune(Job):

@@ -1,0 +1,91 @@
+"""A follow-up runs on its run's app version while that has a worker, and otherwise on the latest."""
+
+from __future__ import annotations
+
+from types import SimpleNamespace
+
+import pytest
+from django.core.management import call_command
+
+from django_durable import Status, control, recv, send, step, workflow
+from tests.factories import ExecutorFactory
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def shop(settings):
+    """A run that has charged on version 1 and is waiting, after version 2 has been deployed."""
+    log = []
+
+    def note(text):
+        log.append(f"{text} on {settings.DURABLE['APP_VERSION']}")
+
+    @step
+    def refund():
+        note("refund")
+
+    @step(undo=refund)
+    def charge():
+        pass
+
+    @step
+    def close():
+        note("close")
+
+    @workflow
+    def handler(run):
+        close()
+        recv()
+
+    @workflow(on_failure=handler)
+    def buy():
+        charge()
+        recv()
+
+    def work(version):
+        settings.DURABLE = {"APP_VERSION": version}
+        call_command("run_queues", "--burst", verbosity=0)
+
+    run = buy.enqueue()
+    work("1")
+    work("2")
+    return SimpleNamespace(run=run, log=log, work=work)
+
+
+def test_follow_ups_wait_for_a_worker_of_their_version_while_there_is_one(shop):
+    ExecutorFactory.create(app_version="1")
+    control.cancel(shop.run.id)
+    shop.work("2")
+    assert shop.log == []
+    shop.work("1")
+    assert shop.log == ["refund on 1", "close on 1"]
+
+
+@pytest.mark.parametrize("old_worker", ["is gone", "stops after the cancel", "serves another queue"])
+def test_follow_ups_run_on_the_latest_version_if_theirs_has_no_worker(shop, old_worker):
+    worker = ExecutorFactory.create(app_version="1", queues=["other"] if "another" in old_worker else [])
+    if old_worker == "is gone":
+        worker.delete()
+    control.cancel(shop.run.id)
+    if old_worker == "stops after the cancel":
+        worker.delete()
+    shop.work("2")
+    assert shop.log == ["refund on 2", "close on 2"]
+
+
+def test_follow_ups_return_to_their_version_when_its_worker_restarts(shop):
+    control.cancel(shop.run.id)
+    shop.work("1")
+    assert shop.log == ["refund on 1", "close on 1"]
+
+
+def test_a_handler_stays_on_the_version_that_recorded_its_steps(shop):
+    control.cancel(shop.run.id)
+    shop.work("1")
+    handler = shop.run.follow_ups()[-1]
+    send(handler.id, None)
+    shop.work("2")
+    assert handler.status != Status.SUCCESS
+    shop.work("1")
+    assert handler.status == Status.SUCCESS
