@@ -67,6 +67,7 @@ def _bind_arguments(
 
 
 KEY = "idempotency_key"
+STEP_RESULT, STEP_KEY = "step_result", "step_idempotency_key"  # An undo may have these parameters.
 MAX_MEGABYTES = 1 << 40
 RESERVED_PREFIX = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
@@ -237,14 +238,27 @@ class StepDeclaration:
         """Return the path of this step's undo. Raise an error if it could not undo this call."""
         undo = self.undo
         assert undo is not None
-        names = (*kwargs, KEY) if undo.lacks_idempotency_key(args, kwargs) else tuple(kwargs)
-        if mismatch := explain_mismatch(undo.function, len(args), names):
+        if mismatch := undo.explain_undo_mismatch(args, kwargs):
             raise TypeError(f"{undo.title} must take the arguments of {self.title} to undo it: {mismatch}")
         if steps.get(undo.path) is not undo:
             raise DuplicateDeclaration(
                 f"the undo of {self.title} is one of two steps named {undo.path!r}. Rename one with name=."
             )
         return undo.path
+
+    def explain_undo_mismatch(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> str:
+        """Return why this step cannot undo a call with these arguments, or an empty string if it can."""
+        supplied = self.get_undo_parameters(args, kwargs)
+        if self.lacks_idempotency_key(args, kwargs):
+            supplied[KEY] = None
+        return explain_mismatch(self.function, len(args), (*kwargs, *supplied))
+
+    def get_undo_parameters(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the parameters with which this undo asks about its step, and their defaults or None."""
+        parameters = get_signature(self.function).parameters
+        given = {*kwargs, *self.parameters[: len(args)]}
+        asked = [parameters[name] for name in (STEP_RESULT, STEP_KEY) if name in parameters.keys() - given]
+        return {each.name: None if each.default is each.empty else each.default for each in asked}
 
     @property
     def needs_idempotency_key(self) -> bool:

@@ -2,32 +2,43 @@
 
 A run can end in any process, including one without its code. Everything that a follow-up needs is therefore
 stored beforehand, in the run's headers `undo` and `on_failure` and in its `Undo` rows. A trigger inserts the
-follow-ups in the transaction that ends the run (migrations/sql/0024_follow_up_triggers.sql).
+follow-ups in the transaction that ends the run (migrations/sql/0027_follow_up_trigger.sql).
 """
 
 from __future__ import annotations
 
 import json
 from contextlib import nullcontext, suppress
+from functools import cached_property
+from typing import Any
 
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryPolicy
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import Fail, NotSerializable, UnknownUndo
-from django_durable.models import Undo
+from django_durable.models import Undo, WorkflowStatus
+from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_references import fetch_eagerly
-from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration, steps, workflows
+from django_durable.registry import (
+    STEP_KEY,
+    STEP_RESULT,
+    Call,
+    StepDeclaration,
+    WorkflowDeclaration,
+    steps,
+    workflows,
+)
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.headers import build_follow_up, build_handler_headers
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.enqueues import fingerprint_call
 from django_durable.workflows.calls.handle import Handle
-from django_durable.workflows.replay.records import idempotency_key
+from django_durable.workflows.replay.history import read_history
+from django_durable.workflows.replay.records import build_idempotency_key, idempotency_key, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
-UNDO_WORKFLOW = "django_durable.undo"
 COPIED = (
     "Step {step} ({name}) has an undo, but its record was copied from another run, which may have undone it. "
     "Fork that run from step 1 instead."
@@ -46,12 +57,14 @@ def add_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> N
 
 def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclaration, call: Call) -> Change:
     """Build the write that stores how to undo a call. Raise an error if the undo can't take its arguments."""
+    key = idempotency_key(context.run, number, step.name)
     params = {
         "step": number,
         "step_name": step.name,
         "name": step.check_undo(*call),
         # Each commit of an atomic step is a new effect. Any other step may be repeated for the same effect.
-        "key": None if step.atomic else _build_key(context, number, step, call),
+        "key": None if step.atomic else _fingerprint(step, key, call),
+        "idempotency_key": key,
         "input": serializer.encode_call(*call, step.parameters),
         "serialization": serializer.own().tag,
         "headers": json.dumps(build_follow_up("undo", UNDO_WORKFLOW, run=context.run.id)),
@@ -59,8 +72,7 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
     return Change(context.fence, "insert_undo", params)
 
 
-def _build_key(context: WorkflowContext, number: StepNumber, step: StepDeclaration, call: Call) -> str:
-    key = idempotency_key(context.run, number, step.name)
+def _fingerprint(step: StepDeclaration, key: str, call: Call) -> str:
     try:
         return fingerprint_call(step.name, key, call)  # A retry of the run may pass other arguments.
     except NotSerializable:  # Only the project's serializer can encode the arguments.
@@ -85,14 +97,75 @@ def undo_steps(run: Handle) -> None:
     # The id alone could belong to a new run, if the one that this run follows has been deleted.
     undos = Undo.objects.using(context.using).order_by("-id")
     undos = undos.filter(workflow_id=run.id, workflow__headers__follow_ups__contains=context.run.id)
-    found = retry_on_outage(lambda: list(undos.values_list("name", "input", "serialization")), context.using)
+    found = retry_on_outage(lambda: list(undos), context.using)
     if not found:
         raise Fail(f"Cannot undo the steps of run {run.id!r}: it has been deleted, or this run is a copy.")
-    for path, text, tag in found:
-        undo = _find_step(path)
-        with fetch_eagerly() if undo.is_async else nullcontext():
-            args, kwargs = serializer.decode_call(text, tag)
-        context.call_step(context, undo, args, kwargs)
+    undone = UndoneRun(run.id, found, context.using)
+    for row in found:
+        undo, (args, kwargs) = load_undo(row)
+        asked = undo.get_undo_parameters(args, kwargs)
+        if STEP_KEY in asked:
+            asked[STEP_KEY] = undone.get_key(row)
+        if STEP_RESULT in asked:
+            with fetch_eagerly() if undo.is_async else nullcontext():
+                asked[STEP_RESULT] = undone.get_result(row, default=asked[STEP_RESULT])
+        context.call_step(context, undo, args, kwargs | asked)
+
+
+def load_undo(row: Undo) -> tuple[StepDeclaration, Call]:
+    """Return the step and the arguments of a stored undo. Raise UnknownUndo if this code cannot call it."""
+    undo = _find_step(row.name)
+    with fetch_eagerly() if undo.is_async else nullcontext():
+        args, kwargs = serializer.decode_call(row.input, row.serialization)
+    if mismatch := undo.explain_undo_mismatch(args, kwargs):
+        raise UnknownUndo(row.name, mismatch)
+    return undo, (args, kwargs)
+
+
+class UndoneRun:
+    """Finds the idempotency keys and the results of the steps that are being undone.
+
+    A checkpoint is found by its idempotency key, because the number of a call in a branch may change.
+    """
+
+    def __init__(self, id: str, undos: list[Undo], using: str) -> None:
+        self.id = id
+        self.undos = undos  # the latest first
+        self.using = using
+
+    def get_key(self, row: Undo) -> str:
+        if row.idempotency_key is not None:
+            return row.idempotency_key
+        # Release 0.3.0 did not store it.
+        recorded = self._history.get(row.step) or self._history.get(-row.step)
+        return self._build_key(row.step, recorded.key if recorded else None, row.step_name)
+
+    def get_result(self, row: Undo, default: Any) -> Any:
+        recorded = self._results.get(row.id)
+        return default if recorded is None else replayed(recorded)
+
+    @cached_property
+    def _results(self) -> dict[int, StoredCheckpoint]:
+        """The successful checkpoints, by the id of their undo."""
+        by_key = {
+            self._build_key(number, recorded.key, recorded.name): recorded
+            for number, recorded in self._history.items()
+            if number > 0 and recorded.error is None
+        }
+        # If a retry of the run has repeated a call, the checkpoint belongs to the latest one.
+        return {row.id: found for row in self.undos if (found := by_key.pop(self.get_key(row), None))}
+
+    @cached_property
+    def _history(self) -> dict[int, StoredCheckpoint]:
+        return retry_on_outage(lambda: read_history(self.id, self.using), self.using)
+
+    @cached_property
+    def _restarts(self) -> int:
+        headers = WorkflowStatus.objects.using(self.using).values_list("headers", flat=True)
+        return int(retry_on_outage(lambda: headers.get(pk=self.id), self.using).get("restarts", 0))
+
+    def _build_key(self, number: int, call_key: str | None, name: str) -> str:
+        return build_idempotency_key(self.id, self._restarts, number, call_key, name)
 
 
 def _find_step(path: str) -> StepDeclaration:

@@ -12,8 +12,8 @@ WITH {{own_run}}, marked AS (
 ), stale AS (
     DELETE FROM durable_undo AS u WHERE u.workflow_id = (SELECT marked.id FROM marked)
 )
-INSERT INTO durable_undo (workflow_id, step, step_name, name, key, input, serialization)
-SELECT owned.id, %(step)s, %(step_name)s, %(name)s, %(key)s, %(input)s, %(serialization)s
+INSERT INTO durable_undo (workflow_id, step, step_name, name, key, idempotency_key, input, serialization)
+SELECT owned.id, %(step)s, %(step_name)s, %(name)s, %(key)s, %(idempotency_key)s, %(input)s, %(serialization)s
 FROM owned
 WHERE EXISTS (SELECT FROM marked)
     OR (SELECT true FROM durable_undo AS u WHERE u.workflow_id = owned.id AND u.key = %(key)s::text LIMIT 1) IS NULL

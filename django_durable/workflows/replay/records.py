@@ -138,13 +138,17 @@ def is_light(recorded: StoredCheckpoint) -> bool:
 
 
 def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
+    return build_idempotency_key(run.id, run.restarts, number, number.key, name)
+
+
+def build_idempotency_key(run_id: str, restarts: int, number: int, call_key: str | None, name: str) -> str:
     """Build a step's idempotency key.
 
     The key includes the step's name, because a retry or a rewind may reuse its number. In an asyncio task,
     the number may change after a crash, so the call's key is used instead. Numbering starts over after
     continue_as_new(), so the key also includes the number of restarts.
     """
-    call = number if number.key is None else sha256(number.key.encode()).hexdigest()[:16]
-    if restarts := run.restarts:
+    call = number if call_key is None else sha256(call_key.encode()).hexdigest()[:16]
+    if restarts:
         call = f"{restarts}.{call}"
-    return f"{run.id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"
+    return f"{run_id}-{call}-{sha256(name.encode()).hexdigest()[:8]}"
