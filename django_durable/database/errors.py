@@ -136,7 +136,7 @@ def discard_connection(using: str) -> None:
 
 @contextmanager
 def mark_own_errors() -> Iterator[None]:
-    """Mark errors in the block as coming from the package's own statements, for `is_own_timeout`."""
+    """Mark errors in the block as coming from the package's own statements, for `is_own_error`."""
     try:
         yield
     except Error as error:
@@ -148,9 +148,14 @@ def mark_own_errors() -> Iterator[None]:
         raise
 
 
+def is_own_error(error: BaseException, kind: ErrorKind) -> bool:
+    """Return whether one of the package's own statements failed with this kind of error."""
+    return "is_from_durable" in error.__dict__ and classify_error(error) is kind
+
+
 def is_own_timeout(error: BaseException) -> bool:
     """Return whether one of the package's statements timed out or was cancelled, and can be retried.
 
     A timeout in a user's statement is an ordinary error.
     """
-    return "is_from_durable" in error.__dict__ and classify_error(error) is ErrorKind.TIME_LIMIT
+    return is_own_error(error, ErrorKind.TIME_LIMIT)

@@ -30,6 +30,7 @@ from django_durable.database.errors import (
     discard_connection,
     get_sqlstate,
     is_connection_lost,
+    is_own_error,
     is_own_timeout,
     is_unavailable,
 )
@@ -151,7 +152,7 @@ class UserCodeRetryState(RetryState):
 
     A real outage is waited out, however long it takes. Failures while the database is up are limited to
     MAX_LOSSES, or a step that kills its own connection or exhausts the server's memory would be retried
-    forever. They don't count while the worker's own connections fail too, as they do when a pooler restarts.
+    forever. They don't count while the worker's own statements fail too, as they do when a pooler restarts.
 
     Conflicts are retried only if the code `is_atomic`.
     """
@@ -165,7 +166,10 @@ class UserCodeRetryState(RetryState):
     def after_outage(self, error: BaseException) -> float | None:
         if wait_for_database(self.using):
             return 0.0
-        is_widespread = _disrupted_at.get(self.using, -math.inf) >= self._lost_at
+        is_widespread = (
+            is_own_error(error, ErrorKind.SERVER_FULL)
+            or _disrupted_at.get(self.using, -math.inf) >= self._lost_at
+        )
         self.outages = 1 if is_widespread else self.outages + 1
         self._lost_at = time.monotonic()
         if self.outages >= MAX_LOSSES:
@@ -183,9 +187,12 @@ class UserCodeRetryState(RetryState):
         return super().after_conflict(error) if self.is_atomic else None
 
 
-def retry_on_outage(action: Callable[[], R], using: str) -> R:
-    """Call `action`, which must be a whole transaction, and retry it after outages and conflicts."""
-    state = RetryState(using)
+def retry_on_outage(action: Callable[[], R], using: str, *, subject: str = "") -> R:
+    """Call `action`, which must be a whole transaction, and retry it after outages and conflicts.
+
+    If the action is user code, name it as `subject`. Outages that it causes itself are then limited.
+    """
+    state = UserCodeRetryState(using, subject, is_atomic=True) if subject else RetryState(using)
     while True:
         try:
             return action()

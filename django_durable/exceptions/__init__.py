@@ -171,7 +171,7 @@ class Deduplicated(DurableError):
 
 
 class TransitionRefused(DurableError):
-    """The run's status does not allow the requested change, or its steps are undone."""
+    """The requested change is not allowed for this run. The message says why."""
 
     def __init__(self, verb: str, workflow_id: str, status: str, reason: str = "") -> None:
         super().__init__(f"cannot {verb} run {shown(workflow_id)}: {reason or f'its status is {status}'}")
@@ -236,6 +236,23 @@ class CallLeftBehind(UnexpectedStep):
         self.number = int(number)  # An int subclass would be stored by its import path.
         self.recorded = recorded
         self.called = ""
+
+
+class ReplayFailed(UnexpectedStep):
+    """The body raised an exception before it had replayed its history, so it once got further than that."""
+
+    def __init__(self, workflow: str, number: int, recorded: str, error: BaseException) -> None:
+        DurableError.__init__(
+            self,
+            f"workflow {workflow!r} raised {type(error).__name__} before it reached {recorded!r}, step "
+            f"{number} in its history. If its code changed while the run was in progress, restore the old "
+            "code. To undo the run instead, cancel it.",
+        )
+        self.workflow = workflow
+        self.number = int(number)  # An int subclass would be stored by its import path.
+        self.recorded = recorded
+        self.called = ""
+        self.__cause__ = error
 
 
 class ArgumentMismatch(DurableError, TypeError):

@@ -38,6 +38,8 @@ from django_durable.exceptions import (
     InvalidOption,
     NotSerializable,
     PayloadTooLarge,
+    ReferenceLost,
+    ReplayFailed,
     Snooze,
     Superseded,
     Suspended,
@@ -56,7 +58,7 @@ from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.faults import Fault, blame, must_wait_for_deploy
 from django_durable.workflows.runtime.context import WorkflowContext
-from django_durable.workflows.runtime.guards import warn_once
+from django_durable.workflows.runtime.guards import find_skipped_calls, warn_once
 from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
 
 DEADLINE = "deadline"
@@ -122,7 +124,26 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
             return None
     elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
-    return _handle_error(error, context, body.declaration)
+    outcome = _handle_error(error, context, body.declaration)
+    if isinstance(outcome, Failed):
+        _check_history_was_replayed(body, error)
+    return outcome
+
+
+def _check_history_was_replayed(body: Body, error: BaseException) -> None:
+    """Raise ReplayFailed if the body failed at a point that it once passed, and that could start an undo.
+
+    A task needn't be deterministic, and concurrent branches may fail before others have caught up.
+    """
+    context = body.context
+    if not isinstance(error, Exception) or isinstance(error, ReferenceLost):
+        return
+    if body.declaration.may_do_without_steps or context.numbering.has_tasks:
+        return
+    if skipped := find_skipped_calls(context):
+        mismatch = ReplayFailed(context.run.id, skipped[0].step, skipped[0].name, error)
+        if must_wait_for_deploy(mismatch, context.run, context.using):
+            raise mismatch
 
 
 def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:

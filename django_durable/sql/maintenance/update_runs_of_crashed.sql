@@ -1,4 +1,4 @@
--- Requeue the runs of a lost executor at their old positions, and park those that were claimed too often.
+-- Requeue the runs of a lost executor at their old positions, and park those that have crashed too often.
 -- Both get an entry in their activity. Runs that were cancelled while it executed them stop counting toward
 -- limits.
 --   rides on   durable_owned, durable_executor_pkey
@@ -49,10 +49,7 @@ WITH owned AS MATERIALIZED (
     WHERE w.id = place.id
         AND w.status = 'PENDING' AND w.executor_id = %(executor)s AND w.claim_token = place.claim_token
     RETURNING w.id, w.status
-), freed AS (
-    UPDATE durable_workflow_status AS w
-    SET {{freed_columns}}
-    FROM owned
-    WHERE w.id = owned.id AND w.status <> 'PENDING' AND w.executor_id = %(executor)s
-)
+), stopped AS (
+    SELECT owned.id FROM owned WHERE owned.claim_token IS NULL
+), {{free_places}}
 SELECT id, status FROM parked UNION ALL SELECT id, status FROM returned

@@ -70,7 +70,10 @@ from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 from django_durable.workflows.steps.limits import check_run, check_writable, wait_in_body
 
-CALLBACK_FAILED = "The transaction of %s in workflow %s is committed, but an on_commit() callback failed: %r"
+FAILED_AFTER_COMMIT = (
+    "The transaction of %s in run %s is committed, so the step has succeeded, but its on_commit() callbacks "
+    "may not have completed: %r"
+)
 
 logger = logging.getLogger("django_durable.bodies")
 
@@ -249,15 +252,18 @@ class RecordedStepCall(StepCall):
             remember_outage(error, context.using)  # The lookup may replace the connection.
             if not self.has_committed(output):
                 raise
+            logger.exception(FAILED_AFTER_COMMIT, self.step.title, context.run.id, error)
             if blame(error, context.run, context.using) is Fault.INFRASTRUCTURE:
                 wait_for_database(context.using)
-            else:
-                logger.exception(CALLBACK_FAILED, self.step.title, context.run.id, error)
         return value, output
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
         """Record the success of an atomic attempt in its transaction, and return the record's output."""
-        raise NotImplementedError
+        seconds, output = self.seconds, self.encode(value)
+        write(self.build_checkpoint(output, None, self.failures + 1, seconds))
+        if self._undo is not None:
+            write(self._undo._replace(evidence=Evidence.NONE))  # The checkpoint is its evidence.
+        return output
 
     def build_lookup(self) -> Change:
         """Build the statement that reads the record of `write_result()`."""
@@ -378,13 +384,6 @@ class AtomicStepCall(RecordedStepCall):
         except CommittedBefore:  # An earlier attempt committed, although its response was lost.
             return replayed(retry_on_outage(lambda: read_step(run.id, self.number, using), using))
         return as_replayed(value, output, run.serialization)
-
-    def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
-        seconds, output = self.seconds, self.encode(value)
-        write(self.build_checkpoint(output, None, self.failures + 1, seconds))
-        if self._undo is not None:
-            write(self._undo._replace(evidence=Evidence.NONE))  # The checkpoint is its evidence.
-        return output
 
     def encode(self, value: Any) -> str:
         try:

@@ -102,6 +102,6 @@ def test_a_step_that_snoozes_is_called_again(page):
     page.warehouse.is_delivered.side_effect = [False, False, True]
     run = track.enqueue()
     drain_after(3600)
-    assert run.status == "DELAYED"
+    assert run.status == "WAITING"
     drain_after(3600)
     assert run.status == "SUCCESS"

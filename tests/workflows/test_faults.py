@@ -1,0 +1,383 @@
+"""An error costs a run an attempt only if it is the code's fault, and a bad deploy never starts an undo."""
+
+from __future__ import annotations
+
+import asyncio
+import subprocess
+import threading
+from contextlib import suppress
+from enum import Enum
+from types import SimpleNamespace
+
+import pytest
+from django.contrib.auth.models import Group
+from django.db import connection, transaction
+
+from django_durable import Status, arecv, in_batches, recv, send, step, workflow
+from django_durable.core.retry import Backoff
+from django_durable.database import retry
+from django_durable.exceptions import UnexpectedStep
+from django_durable.models import Message, StepOutput, WorkflowStatus
+from django_durable.payloads.serializer import json_serializer
+from django_durable.testing import drain, shift
+from django_durable.worker.in_web_server import BackgroundWorker
+from tests.faults import fault
+from tests.lifecycle.workers import until
+
+pytestmark = pytest.mark.django_db
+
+HANG_UP = "SELECT pg_terminate_backend(pg_backend_pid())"
+OUT_OF_MEMORY = "DO $$ BEGIN RAISE EXCEPTION 'out of shared memory' USING ERRCODE = '53200'; END $$"
+
+
+@pytest.fixture(autouse=True)
+def _without_pauses(monkeypatch):
+    monkeypatch.setattr(retry, "LOSS_BACKOFF", Backoff(0.001, 0.001))
+    monkeypatch.setattr(retry, "OUTAGE_BACKOFF", Backoff(0.001, 0.001))
+
+
+def execute(statement):
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
+
+
+def settle():
+    for _ in range(3):
+        shift(3600)
+        drain()
+
+
+def enqueue_as(kind, work, attempts=1):
+    """Enqueue a run that calls `work` in this kind of place."""
+    options = {"max_attempts": attempts, "backoff": lambda attempt, error: 0}
+    if kind == "workflow":
+        return workflow(name="faults.run", **options)(lambda: work()).enqueue()
+
+    @step(atomic="atomic" in kind, **options)
+    def call(batch=None):
+        work()
+
+    async def async_body():
+        await call.acall()
+
+    def body():
+        in_batches(Group.objects.filter(name="row"), call) if "batch" in kind else call()
+
+    Group.objects.create(name="row")
+    return workflow(name="faults.run")(async_body if "async" in kind else body).enqueue()
+
+
+KINDS = ["workflow", "step", "async step", "atomic step", "async atomic step", "batch", "atomic batch"]
+
+
+@pytest.mark.django_db(transaction=True)
+class TestInfrastructure:
+    @pytest.mark.parametrize("kind", KINDS)
+    def test_a_connection_that_is_lost_in_a_transaction_uses_no_attempt(self, kind):
+        calls = []
+
+        @transaction.atomic
+        def work():
+            calls.append(1)
+            if len(calls) == 1:
+                execute(HANG_UP)
+
+        run = enqueue_as(kind, work)
+        drain()
+        assert (run.status, len(calls)) == (Status.SUCCESS, 2)
+
+    @pytest.mark.parametrize("kind", KINDS)
+    def test_code_that_exhausts_the_server_gets_a_few_tries_and_then_its_attempts(self, kind):
+        calls = []
+
+        def work():
+            calls.append(1)
+            execute(OUT_OF_MEMORY)
+
+        run = enqueue_as(kind, work, attempts=2)
+        settle()
+        assert run.status == Status.ERROR
+        assert retry.MAX_LOSSES < len(calls) <= 2 * retry.MAX_LOSSES
+
+    def test_a_step_is_not_repeated_while_the_worker_cannot_write_either(self):
+        calls = []
+
+        def work():
+            calls.append(1)
+            execute("UPDATE durable_workflow_status SET headers = headers")
+
+        run = enqueue_as("step", work)
+        with fault("53100", times=12, condition="OLD.status = 'PENDING'"):
+            drain()
+        assert (run.status, len(calls)) == (Status.SUCCESS, 2)
+
+    def test_an_atomic_step_waits_until_there_is_room_for_its_record(self):
+        run = enqueue_as("atomic step", list)
+        with fault("53100", times=retry.MAX_LOSSES + 2, verb="INSERT", table="durable_step_output"):
+            drain()
+        assert run.status == Status.SUCCESS
+
+    @pytest.mark.parametrize("kind", [kind for kind in KINDS if "atomic" in kind])
+    @pytest.mark.parametrize("statement", ["SELECT 1 / 0", HANG_UP])
+    def test_an_attempt_that_has_committed_succeeds_although_a_callback_fails(self, kind, statement, caplog):
+        def work():
+            Group.objects.create(name="once")
+            transaction.on_commit(lambda: execute(statement))
+
+        run = enqueue_as(kind, work)
+        drain()
+        assert run.status == Status.SUCCESS
+        assert Group.objects.filter(name="once").exists()
+        assert "on_commit()" in caplog.text
+
+    @pytest.mark.parametrize("kind", ["workflow", "step"])
+    def test_a_program_that_is_terminated_with_the_worker_uses_no_attempt(self, kind):
+        worker, started = BackgroundWorker(slots=1, poll_interval=0.05), threading.Event()
+
+        def work():
+            if not started.is_set():
+                started.set()
+                subprocess.run("kill -TERM $$", shell=True, check=True)
+
+        run = enqueue_as(kind, work)
+        worker.start()
+        try:
+            until(started.is_set)
+        finally:
+            worker.stop()
+        assert run.record.claims == 0
+        settle()
+        assert run.status == Status.SUCCESS
+
+
+def test_a_program_that_is_terminated_alone_is_an_ordinary_error():
+    run = enqueue_as("step", lambda: subprocess.run("kill -TERM $$", shell=True, check=True))
+    drain()
+    assert run.status == Status.ERROR
+
+
+def test_retries_do_not_count_as_crashes(settings):
+    settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 1}
+    calls = []
+
+    def work():
+        calls.append(1)
+        if len(calls) < 4:
+            raise ConnectionError
+
+    run = enqueue_as("workflow", work, attempts=4)
+    drain()
+    assert run.status == Status.SUCCESS
+
+
+class Payment(Enum):
+    CARD = 1
+
+
+class Vault:
+    """A serializer whose storage can be down."""
+
+    tag, is_down = "vault", False
+    dumps = json_serializer.dumps
+
+    def loads(self, text):
+        if self.is_down:
+            raise ConnectionError("the vault is down")
+        return json_serializer.loads(text)
+
+
+vault = Vault()
+
+
+@pytest.fixture
+def shop():
+    log, release = [], SimpleNamespace(is_bad=False)
+
+    @step
+    def refund():
+        log.append("refund")
+
+    @step(undo=refund)
+    def charge():
+        log.append("charge")
+
+    @step
+    def do(what):
+        log.append(what)
+
+    @workflow(name="faults.ship")
+    def ship():
+        if release.is_bad:
+            now_inspect()
+        do("pack")
+        recv()
+
+    @step
+    def now_inspect():
+        log.append("inspect")
+
+    return SimpleNamespace(**locals())
+
+
+class TestDeploy:
+    def assert_waits_for_the_fix(self, run, shop, fix):
+        settle()
+        assert run.status in (Status.DELAYED, Status.WAITING)
+        fix()
+        settle()
+        assert run.status == Status.SUCCESS
+        assert shop.log.count("charge") == 1
+        assert not {"refund", "swallowed", "inspect"} & set(shop.log)
+
+    @pytest.mark.parametrize("mistake", ["added step", "caught", "exception"])
+    def test_a_history_that_does_not_match(self, shop, mistake):
+        @workflow
+        def sell():
+            if shop.release.is_bad and mistake == "exception":
+                raise KeyError("typo")
+            if shop.release.is_bad:
+                with suppress(Exception if mistake == "caught" else ()):
+                    shop.now_inspect()
+            shop.charge()
+            recv()
+
+        run = sell.enqueue()
+        drain()
+        send(run.id, None)
+        shop.release.is_bad = True
+        self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
+
+    def test_a_run_without_undos_fails_on_a_mismatch(self, shop):
+        run = shop.ship.enqueue()
+        drain()
+        send(run.id, None)
+        shop.release.is_bad = True
+        drain()
+        with pytest.raises(UnexpectedStep):
+            run.result()
+
+    def test_a_deferred_run_is_undone_when_it_is_cancelled(self, shop):
+        @workflow
+        def sell():
+            shop.now_inspect() if shop.release.is_bad else shop.charge()
+            recv()
+
+        run = sell.enqueue()
+        drain()
+        send(run.id, None)
+        shop.release.is_bad = True
+        drain()
+        run.cancel()
+        drain()
+        assert shop.log == ["charge", "refund"]
+
+    def test_arguments_that_no_longer_fit(self, shop):
+        @workflow
+        def sell(order):
+            shop.charge()
+            recv()
+
+        run = sell.enqueue(1)
+        drain()
+        send(run.id, None)
+        stored = WorkflowStatus.objects.filter(pk=run.id)
+        fitting = stored.get().input
+        stored.update(input='{"args": [1, 2]}')
+        self.assert_waits_for_the_fix(run, shop, lambda: stored.update(input=fitting))
+
+    def test_a_mismatch_in_a_child(self, shop):
+        @workflow
+        def sell():
+            shop.charge()
+            shop.ship.using(id="child").enqueue().result()
+
+        run = sell.enqueue()
+        drain()
+        send("child", None)
+        shop.release.is_bad = True
+        self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
+
+    def test_an_awaited_run_that_has_failed_on_a_mismatch(self, shop):
+        other = shop.ship.enqueue()
+
+        @workflow
+        def sell():
+            shop.charge()
+            try:
+                other.result()
+            except Exception:
+                shop.do("swallowed")
+
+        def fix():
+            assert other.id in run.record.error
+            shop.release.is_bad = False
+            other.retry()
+
+        run = sell.enqueue()
+        drain()
+        send(other.id, None)
+        shop.release.is_bad = True
+        self.assert_waits_for_the_fix(run, shop, fix)
+
+    @pytest.mark.parametrize("is_async", [False, True])
+    @pytest.mark.parametrize("lacking", ["serializer", "storage", "type"])
+    def test_a_message_that_cannot_be_read(self, shop, settings, monkeypatch, lacking, is_async):
+        def sell():
+            shop.charge()
+            try:
+                recv()
+            except Exception:
+                shop.do("swallowed")
+
+        async def asell():
+            await shop.charge.acall()
+            await asyncio.gather(arecv(), return_exceptions=True)
+
+        def fix():
+            monkeypatch.undo()
+            settings.DURABLE = {"SERIALIZER": f"{__name__}.vault"}
+
+        run = workflow(asell if is_async else sell).enqueue()
+        drain()
+        send(run.id, Payment.CARD)
+        if lacking == "type":
+            monkeypatch.delitem(globals(), "Payment")
+        else:
+            Message.objects.update(serialization="vault")
+        if lacking == "storage":
+            fix()
+            monkeypatch.setattr(vault, "is_down", True)
+        self.assert_waits_for_the_fix(run, shop, fix)
+
+    def test_a_payload_that_a_step_cannot_read_is_not_recorded_as_its_error(self, shop):
+        other = workflow(name="faults.other")(lambda: 1).enqueue()
+        drain()
+        stored = WorkflowStatus.objects.filter(pk=other.id)
+        stored.update(serialization="vault")
+
+        @step
+        def look():
+            return other.result()
+
+        @workflow
+        def sell():
+            shop.charge()
+            with suppress(Exception):
+                look()
+
+        self.assert_waits_for_the_fix(sell.enqueue(), shop, lambda: stored.update(serialization="json"))
+        assert not StepOutput.objects.exclude(error=None).exists()
+
+    def test_a_message_that_no_code_could_read_is_an_ordinary_error(self):
+        @workflow
+        def listen():
+            try:
+                return recv()
+            except ValueError:
+                return "ignored"
+
+        run = listen.enqueue()
+        send(run.id, None)
+        Message.objects.update(payload='{"$": 1}')
+        drain()
+        assert run.result() == "ignored"

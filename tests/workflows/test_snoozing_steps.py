@@ -1,0 +1,124 @@
+"""Snooze in a recorded step waits as the step's retry would, and uses no attempt."""
+
+from __future__ import annotations
+
+import asyncio
+
+import pytest
+from django.contrib.auth.models import Group
+
+from django_durable import Snooze, Status, arecv, send, step, step_context, workflow
+from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.mark.parametrize("delay", [0, 0.01, 3600])
+@pytest.mark.parametrize("atomic", [False, True])
+def test_the_code_around_the_step_waits_with_it(delay, atomic):
+    log = []
+
+    @step(atomic=atomic)
+    def poll():
+        log.append(step_context().attempt)
+        Group.objects.create(name=len(log))
+        if len(log) < 3:
+            raise Snooze(delay)
+
+    @step
+    def clean_up():
+        log.append("clean up")
+
+    @workflow
+    def render():
+        try:
+            poll()
+        finally:
+            clean_up()
+
+    run = render.enqueue()
+    for _ in range(3):
+        drain()
+        shift(3600)
+    assert (run.status, log) == (Status.SUCCESS, [1, 1, 1, "clean up"])
+    assert Group.objects.count() == (1 if atomic else 3)
+
+
+def test_snoozes_neither_use_nor_restore_attempts():
+    errors = [ValueError(), Snooze(3600), Snooze(3600), ValueError()]
+
+    @step(max_attempts=2, interval=0)
+    def poll():
+        raise errors.pop(0)
+
+    run = workflow(name="snooze.attempts")(lambda: poll()).enqueue()
+    for _ in range(3):
+        drain()
+        shift(3600)
+    assert (run.status, errors) == (Status.ERROR, [])
+
+
+def test_a_message_wakes_a_run_whose_other_branch_snoozes():
+    @step
+    async def poll():
+        raise Snooze(3600)
+
+    @workflow
+    async def track():
+        tasks = [asyncio.ensure_future(poll()), asyncio.ensure_future(arecv())]
+        (first,), _ = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        return first.result()
+
+    run = track.enqueue()
+    drain()
+    assert run.status == Status.WAITING
+    send(run.id, "stop")
+    drain()
+    assert run.result() == "stop"
+
+
+def test_short_snoozes_give_the_slot_back_eventually(settings):
+    settings.DURABLE = {"SUSPEND_AFTER": 0.05}
+
+    @step
+    def poll():
+        if not Group.objects.exists():
+            raise Snooze(0.02)
+
+    @step
+    def prepare():
+        Group.objects.create(name="ready")
+
+    run = workflow(name="snooze.waits")(lambda: poll()).enqueue()
+    workflow(name="snooze.prepares")(lambda: prepare()).enqueue()
+    drain()
+    shift(1)
+    drain()
+    assert run.status == Status.SUCCESS
+
+
+def test_an_unrecorded_step_snoozes_the_step_that_calls_it():
+    @step(max_attempts=3)
+    def inner():
+        raise Snooze(3600)
+
+    @step
+    def outer():
+        inner()
+
+    run = workflow(name="snooze.nested")(lambda: outer()).enqueue()
+    drain()
+    assert run.status == Status.WAITING
+    with pytest.raises(Snooze):
+        inner()
+
+
+def test_an_invalid_delay_fails_the_run():
+    @step
+    def poll():
+        raise Snooze("soon")
+
+    run = workflow(name="snooze.invalid")(lambda: poll()).enqueue()
+    drain()
+    assert run.status == Status.ERROR
+    assert "the delay of Snooze" in run.record.error
