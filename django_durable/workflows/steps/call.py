@@ -41,7 +41,7 @@ from django_durable.registry import StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
 from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until, to_seconds
-from django_durable.workflows.faults import Fault, blame, is_deploy_error
+from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
@@ -65,7 +65,7 @@ from django_durable.workflows.runtime.context import (
     running_step,
     step_here,
 )
-from django_durable.workflows.runtime.driver import LOST, adrive, drive, perform, record_loss, wants_coroutine
+from django_durable.workflows.runtime.driver import adrive, drive, perform, record_loss, wants_coroutine
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 from django_durable.workflows.steps.limits import check_run, check_writable, wait_in_body
@@ -164,8 +164,7 @@ class RecordedStepCall(StepCall):
             if error is None:
                 return context.unwrap(self.finish(value, None))
         except BaseException as loss:
-            if isinstance(loss, LOST) or is_deploy_error(loss, context.run):
-                record_loss(loss, context)
+            record_loss(loss, context)
             raise
         return drive(context, self.execute((value, error)))
 
