@@ -17,6 +17,7 @@ from django_durable.models.base import OnPostgreSQL
 from django_durable.models.fields import KeyField
 
 LOST_WORKERS_KEPT = timedelta(days=1)
+STUCK_RUNS = ""  # the key of `Executor.steps` that lists stuck runs; no run has this id
 
 
 class ExecutorQuerySet(models.QuerySet["Executor"]):
@@ -70,6 +71,11 @@ class Executor(models.Model):
 
     def __str__(self) -> str:
         return f"{self.hostname}:{self.pid}"
+
+    @property
+    def stuck_runs(self) -> list[tuple[str, float]]:
+        """The runs whose code should have stopped but was running at the last heartbeat, and for how long."""
+        return [(run_id, seconds) for run_id, seconds in (self.steps or {}).get(STUCK_RUNS, ())]
 
     def serves(self, queue: str) -> bool:
         """Return whether the worker's startup options allow it to claim runs from this queue."""

@@ -25,7 +25,12 @@ from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import check_skipped_calls, sync_bodies, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
-from django_durable.workflows.runtime.threads import in_thread
+from django_durable.workflows.runtime.threads import (
+    in_thread,
+    track_temporary_loop,
+    wait_for_threads,
+    wait_uncancellable,
+)
 
 # Hooks through which tests crash a run when its body has ended. They get the body's error, if it raised one,
 # and may set `broken_by`.
@@ -50,8 +55,8 @@ class Body:
         """Call the body on this thread and return its result."""
         if self.declaration.is_async:
             return async_to_sync(self.acall)()
-        run, thread_id = self.context.run, threading.get_ident()
-        with self, running_workflow(self.context), restored(run.headers, run.id):
+        context, run, thread_id = self.context, self.context.run, threading.get_ident()
+        with self, running_workflow(context), restored(run.headers, run.id):
             args, kwargs = self._decode()
             sync_bodies[thread_id] = run
             try:
@@ -62,6 +67,10 @@ class Body:
                 raise
             finally:
                 sync_bodies.pop(thread_id, None)
+                context.is_over = True
+                # Outside a worker, each async step has its own loop, which has already joined its threads.
+                if context.thread_calls and context.await_on_loop is not None:
+                    context.await_on_loop(context, wait_for_threads(context))
 
     async def acall(self) -> Any:
         """Call an async body on the running loop and return its result."""
@@ -70,18 +79,16 @@ class Body:
             is_plain = serializer.is_plain_text(run.input, run.serialization)
             args, kwargs = self._decode() if is_plain else await in_thread(self._decode_and_fetch)
             context.threads.add(threading.get_ident())
+            track_temporary_loop()
             try:
                 with tasks_as_branches(context):
                     body = self._await_body(args, kwargs)
                     return await (body if context.due is None else _await_until(context.due, body, run.id))
             finally:
                 context.is_over = True
-                # Cancel the branches that outlived the body. Tasks that made no durable call keep running, as
-                # they would on any event loop.
-                if context.numbering.has_tasks and (tasks := context.branches.get_callers()):
-                    for task in tasks:
-                        task.cancel()
-                    await asyncio.wait(tasks)
+                await self._cancel_branches()
+                if context.thread_calls:
+                    await wait_for_threads(context)
 
     def __enter__(self) -> None:
         watch_connections()
@@ -122,6 +129,16 @@ class Body:
         """Decode the arguments and fetch their model instances, which can't load lazily on an event loop."""
         with fetch_eagerly():
             return self._decode()
+
+    async def _cancel_branches(self) -> None:
+        """Cancel the branches that outlived the body, and wait for them.
+
+        Tasks that made no durable call keep running, as they would on any event loop.
+        """
+        if self.context.numbering.has_tasks and (tasks := self.context.branches.get_callers()):
+            for task in tasks:
+                task.cancel()
+            await wait_uncancellable(tasks)
 
     async def _await_body(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         """Await the body. If it raises, close its async generators while they still belong to the run."""

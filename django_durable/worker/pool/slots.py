@@ -24,6 +24,7 @@ from django_durable.core.run import (
     Run,
     Waiting,
 )
+from django_durable.models.executor import STUCK_RUNS
 from django_durable.registry import workflows
 from django_durable.runs.headers import default_context
 from django_durable.runs.writer import Writer
@@ -140,6 +141,7 @@ class Slots:
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
         self._threads = ThreadPool("slot", sync_slots, self._execute)
+        self._stuck_since: dict[Execution, float] = {}
         self._lock = threading.Lock()
         self._is_open = True
 
@@ -173,9 +175,15 @@ class Slots:
         """The runs whose outcome hasn't been written yet."""
         return [execution.run for execution in self.active.copy()]
 
-    def list_long_steps(self) -> dict[str, list[tuple[int, str, float]]]:
-        """Return the number, name and age in seconds of the longest steps in progress, by their run's id."""
-        now, found = time.monotonic(), defaultdict(list)
+    def list_long_steps(self) -> dict[str, list[tuple[object, ...]]]:
+        """Return the number, name and age in seconds of the longest steps in progress, by their run's id.
+
+        The key STUCK_RUNS lists the runs whose code should have stopped.
+        """
+        now = time.monotonic()
+        found: dict[str, list[tuple[object, ...]]] = defaultdict(list)
+        if stuck := self._list_stuck_runs(now):
+            found[STUCK_RUNS] = stuck
         steps = [
             (now - began, execution.run.id, number, name)
             for execution in self.active.copy()
@@ -268,6 +276,18 @@ class Slots:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
         have_ended = self._threads.join(deadline)
         return self.event_loop.close(deadline, self._stop_all) and have_ended
+
+    def _list_stuck_runs(self, now: float) -> list[tuple[object, ...]]:
+        """Return the runs whose code should have stopped by an earlier call, with the seconds since."""
+        self._stuck_since = {
+            execution: self._stuck_since.get(execution, now)
+            for execution in self.active.copy()
+            if (context := execution.context) is not None and (execution.is_stopped or context.is_over)
+        }
+        ages = [
+            (each.run.id, round(now - since, 3)) for each, since in self._stuck_since.items() if since < now
+        ]
+        return list(ages[:MOST_REPORTED])
 
     def _count_free_slots(self, written: int) -> int:
         count = self.active.in_state

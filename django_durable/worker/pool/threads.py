@@ -36,6 +36,7 @@ from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.workflows.runtime.context import current
+from django_durable.workflows.runtime.threads import TrackedThreads, track_call
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -180,7 +181,7 @@ class SerialExecutor(Executor):
             if len(self._calls) == 1 and not self._pool.add(self):
                 self._calls.clear()
                 raise RuntimeError("Could not start a thread for a blocking call.")
-        return future
+        return track_call(future)
 
     def run_next(self) -> None:
         try:
@@ -210,7 +211,7 @@ class SerialExecutor(Executor):
             future.set_result(result)
 
 
-class ClosingThreads(tenants.TenantThreadPool):
+class ClosingThreads(TrackedThreads):
     """The threads behind `asyncio.to_thread()`.
 
     They close their connections after each call, because the worker's connection budget doesn't include them.

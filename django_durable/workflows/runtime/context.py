@@ -11,6 +11,7 @@ import math
 import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
+from concurrent.futures import Future
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -206,8 +207,9 @@ class WorkflowContext:
     was_told_to_stop: bool = False  # whether cancelled() has returned True
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
     running_steps: dict[int, tuple[str, float]] = field(default_factory=dict)  # number -> name and start
+    thread_calls: set[Future[Any]] = field(default_factory=set)  # unfinished calls that it gave to threads
     began: float = field(default_factory=time.monotonic)
-    is_over: bool = False  # whether an async body has returned or raised
+    is_over: bool = False  # whether the body has returned or raised
     reported_at: float = -math.inf  # monotonic time of the last progress report
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
@@ -244,11 +246,11 @@ class WorkflowContext:
     def suspends_early(self) -> bool:
         """Whether a call may suspend the run before the body has unwound.
 
-        That is not so if other branches may still be running, if the run is a task, which must record that it
-        waits, or if a signal receiver may reject the suspension.
+        That is not so if other branches or threads may still be running, if the run is a task, which must
+        record that it waits, or if a signal receiver may reject the suspension.
         """
         is_task = workflows.get(self.run.name).may_do_without_steps
-        return not (self.is_async or is_task or self.writer.has_receivers())
+        return not (self.is_async or self.thread_calls or is_task or self.writer.has_receivers())
 
     @property
     def fence(self) -> Fence:

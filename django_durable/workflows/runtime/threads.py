@@ -1,29 +1,80 @@
-"""Runs the blocking calls of an async body on a thread.
+"""Runs the blocking calls of async code on threads, and decides when a run's code has stopped.
 
-A thread can't be interrupted, so a cancellation waits until work that has already started is finished.
+A thread can't be interrupted. When a durable call is cancelled, it waits for the work that it has started.
+`asyncio.to_thread()` and `sync_to_async()` don't: they abandon their call, which keeps running. The executors
+behind them therefore report each call to `track_call`, and an execution ends only after `wait_for_threads`.
+Undos, handlers, turns and limits all wait for the end of the execution.
 """
 
 from __future__ import annotations
 
 import asyncio
+import logging
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Collection
 from concurrent.futures import Future
 from contextlib import suppress
 from contextvars import copy_context
 from functools import partial
-from typing import Any, TypeVar
+from typing import Any, ParamSpec, TypeVar
 from weakref import WeakKeyDictionary, ref
 
 from asgiref.sync import sync_to_async
 
+from django_durable import compat
+from django_durable.database import tenants
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import ControlFlow, GivenUp
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.runs.writes import Receipt
-from django_durable.workflows.runtime.context import enclosing_workflow
+from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
+P = ParamSpec("P")
 R = TypeVar("R")
+
+REPORT_AFTER = 5.0  # seconds after which the wait for an abandoned call is logged
+STILL_ON_THREAD = (
+    "Workflow %s %s is waiting for a call that it left on a thread with asyncio.to_thread() or "
+    "sync_to_async(). It can't end or be suspended until that call returns, so give the call a timeout."
+)
+
+logger = logging.getLogger("django_durable.bodies")
+
+
+def track_call(call: Future[R]) -> Future[R]:
+    """Count a call that was given to a thread as code of the current run, until it has returned."""
+    if (context := enclosing_workflow()) is not None:
+        context.thread_calls.add(call)
+        call.add_done_callback(context.thread_calls.discard)
+    return call
+
+
+class TrackedThreads(tenants.TenantThreadPool):
+    """The default executor of an event loop that executes runs."""
+
+    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+        return track_call(super().submit(function, *args, **kwargs))
+
+
+def track_temporary_loop() -> None:
+    """Track the threads of a loop that was created for one run, as in `drain()` or `start()`."""
+    loop = asyncio.get_running_loop()
+    if compat.is_temporary_loop(loop):
+        loop.set_default_executor(TrackedThreads())
+
+
+async def wait_for_threads(context: WorkflowContext) -> None:
+    """Wait for the calls that a finished body has left on threads, ignoring cancellations.
+
+    Calls that begin later aren't awaited. They come from background tasks, which may never end.
+    """
+    run = context.run
+    extra = {"event": "abandoned_thread", "workflow_id": run.id, "workflow": run.name}
+    warn = partial(logger.warning, STILL_ON_THREAD, run.name, run.id, extra=extra)
+    report = asyncio.get_running_loop().call_later(REPORT_AFTER, warn)
+    for call in context.thread_calls.copy():
+        await _wait_for_future(call)
+    report.cancel()
 
 
 async def in_thread(work: Callable[[], R]) -> R:
@@ -67,7 +118,7 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
 async def wait_for_commit(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
     """Wait for the receipt's write. If cancelled, call `on_cancel` at once and raise after the write."""
     loop = asyncio.get_running_loop()
-    resolver = _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
+    resolver = _get_resolver(loop)
     cancel: asyncio.CancelledError | None = None
     while True:
         answered = loop.create_future()
@@ -110,6 +161,10 @@ class FutureResolver:
 _resolvers: WeakKeyDictionary[asyncio.AbstractEventLoop, FutureResolver] = WeakKeyDictionary()
 
 
+def _get_resolver(loop: asyncio.AbstractEventLoop) -> FutureResolver:
+    return _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
+
+
 def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
     if not future.set_running_or_notify_cancel():
         return
@@ -129,9 +184,15 @@ def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
 _run = sync_to_async(_run_here, thread_sensitive=True)
 
 
-async def _wait_for_future(future: Future[Any]) -> None:
-    waiter = asyncio.wrap_future(future)
-    while not waiter.done():
+async def wait_uncancellable(futures: Collection[asyncio.Future[Any]]) -> None:
+    """Wait until the futures are done, ignoring cancellations."""
+    while not all(future.done() for future in futures):
         with suppress(asyncio.CancelledError):
-            await asyncio.wait([waiter])
-    waiter.exception()  # Retrieve the exception, so that the loop doesn't log it.
+            await asyncio.wait(futures)
+
+
+async def _wait_for_future(future: Future[Any]) -> None:
+    loop = asyncio.get_running_loop()
+    resolver, done = _get_resolver(loop), loop.create_future()
+    future.add_done_callback(lambda _: resolver.resolve(done))
+    await wait_uncancellable([done])
