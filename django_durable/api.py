@@ -29,7 +29,7 @@ if TYPE_CHECKING:
     from django.db.models import QuerySet
 
     from django_durable.payloads.model_references import Selection
-    from django_durable.workflows.calls.handle import Handle
+    from django_durable.workflows.calls.handle import AnyRun, Handle
 
 T = TypeVar("T")
 T2 = TypeVar("T2")
@@ -193,8 +193,8 @@ def gather(  # type: ignore[overload-overlap]
     run1: Handle[T], run2: Handle[T2], run3: Handle[T3], run4: Handle[T4], /
 ) -> tuple[T, T2, T3, T4]: ...
 @overload
-def gather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]: ...
-def gather(*runs: str | Handle, return_exceptions: bool = False) -> Sequence[Any]:
+def gather(*runs: AnyRun, return_exceptions: bool = False) -> list[Any]: ...
+def gather(*runs: AnyRun, return_exceptions: bool = False) -> Sequence[Any]:
     """Wait for all the runs to end, and return their results in the order given.
 
     If any of them failed, raise the first error in that order. With `return_exceptions=True`, return the
@@ -208,8 +208,8 @@ def gather(*runs: str | Handle, return_exceptions: bool = False) -> Sequence[Any
 @overload
 def wait_first(*runs: Handle[T]) -> Handle[T]: ...
 @overload
-def wait_first(*runs: str | Handle) -> Handle: ...
-def wait_first(*runs: str | Handle) -> Handle:
+def wait_first(*runs: AnyRun) -> Handle: ...
+def wait_first(*runs: AnyRun) -> Handle:
     """Wait until one of the runs has ended, and return its handle. The other runs continue."""
     from django_durable.workflows.calls import gather as gathering
 
@@ -326,13 +326,13 @@ if TYPE_CHECKING:  # mypy loses the overloads in twin().
         run1: Handle[T], run2: Handle[T2], run3: Handle[T3], run4: Handle[T4], /
     ) -> tuple[T, T2, T3, T4]: ...
     @overload
-    async def agather(*runs: str | Handle, return_exceptions: bool = False) -> list[Any]: ...
+    async def agather(*runs: AnyRun, return_exceptions: bool = False) -> list[Any]: ...
     async def agather(*runs: Any, **options: Any) -> Any: ...
 
     @overload
     async def await_first(*runs: Handle[T]) -> Handle[T]: ...
     @overload
-    async def await_first(*runs: str | Handle) -> Handle: ...
+    async def await_first(*runs: AnyRun) -> Handle: ...
     async def await_first(*runs: Any) -> Any: ...
 
 else:
@@ -357,7 +357,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
     return children.enqueue(checked, options or Options(), (args, kwargs), title="enqueue_by_name()")
 
 
-def retrieve(workflow_id: str | Handle) -> Handle:
+def retrieve(workflow_id: AnyRun) -> Handle:
     """Return a handle for a run. Raise WorkflowNotFound if the run does not exist."""
     from django_durable.workflows.calls.handle import Handle
 

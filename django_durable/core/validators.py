@@ -118,11 +118,12 @@ def check_identifier(
         raise InvalidIdentifier(kind, _explain_wrong_type(value))
     if 0 < len(value) <= max_bytes and value.isascii() and value.isprintable() and value == value.strip():
         return value
-    if problem := _find_bad_character(value):
+    size = len(value.encode(errors="surrogatepass"))
+    if size <= max_bytes and (problem := _find_bad_character(value)):
         raise InvalidIdentifier(
             kind, f"{problem}: {value[:40]!a}{'…' * (len(value) > 40)}" if value else problem
         )
-    if (size := len(value.encode())) > max_bytes:
+    if size > max_bytes:
         raise InvalidIdentifier(
             kind, f"is {size} bytes long in UTF-8, but the limit is {max_bytes}. Shorten it, or use its hash"
         )

@@ -155,8 +155,11 @@ class _Size:
                 self.add(sum(map(len, same)))
             elif kind is int:
                 self.add(sum(map(int.bit_length, same)) // 4)
-            elif kind not in SCALARS:
-                self.add(TAG_SIZE * len(same))
+            elif kind is Decimal:
+                for number in same:
+                    self.add(TAG_SIZE + len(str(number)))
+            else:
+                self.add(len(same) * (len("0.0") if kind in SCALARS else TAG_SIZE))
 
 
 class _Builder:

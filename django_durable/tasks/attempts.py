@@ -31,7 +31,7 @@ class Retry(Exception):
 
 
 @dataclass(frozen=True, kw_only=True)
-class TaskContext(AnyTaskContext):
+class TaskContext(AnyTaskContext):  # type: ignore[misc]  # The stubs omit that Django's class is frozen.
     """Django's TaskContext, with the task's limit on attempts."""
 
     max_attempts: int = 1

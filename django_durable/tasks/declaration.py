@@ -39,9 +39,10 @@ from django_durable.registry import (
     several,
     workflows,
 )
+from django_durable.tasks import contract
 from django_durable.tasks.arguments import keeps_types
 from django_durable.tasks.attempts import TaskContext, build_context
-from django_durable.tasks.contract import AnyTask, AnyTaskContext, GenericTask, TaskResult, task_backends
+from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
 from django_durable.tasks.results import create_local_result, mark_started
 
 if TYPE_CHECKING:
@@ -55,7 +56,8 @@ KEYS = ("limit_key", "partition_key", "unique")
 ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
 RETRIES = ("interval", "backoff", "max_interval", "retry_on")
 OWN_OPTIONS = ("max_attempts", *RETRIES, "expires_in", "on_duplicate", *ISOLATION, *KEYS)
-DEFAULTS = {"priority": 0, "queue_name": "default", "run_after": None}  # Django 6.0 requires these fields.
+# Django 6.0 requires these fields.
+DEFAULTS: dict[str, Any] = {"priority": 0, "queue_name": "default", "run_after": None}
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
 CELERY_OPTIONS = {
     "bind": "takes_context",
@@ -249,7 +251,7 @@ def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]
     """Return the context to put before the arguments of a direct call, unless the caller has passed one."""
     if not (task.takes_context and keeps_types(task)) or "context" in kwargs:
         return ()
-    if args and isinstance(args[0], AnyTaskContext):
+    if args and isinstance(args[0], contract.TaskContext):
         return ()
     if args and not explain_mismatch(task.func, len(args), tuple(kwargs)):
         # Tests also pass a mock or None as the context.

@@ -20,7 +20,8 @@ def create_result(
 ) -> TaskResult[..., Any]:
     """Create a result. By default, it is that of a task that hasn't started."""
     defaults = {"status": TaskResultStatus.READY, "backend": task.backend, "errors": [], "worker_ids": []}
-    result = TaskResult(task=task, args=[], kwargs={}, **(dict.fromkeys(TIMES) | defaults | fields))
+    fields = dict.fromkeys(TIMES) | defaults | fields
+    result = TaskResult(task=task, args=[], kwargs={}, **fields)
     update_result(result, args=list(args), kwargs=kwargs)  # The constructor accepts only JSON.
     return result
 

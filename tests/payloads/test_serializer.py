@@ -392,8 +392,8 @@ def test_the_hint_fits_the_objects_of_a_view(value, hint):
 @pytest.mark.parametrize("container", [list, tuple])
 @pytest.mark.parametrize(
     "member",
-    ["x" * 10**6, b"x" * 10**6, 1 << 4 * 10**6, {"x" * 10**6: 1}],
-    ids=["str", "bytes", "int", "key"],
+    ["x" * 10**6, b"x" * 10**6, 1 << 4 * 10**6, {"x" * 10**6: 1}, Decimal("1" * 10**6)],
+    ids=["str", "bytes", "int", "key", "decimal"],
 )
 def test_references_to_a_large_value_are_refused_without_being_expanded(container, member):
     tracemalloc.start()

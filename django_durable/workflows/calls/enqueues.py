@@ -103,7 +103,7 @@ def fingerprint_call(name: str, workflow_id: str | None, call: Call) -> str:
     """Hash a call of a workflow, with the id that the caller chose. This may raise NotSerializable."""
     args, kwargs = call
     text = flat_call_to_json(args, kwargs) or serializer.json_serializer.dumps(
-        {"args": [*args], "kwargs": kwargs}
+        {"args": [*args], "kwargs": kwargs}, "the arguments"
     )
     return fingerprint_input(name, workflow_id, text)
 
