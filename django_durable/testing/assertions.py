@@ -241,4 +241,4 @@ def _get_name(workflow: Any) -> str:
     """Return the name that a workflow's or task's runs have. A task's own `name` omits its module."""
     if isinstance(workflow, str):
         return workflow
-    return str(getattr(workflow, "module_path", None) or workflow.name)
+    return str(getattr(workflow, "run_name", None) or getattr(workflow, "module_path", None) or workflow.name)

@@ -2,15 +2,17 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import os
 import socket
 import threading
+from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar, copy_context
 from datetime import timedelta
-from typing import Any
+from typing import Any, Self
 from uuid import UUID, uuid4
 
 from asgiref.sync import sync_to_async
@@ -18,9 +20,9 @@ from django.db import connections, transaction
 
 from django_durable import compat
 from django_durable.claims.claimer import Claimer
-from django_durable.core.run import Deferred, Failed, Run
+from django_durable.core.run import Deferred, Failed, Outcome, Run, Waiting
 from django_durable.database import routing, statements
-from django_durable.database.statements import ClockTimestamp
+from django_durable.database.statements import ClockTimestamp, text_array
 from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.instrumentation import Span, subscribe
@@ -31,8 +33,9 @@ from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
 from django_durable.runs.writer import Writer
 from django_durable.workflows.calls.results import RESULT
+from django_durable.workflows.calls.sleep import before_polls
 from django_durable.workflows.runner import Runner
-from django_durable.workflows.runtime.context import StepContext, interruptions
+from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, interruptions
 
 SLOTS = 10
 MAX_EXECUTIONS = 10_000
@@ -52,8 +55,8 @@ def drain(*queues: str, most: int = MAX_EXECUTIONS, raise_errors: bool = False) 
     Runs that are waiting for a later time are left alone; use `shift()` to make them due. Limits, versions
     and pauses apply as they do for a worker. Declared queues are created if they are missing.
 
-    With `raise_errors=True`, finish draining and then raise the exception of the first run that failed or is
-    waiting for a retry. An exception that a parent has received is left to that parent.
+    With `raise_errors=True`, finish draining and then raise the exception of the first run that failed, or is
+    waiting to retry itself or a step. An exception that a parent has received is left to that parent.
 
     Raise InvalidOption for an unknown queue, EndlessDrain after more than `most` executions, and
     InsideTransaction inside any atomic() block other than the TestCase's own.
@@ -78,20 +81,24 @@ class Drain:
         self.most = most
         self.databases = routing.visible()
         self.executions = 0
-        self.executed: set[str] = set()  # run ids
-        self.errors: dict[str, BaseException] = {}  # by run id, if the run's latest execution raised
+        self.executed: dict[str, Outcome | None] = {}  # the latest outcome of each run, the oldest first
+        self._step_errors: dict[tuple[str, str], BaseException] = {}  # by run id and step name
+        self._claimed: deque[tuple[Runner, Run]] = deque()
         self._callbacks = CommitCallbacks()
 
-    def __enter__(self) -> Drain:
+    def __enter__(self) -> Self:
         for using in self.databases:
             create_missing_queues(using)
         _check_queue_names(self.queues, self.databases)
         self._token = is_draining.set(True)
-        self._unsubscribe = subscribe(self._track_outcome)
+        self._context = copy_context()
+        self._unsubscribe = subscribe(self._track)
         interruptions.append(self._callbacks.run_at_step)
+        before_polls.append(self._execute_for_step)
         return self
 
     def __exit__(self, *_: object) -> None:
+        before_polls.remove(self._execute_for_step)
         interruptions.remove(self._callbacks.run_at_step)
         self._unsubscribe()
         is_draining.reset(self._token)
@@ -107,31 +114,62 @@ class Drain:
 
     def raise_first_error(self) -> None:
         """Raise the first exception that no other run has received as a result."""
-        results = StepOutput.objects.filter(name=RESULT, child__in=list(self.errors)).values_list("child")
+        errors = self._find_step_errors() | self.errors
+        results = StepOutput.objects.filter(name=RESULT, child__in=list(errors)).values_list("child")
         received = {child for using in self.databases for (child,) in results.using(using)}
-        for workflow_id, error in self.errors.items():
-            if workflow_id not in received:
-                raise error
+        for workflow_id in self.executed:
+            if workflow_id in errors and workflow_id not in received:
+                raise errors[workflow_id]
+
+    @property
+    def errors(self) -> dict[str, BaseException]:
+        """The exception of each run whose latest execution raised one, by run id."""
+        return {
+            workflow_id: outcome.cause
+            for workflow_id, outcome in self.executed.items()
+            if isinstance(outcome, Failed | Deferred) and outcome.cause is not None
+        }
+
+    def _find_step_errors(self) -> dict[str, BaseException]:
+        """Return the latest exception of each step that its run is waiting to retry, by run id."""
+        ids = {run for run, _step in self._step_errors if isinstance(self.executed.get(run), Waiting)}
+        retrying = [
+            (run, json.loads(record).get("step"))
+            for using in (self.databases if ids else ())
+            for run, record in statements.fetch("select_open_retries", {"ids": text_array(ids)}, using)
+        ]
+        return {key[0]: self._step_errors[key] for key in retrying if key in self._step_errors}
 
     def _drain_database(self, using: str) -> None:
         with _register_executor(using) as executor:
             claimer, runner = Claimer(executor, using), Runner(Writer(using), using)
             while runs := _claim_ready(claimer, self.queues, using):
-                for run in runs:
-                    copy_context().run(runner.run, run)  # Isolate context variables, as a worker does.
-                    copy_context().run(self._callbacks.run_after, run)
-                self.executions += len(runs)
+                self._claimed += [(runner, run) for run in runs]
+                self._execute_claimed()
                 _recover_crashed(executor, using)
                 if self.executions > self.most:
                     raise EndlessDrain(f"Runs are still ready after {self.executions} executions.")
 
-    def _track_outcome(self, span: Span) -> None:
+    def _execute_claimed(self) -> None:
+        while self._claimed:
+            runner, run = self._claimed.popleft()
+            copy_context().run(runner.run, run)  # Isolate context variables, as a worker does.
+            copy_context().run(self._callbacks.run_after, run)
+            self.executions += 1
+
+    def _execute_for_step(self) -> None:
+        """Execute other runs while a step waits for one, as the other slots of a worker would."""
+        if enclosing_workflow() is not None and is_draining.get() and self._callbacks.is_committed:
+            self._callbacks.run()
+            self._context.copy().run(self._execute_claimed)
+            self._context.copy().run(self.execute_ready)
+
+    def _track(self, span: Span) -> None:
         if span.name == "workflow":
-            workflow_id, outcome = span.facts["id"], span.facts.get("outcome")
-            self.executed.add(workflow_id)
-            self.errors.pop(workflow_id, None)
-            if isinstance(outcome, Failed | Deferred) and outcome.cause is not None:
-                self.errors[workflow_id] = outcome.cause
+            self.executed.pop(span.facts["id"], None)
+            self.executed[span.facts["id"]] = span.facts.get("outcome")
+        elif span.name == "step.failed" and "id" in span.facts and span.error is not None:
+            self._step_errors[span.facts["id"], span.facts["step"]] = span.error
 
 
 class CommitCallbacks:
@@ -145,6 +183,15 @@ class CommitCallbacks:
             for each in connections.all(initialized_only=True)
             if each.in_atomic_block
         ]
+
+    @property
+    def is_committed(self) -> bool:
+        """Whether the caller is on the test's thread, and outside any atomic block of a run."""
+        own = {connection.alias: depth for connection, depth, _ in self._open}
+        return threading.get_ident() == self._thread and all(
+            compat.get_atomic_depth(each) == own.get(each.alias, 0)
+            for each in connections.all(initialized_only=True)
+        )
 
     def run_at_step(self, step: StepContext, moment: str) -> None:
         if moment != "before" and threading.get_ident() == self._thread:  # Async steps run on another thread.

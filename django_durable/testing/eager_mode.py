@@ -88,7 +88,8 @@ def _after_call(call: str, value: Any) -> None:
         return
     token = is_eager.set(True)
     try:
-        draining = _execute_jobs()
+        with _as_test_transaction(), EagerDrain() as draining:
+            draining.execute_ready()
     finally:
         is_eager.reset(token)
     if hasattr(value, "refresh"):  # Unlike a handle, the result of a task is a snapshot.
@@ -98,17 +99,19 @@ def _after_call(call: str, value: Any) -> None:
         draining.raise_first_error()
 
 
-def _execute_jobs() -> Drain:
-    with _as_test_transaction(), Drain() as draining:
+class EagerDrain(Drain):
+    """A drain that skips the delays of new runs, and the back-off before the retry of a run."""
+
+    def execute_ready(self) -> None:
         for _ in range(MAX_SKIPS):
-            draining.execute_ready()
+            super().execute_ready()
             new = set(_enqueued)
             _enqueued.difference_update(new)
             # If a run was executed without an error and is delayed, it snoozes, and may do so forever.
-            ids = (new - draining.executed) | draining.errors.keys()
-            if not sum(_skip_delays(ids, using) for using in draining.databases):
-                return draining
-    raise EndlessDrain(ENDLESS)
+            ids = (new - self.executed.keys()) | self.errors.keys()
+            if not sum(_skip_delays(ids, using) for using in self.databases):
+                return
+        raise EndlessDrain(ENDLESS)
 
 
 @contextmanager

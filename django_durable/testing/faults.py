@@ -8,6 +8,9 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any, Literal, NamedTuple
 
+from django.db import connections
+
+from django_durable import compat
 from django_durable.core.validators import check_integer
 from django_durable.decorators import Step
 from django_durable.exceptions import ContinuedAsNew, InvalidOption, Superseded, UnexpectedStep, UnknownPatch
@@ -26,6 +29,7 @@ MOMENTS = ("before", "after")
 PLACES = {
     "before": "before step {step!r} of {workflow!r}",
     "after": "after step {step!r} of {workflow!r} executed, but before its result was recorded",
+    "committed": "after step {step!r} of {workflow!r} committed, but before its on_commit() callbacks ran",
     "end": "after the body of {workflow!r} ended, but before its outcome was recorded",
 }
 SKIPPED = (
@@ -91,6 +95,7 @@ class CrashPoints:
         self.reached: list[CrashPoint] = []
         self.divergences: list[str] = []  # how replays have departed from their histories
         self._counts: Counter[tuple[str, str, str]] = Counter()
+        self._earlier_callbacks: dict[tuple[str, int | None], int] = {}  # their number, by run and step
 
     def __enter__(self) -> CrashPoints:
         interruptions.append(self._at_step)
@@ -103,7 +108,17 @@ class CrashPoints:
 
     def _at_step(self, step: StepContext, moment: str) -> None:
         context = enclosing_workflow()
-        if context is not None and moment in MOMENTS and self._reach(moment, context, step.name):
+        if context is None:
+            return
+        # The trial's transaction keeps the callbacks pending until the drain calls them, after this hook.
+        callbacks, key = compat.get_commit_hooks(connections[context.using]), (context.run.id, step.number)
+        if moment == "before":
+            self._earlier_callbacks[key] = len(callbacks)
+        elif moment == "committed" and len(callbacks) <= self._earlier_callbacks[key]:
+            return
+        if self._reach(moment, context, step.name):
+            if moment == "committed":
+                del callbacks[self._earlier_callbacks[key] :]
             raise Crash(context.fence)
 
     def _at_end(self, context: WorkflowContext, error: BaseException | None) -> None:

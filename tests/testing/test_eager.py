@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import nullcontext
 from datetime import timedelta
 
 import pytest
@@ -14,6 +15,7 @@ from django_durable import (
     enqueue_by_name,
     gather,
     recv,
+    retrieve,
     schedule,
     schedules,
     send,
@@ -21,7 +23,7 @@ from django_durable import (
     step,
     workflow,
 )
-from django_durable.exceptions import InvalidOption
+from django_durable.exceptions import InvalidOption, WaitInTransaction
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, eager, eager_mode, shift
 from django_durable.testing.draining import EndlessDrain
@@ -206,3 +208,64 @@ def test_drain_leaves_the_error_of_a_child_to_its_parent(fails):
     run = parent.enqueue()
     drain(raise_errors=True)
     assert run.result() == "handled"
+
+
+@pytest.mark.parametrize("is_eager", [False, True])
+@pytest.mark.parametrize("failures", [1, 2])
+def test_the_error_of_a_step_is_raised_while_its_run_waits_to_retry_it(is_eager, failures):
+    errors = [KeyError("total")] * failures
+
+    @step(max_attempts=5, backoff=lambda attempt, error: 0 if attempt == 1 else 3600)
+    def charge():
+        if errors:
+            raise errors.pop()
+
+    @workflow
+    def fulfil():
+        charge()
+        sleep(3600)
+
+    expected = pytest.raises(KeyError, match="total") if failures == 2 else nullcontext()
+    with expected, eager(is_eager, raise_errors=True):
+        fulfil.enqueue()
+        drain(raise_errors=True)
+
+
+@pytest.mark.parametrize(
+    "kind", ["TestCase", pytest.param("other", marks=pytest.mark.django_db(transaction=True))]
+)
+class TestAStepThatWaitsForAnotherRun:
+    @pytest.mark.parametrize("is_eager", [False, True])
+    def test_it_gets_the_result(self, kind, is_eager):
+        @step
+        def ask(value):
+            return echo.using(delay=3600 if is_eager else None).enqueue(value).result(timeout=10)
+
+        @step
+        async def aask(value):
+            return await (await echo.aenqueue(value)).aresult(timeout=10)
+
+        @workflow
+        def outer():
+            return [ask(1), aask(2)]
+
+        @workflow
+        async def aouter():
+            return await aask(3)
+
+        with eager(is_eager):
+            runs = outer.enqueue(), aouter.enqueue()
+            drain(raise_errors=True)
+        assert [run.result() for run in runs] == [[1, 2], 3]
+
+    def test_that_run_may_have_been_claimed_together_with_it(self, kind):
+        ask = step(name="ask")(lambda: retrieve("sibling").result(timeout=10))
+        run = workflow(name="outer")(lambda: ask()).enqueue()
+        echo.using(id="sibling").enqueue(1)
+        assert (drain(raise_errors=True), run.result()) == (2, 1)
+
+    def test_it_fails_in_a_transaction_as_it_does_in_a_worker(self, kind):
+        ask = step(name="ask", atomic=True)(lambda: echo.enqueue(1).result(timeout=10))
+        workflow(name="outer")(lambda: ask()).enqueue()
+        with pytest.raises(WaitInTransaction):
+            drain(raise_errors=True)

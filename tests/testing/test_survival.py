@@ -289,3 +289,25 @@ class InTestCase(BranchTests, TestCase):
 
 class InTransactionTestCase(BranchTests, TransactionTestCase):
     pass
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_a_crash_after_the_commit_of_a_step_loses_its_callbacks(is_async):
+    receipts = []
+
+    @step(name="pay", atomic=True)
+    def pay():
+        transaction.on_commit(lambda: receipts.append("sent"))
+
+    async def abody():
+        await pay.acall()
+
+    sale = workflow(name="sale")(abody if is_async else lambda: pay())
+
+    def start():
+        receipts.clear()
+        return sale.enqueue()
+
+    assert len(assert_survives(start, check=lambda run: run.status == "SUCCESS" and len(receipts) <= 1)) == 4
+    with pytest.raises(AssertionError, match="'pay' of 'sale' committed"):
+        assert_survives(start, check=lambda: bool(receipts))
