@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cache
@@ -14,12 +14,14 @@ from uuid import uuid4
 from django.db import Error, connections, transaction
 from django.db.models import Exists, OuterRef, QuerySet
 
+from django_durable.conf import settings
 from django_durable.core.run import Run, microseconds
 from django_durable.core.states import ACTIVE, Status
 from django_durable.database import clock, statements
 from django_durable.database.errors import is_read_only
 from django_durable.database.statements import aware
 from django_durable.exceptions import (
+    ReferenceLost,
     StepFailed,
     UnexpectedStep,
     UnknownPatch,
@@ -27,7 +29,8 @@ from django_durable.exceptions import (
     WorkflowCancelled,
     WorkflowNotFound,
 )
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models import StepOutput, Undo, WorkflowStatus
+from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, summary
 from django_durable.payloads.redaction import redacted_failure, redacts
@@ -39,8 +42,9 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
-from django_durable.workflows.calls.handle import decode_arguments
+from django_durable.workflows.calls.handle import Handle, decode_arguments
 from django_durable.workflows.calls.results import RunResult
+from django_durable.workflows.follow_ups import load_undo
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import ENQUEUES, EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -218,6 +222,8 @@ def replay(workflow_id: str, using: str) -> Replay:
     if body.argument_error is not None:
         raise body.argument_error
     cause, details = _find_write(rejected, context) or _find_divergence(row, context, end) or Divergence("")
+    if not cause and row.status in ACTIVE:
+        cause = _check_follow_ups(row, using)
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
     return Replay(
         workflow_id, row.name, count, min(context.calls, count), details or cause, stopped_at, cause
@@ -225,24 +231,32 @@ def replay(workflow_id: str, using: str) -> Replay:
 
 
 def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus, str]]:
-    """Check these unfinished runs, and yield each with the cause of its mismatch, or "" if it has none."""
+    """Check these unfinished runs, and yield each with the cause of its mismatch, or "" if it has none.
+
+    A run of another app version never meets this code itself, so only its follow-ups are checked.
+    """
     is_known = cache(workflows.knows)  # Looking for an unknown name is slow.
     calls = StepOutput.objects.filter(workflow_id=OuterRef("pk"), step__gt=0)
     runs = runs.annotate(has_calls=Exists(calls), has_steps=Exists(calls.exclude(name__in=ENQUEUES)))
     last = ""
     while page := list(runs.filter(pk__gt=last).order_by("pk")[:PAGE_SIZE]):
         for row in page:
-            yield row, _find_cause(row, runs.db) if is_known(row.name) else "no workflow has this name"
+            yield row, _find_cause(row, is_known, runs.db)
         last = page[-1].id
 
 
-def _find_cause(row: Any, using: str) -> str:
-    # A body is called only if it has something to replay. That of a task without steps would do all its work.
-    has_history = row.has_steps if find_task(row.name) else row.has_calls
+def _find_cause(row: Any, is_known: Callable[[str], bool], using: str) -> str:
+    version = settings().app_version
     try:
+        if version and row.app_version not in (None, version) and "preferred_version" not in row.headers:
+            return _check_follow_ups(row, using)
+        if not is_known(row.name):
+            return "no workflow has this name"
+        # A body is called only if it has something to replay. A task without steps would do all its work.
+        has_history = row.has_steps if find_task(row.name) else row.has_calls
         if has_history or row.status == Status.WAITING:
             return replay(row.id, using).cause
-        return _check_arguments(row, using)
+        return _check_arguments(row, using) or _check_follow_ups(row, using)
     except WorkflowNotFound:  # It has been deleted in the meantime.
         return ""
     except Error:
@@ -260,6 +274,39 @@ def _check_arguments(row: WorkflowStatus, using: str) -> str:
     except TypeError as error:
         return f"the stored arguments do not fit the function: {error}"
     return ""
+
+
+def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
+    """Return why this code couldn't undo the run or handle its failure, or else an empty string."""
+    return _check_undos(row, using) or _check_handler(row.headers, Handle(row.id, using))
+
+
+def _check_undos(row: WorkflowStatus, using: str) -> str:
+    """Check the stored undos of a run or, if it is an undo itself, those that it has to call."""
+    if row.name != UNDO_WORKFLOW and "undo" not in row.headers:
+        return ""
+    owner = row.headers.get("follows") if row.name == UNDO_WORKFLOW else row.id
+    with restored(row.headers, row.id):
+        for undo in Undo.objects.using(using).filter(workflow_id=owner).order_by("-id"):
+            try:
+                with suppress(ReferenceLost):  # No deploy is to blame for a row that was deleted.
+                    load_undo(undo)
+            except UnknownUndo as error:
+                return str(error)
+    return ""
+
+
+def _check_handler(headers: dict[str, Any], run: Handle) -> str:
+    """Check the failure handler that these headers name, and then the handler of that one."""
+    if not (name := headers.get("on_failure", {}).get("name")):
+        return ""
+    if not workflows.knows(name):
+        return f"no workflow has the name of the failure handler, {name!r}"
+    try:
+        workflows.get(name).arguments((run,), {})
+    except TypeError as error:
+        return f"the failure handler {name!r} cannot be called with a run: {error}"
+    return _check_handler(headers["on_failure"].get("headers", {}), run)
 
 
 def _call_body(body: Body) -> BodyResult:

@@ -10,11 +10,12 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from django_durable import Fail, arecv, control, in_batches, patch, recv, sleep, step, workflow
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models import StepOutput, Undo, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
 from django_durable.workflows import dry_run
 from tests.declarations import undeclare
+from tests.factories import ExecutorFactory
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
@@ -153,8 +154,59 @@ def release():
     raise ConnectionError
 
 
+@step
+def release_order(order): ...
+
+
 @step(undo=release)
 def reserve(): ...
+
+
+def holds():
+    reserve()
+    sleep(3600)
+
+
+@pytest.mark.parametrize("is_cancelled", [False, True])
+@pytest.mark.parametrize("name", ["removed", "release_order"])
+def test_an_undo_that_this_code_cannot_call_is_a_mismatch(name, is_cancelled):
+    run = deploy(holds).enqueue()
+    drain()
+    if is_cancelled:
+        run.cancel()
+    assert causes() == []
+    Undo.objects.update(name=f"{__name__}:{name}")
+    ((_, cause),) = causes()
+    assert name in cause
+    (unfinished,) = WorkflowStatus.objects.active()
+    assert control.replay(unfinished.id).cause == cause
+
+
+@pytest.mark.parametrize("changed", ["close", "alert"])
+@pytest.mark.parametrize("body", [None, lambda run, reason: None])
+def test_a_handler_that_this_code_cannot_call_is_a_mismatch(changed, body):
+    handler = deploy(lambda run: None, "close", on_failure=deploy(lambda run: None, "alert"))
+    deploy(waits, on_failure=handler).enqueue()
+    assert causes() == []
+    deploy(body, changed) if body else undeclare(changed)
+    ((_, cause),) = causes()
+    assert f"{changed!r}" in cause
+
+
+@pytest.mark.parametrize("is_cancelled", [False, True])
+def test_the_undos_of_another_version_are_checked_once_it_has_no_worker(settings, is_cancelled):
+    run = deploy(holds).using(app_version="1").enqueue()
+    drain()
+    old = ExecutorFactory(app_version="1")
+    if is_cancelled:
+        run.cancel()
+    settings.DURABLE = {"APP_VERSION": "2"}
+    undeclare("order")
+    Undo.objects.update(name=f"{__name__}:removed")
+    assert check() == {"checked": 0, "skipped": 1, "mismatches": []}
+    old.delete()
+    ((_, cause),) = causes()
+    assert "removed" in cause
 
 
 def test_an_undo_and_a_failure_handler_match():

@@ -7,7 +7,9 @@ from dataclasses import asdict, dataclass, field
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
-from django.db.models import Q, QuerySet
+from django.db.models import Func, Q, QuerySet, TextField
+from django.db.models.fields.json import KT
+from django.db.models.functions import Coalesce
 
 from django_durable import control
 from django_durable.conf import settings
@@ -70,11 +72,13 @@ class Command(DurableCommand):
 
     def replay_unfinished(self, options: dict[str, Any]) -> None:
         unfinished = _find_unfinished(options["name"] or [])
-        # Workers with a version never take the runs of another, so those can't meet this code.
-        version = settings().app_version
-        ours = Q(app_version=None) | Q(app_version=version) if version else Q()
-        skipped = sum(runs.exclude(ours).count() for runs in unfinished) if version else 0
-        checked, mismatches = self.find_mismatches([runs.filter(ours) for runs in unfinished])
+        wanted = [_filter_by_version(runs) for runs in unfinished]
+        skipped = sum(
+            runs.exclude(pk__in=ours).count()
+            for runs, ours in zip(unfinished, wanted, strict=True)
+            if ours is not runs
+        )
+        checked, mismatches = self.find_mismatches(wanted)
         if options["format"] == "json":
             report = {"checked": checked, "skipped": skipped, "mismatches": list(map(asdict, mismatches))}
             self.stdout.write(json.dumps(report))
@@ -107,6 +111,22 @@ class Command(DurableCommand):
                             group.runs += 1
                             group.ids = [*group.ids, row.id][:EXAMPLES]
         return progress.done, sorted(found.values(), key=lambda each: (-each.runs, each.name, each.cause))
+
+
+def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:
+    """Leave out the runs that can't meet this code.
+
+    Workers with a version never take a run of another. They do take its undo and its failure handler, unless
+    that version still has a worker.
+    """
+    if not (version := settings().app_version):
+        return runs
+    preferred = Coalesce(KT("headers__preferred_version"), "app_version", output_field=TextField())
+    served_by = Func(preferred, "queue", function="durable_live_version", output_field=TextField())
+    has_follow_ups = Q(headers__has_any_keys=["undo", "on_failure", "preferred_version"])
+    found: QuerySet[Any] = runs.alias(served_by=served_by)
+    found = found.filter(Q(served_by=None) | Q(served_by=version))
+    return found.filter(Q(app_version=None) | Q(app_version=version) | has_follow_ups)
 
 
 def _find_unfinished(names: list[str]) -> list[QuerySet[WorkflowStatus]]:
