@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+from django_durable.admin.limits import LimitAdmin
 from django_durable.admin.overview import OverviewAdmin
-from django_durable.admin.queues import LimitAdmin, QueueAdmin
+from django_durable.admin.queues import QueueAdmin
 from django_durable.admin.runs.admin import RunAdmin
 from django_durable.admin.schedules import ScheduleAdmin
 from django_durable.admin.selections import batch_action, enqueue_selection

@@ -1,8 +1,8 @@
-"""The admin for queues and limits."""
+"""The admin for queues."""
 
 from __future__ import annotations
 
-from typing import Any, cast
+from typing import Any
 
 from django import forms
 from django.contrib import admin, messages
@@ -30,12 +30,11 @@ from django_durable.admin.display import (
     format_age,
 )
 from django_durable.core.states import Status
-from django_durable.database import routing, statements
-from django_durable.diagnostics.reasons import AbleWorkers, format_rate, format_time
+from django_durable.database import routing
+from django_durable.diagnostics.reasons import AbleWorkers, format_rate
 from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
 from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
-from django_durable.models import DEFAULT_QUEUE, Limit, Queue, WorkflowStatus
-from django_durable.models.limit import LimitQuerySet, count_pattern_usage, read_holds, read_limits
+from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.planner.limits import COUNTS, PERIODS
 
 PARTITION_LIMITS = [name for name in COUNTS if name.startswith("partition_")]
@@ -46,7 +45,6 @@ SHORT_FORMS = {
 }
 OPTIONS = ("fair", "polling_interval", "waiting_holds_slot")
 MOST_VERSIONS = 5
-MOST_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
 DECLARED = gettext_lazy(
     "This queue is declared in DURABLE['QUEUES']. Change its limits there, then run migrate."
 )
@@ -254,74 +252,3 @@ def _describe_limit(queue: Queue, limit: str) -> str:
     if limit in PERIODS:
         return format_rate(count, getattr(queue, PERIODS[limit]))
     return str(SHORT_FORMS.get(limit.removeprefix("partition_"), f"{limit}: %(count)s")) % {"count": count}
-
-
-@admin.register(Limit)
-class LimitAdmin(DurableAdmin):
-    list_display = ["key", "running", "starts", "queued"]
-    change_list_template = "admin/durable/limit/change_list.html"
-    search_fields = ["key"]
-
-    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
-        return cast("LimitQuerySet", super().get_queryset(request)).with_usage()
-
-    def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
-        return () if obj is None else ("key",)
-
-    def changelist_view(
-        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
-    ) -> HttpResponse:
-        """Show the holds above the list, because their keys need not have a row in it."""
-        holds = [
-            (key, chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"))
-            for key, until in read_holds(self.using).items()
-        ]
-        return super().changelist_view(request, {"holds": holds, **(extra_context or {})})
-
-    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Redirect from a key without a row to the pattern that applies to it."""
-        key = unquote(object_id)
-        if self.has_view_or_change_permission(request) and statements.is_storable(key):
-            source = read_limits([key], self.using)[key].source
-            if source not in (None, key):
-                return redirect(Links(self.admin_site.name).to("limit", source))
-        return super().change_view(request, object_id, *args, **kwargs)
-
-    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `backlog` on each limit. A pattern shows the usage of its busiest key."""
-        counts: dict[str, int] = dict(
-            statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
-        )
-        of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)
-        for limit in rows:
-            own = limit.running, limit.starts, counts.get(limit.key, 0)
-            limit.running, limit.starts, queued = of_patterns.get(limit.key, own)
-            limit.backlog = Tally(queued, sum(counts.values()) >= MOST_QUEUED)
-
-    def _link_to_runs(self, limit: Limit, status: str) -> str:
-        return Links(self.admin_site.name).runs(status=status, q=f"limit:{limit.key}")
-
-    @admin.display(description=gettext_lazy("running"), ordering="running")
-    def running(self, limit: Any) -> SafeString:
-        used = limit.running if limit.max_running is None else _render_use(limit.running, limit.max_running)
-        if limit.pattern:  # The list of runs can't be filtered by a pattern.
-            return format_html("{} ({})", used, _("busiest key"))
-        return format_html('<a href="{}">{}</a>', self._link_to_runs(limit, "in_flight"), used)
-
-    @admin.display(description=gettext_lazy("rate"), ordering="starts")
-    def starts(self, limit: Any) -> SafeString | str:
-        rate = limit.as_limits.rate
-        if rate is None:
-            return NOTHING
-        return _render_use(limit.starts, rate.limit, format_rate(rate.limit, rate.period))
-
-    @admin.display(description=gettext_lazy("queued"))
-    def queued(self, limit: Any) -> SafeString:
-        if limit.pattern:
-            return format_html("{}", limit.backlog)
-        return LinkedCount(limit.backlog, self._link_to_runs(limit, Status.ENQUEUED)).link
-
-
-def _render_use(used: int, most: int, label: str = "") -> SafeString | str:
-    words = _("%(used)s of %(most)s") % {"used": used, "most": label or most}
-    return chip(words, "warn") if used >= most else words

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import logging
+from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from datetime import UTC, datetime, timedelta
 from functools import partial
@@ -11,7 +13,7 @@ from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
 from django.core.validators import MinValueValidator
 from django.db import connections, models, router
-from django.db.models import Count, OuterRef, Q, Value
+from django.db.models import Count, Exists, OuterRef, Q, Value
 from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
@@ -21,6 +23,7 @@ from django_durable.core.validators import (
     check_aware_datetime,
     check_duration,
     check_identifier,
+    is_number,
     mark_alters_data,
 )
 from django_durable.database import routing, statements
@@ -49,6 +52,14 @@ from django_durable.planner.limits import (
 )
 
 INVALID_PATTERN = "A pattern must end with *, and contain no other *."
+NOT_A_PATTERN = (
+    "The limit of %r applies only to that exact key. To limit each key with this prefix, pass pattern=True "
+    "(--pattern on the command line)."
+)
+UNIX_TIME = 1_000_000_000  # This many seconds are a time since 2001, rather than a hold of over 31 years.
+LATE_WAITER = timedelta(minutes=1)
+
+logger = logging.getLogger("django_durable.limits")
 
 
 def validate_key(value: str) -> None:
@@ -131,6 +142,21 @@ def count_pattern_usage(
     return found
 
 
+def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
+    """Count the steps that wait for each key. With `by_limit`, count them for the limit that applies."""
+    run = WorkflowStatus.objects.filter(pk=OuterRef("workflow_id"), completed_at=None)
+    # A step that was called outside a run may have lost its process.
+    is_waiting = Q(Exists(run)) | Q(workflow_id=None, due_at__gt=Now() - LATE_WAITER)
+    waiters = RateWaiter.objects.using(using).filter(is_waiting)
+    counts = Counter(dict(waiters.values_list("key").annotate(Count("pk"))))
+    if not (by_limit and counts):
+        return counts
+    of_limits: Counter[str] = Counter()
+    for key, limit in read_limits(counts, using).items():
+        of_limits[limit.source or key] += counts[key]
+    return of_limits
+
+
 def _wake_waiters(keys: Collection[str], using: str) -> None:
     """Have the steps that wait for these keys ask again, because they may start sooner now."""
     prefixes = text_array(key[:-1] for key in keys if key.endswith("*"))
@@ -165,7 +191,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
             raise InvalidLimit(f"limit {key!r}", "per and window are mutually exclusive; pass only one")
         if "per" in limits:
             limits["window"] = limits.pop("per")
-        return self.upsert(key, limits)
+        limit = self.upsert(key, limits)
+        if limit.looks_like_pattern and "pattern" not in limits:
+            logger.warning(NOT_A_PATTERN, key, extra={"event": "not_a_pattern", "limit_key": key})
+        return limit
 
     async def aset(self, key: str, /, **limits: Any) -> Limit:
         """The async version of `set()`."""
@@ -182,18 +211,22 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     def hold(self, key: str, until: datetime | timedelta | float) -> None:
         """Start no step and no queued run with this key until a time, or for a timedelta or some seconds.
 
-        The key needs no limit. An existing hold is never shortened. Inside a step's transaction, the hold is
-        written when the attempt ends, so that it survives a rollback.
+        The key needs no limit. An existing hold is never shortened, and a negative duration counts as zero.
+        Inside a step's transaction, the hold is written when the attempt ends, so that it survives a
+        rollback.
         """
         params: dict[str, Any] = {"key": check_identifier("limit key", key), "until": None, "seconds": None}
-        if key.endswith("*") and self.here.filter(pk=key, pattern=True).exists():
-            raise InvalidLimit(f"limit {key!r}", "a pattern cannot be put on hold; pass one of its keys")
+        if key.endswith("*"):
+            if self.here.filter(pk=key, pattern=True).exists():
+                raise InvalidLimit(f"limit {key!r}", "a pattern cannot be put on hold; pass one of its keys")
+            extra = {"event": "not_a_pattern", "limit_key": key}
+            logger.warning("The hold on %r applies only to that exact key.", key, extra=extra)
         if isinstance(until, datetime):
             params["until"] = check_aware_datetime("until", until)
             if until - datetime.now(UTC) > LONGEST_DURATION:
                 raise InvalidOption(f"until must be at most {LONGEST_DURATION.days} days away, got {until}")
         else:
-            params["seconds"] = check_duration("until, unless it is a datetime,", until).total_seconds()
+            params["seconds"] = _check_hold_length(until)
         _write_hold(params, self.here.db)
 
     async def ahold(self, key: str, until: datetime | timedelta | float) -> None:
@@ -276,6 +309,17 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 mark_alters_data(LimitQuerySet, "set", "clear", "hold", "lift", "update", "delete")
 
 
+def _check_hold_length(given: timedelta | float) -> float:
+    seconds = given.total_seconds() if isinstance(given, timedelta) else given
+    if is_number(seconds) and seconds < 0:  # The caller computed it from a time that has just passed.
+        return 0.0
+    if is_number(given) and seconds >= UNIX_TIME:
+        raise InvalidOption(
+            f"until={given!r} looks like a Unix time; pass datetime.fromtimestamp(until, UTC)"
+        )
+    return check_duration("until, unless it is a datetime,", given).total_seconds()
+
+
 def _check_keys(keys: Iterable[str]) -> list[str]:
     if isinstance(keys, str):
         raise InvalidIdentifier(
@@ -355,6 +399,11 @@ class Limit(Settable):
     @property
     def as_limits(self) -> ScopeLimits:
         return ScopeLimits(self.max_running, None, self.max_starts, self.window)
+
+    @property
+    def looks_like_pattern(self) -> bool:
+        """Whether the key ends with `*` although the limit is not a pattern, which is usually a mistake."""
+        return self.key.endswith("*") and not self.pattern
 
     def clean(self) -> None:
         if self.pattern and not (self.key.endswith("*") and self.key.count("*") == 1):

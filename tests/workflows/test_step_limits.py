@@ -8,6 +8,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 from asgiref.sync import async_to_sync
+from django.contrib.auth.models import Permission
 from django.db import transaction
 
 from django_durable import Status, control, step, step_context, workflow
@@ -20,7 +21,7 @@ from django_durable.exceptions import (
 )
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, RateStart
-from django_durable.models.limit import LimitHold, RateWaiter
+from django_durable.models.limit import LimitHold, RateWaiter, read_holds
 from django_durable.runs import commands
 from django_durable.testing import drain, shift
 from django_durable.workflows.steps import limits
@@ -370,6 +371,17 @@ def test_invalid_options_are_rejected_at_the_declaration(options, error):
         step(name="call", **options)(lambda account: None)
 
 
+def test_a_key_that_only_looks_like_a_pattern_gets_a_warning(admin_client, caplog):
+    Limit.objects.set("shop:*", max_running=1, pattern=True)
+    Limit.objects.set("shop:*", max_running=2)
+    Limit.objects.set("literal*", max_running=1, pattern=False)
+    assert not caplog.records
+    Limit.objects.set("customer:*", max_running=1)
+    assert "pattern=True" in caplog.text
+    response = admin_client.post("/admin/durable/limit/add/", {"key": "a:*", "max_running": 1}, follow=True)
+    assert "warning" in [message.level_tag for message in response.context["messages"]]
+
+
 class TestHold:
     @pytest.mark.parametrize("rate", [None, 100])
     @pytest.mark.parametrize("end", ["time", "lift"])
@@ -419,11 +431,53 @@ class TestHold:
         assert (Ledger.objects.count(), run.status) == (1, Status.SUCCESS)
 
     @pytest.mark.parametrize(
-        "until", [None, "30", -1, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
+        "until", [None, "30", 1_800_000_000, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
     )
     def test_an_invalid_end_is_rejected(self, until):
         with pytest.raises(InvalidOption, match="until"):
             Limit.objects.hold("stripe", until)
+
+    @pytest.mark.parametrize("until", [-1, timedelta(seconds=-1)])
+    def test_a_time_that_has_just_passed_holds_nothing(self, charge, calls, until):
+        Limit.objects.hold("stripe", until)
+        charge.enqueue(1)
+        drain()
+        assert calls == [1]
+
+    @pytest.mark.parametrize("limit", ["stripe", "str*"])
+    def test_it_can_be_set_and_lifted_in_the_admin(self, admin_client, charge, calls, limit):
+        Limit.objects.set(limit, max_running=10, pattern=limit != "stripe")
+        admin_client.post("/admin/durable/limit/hold/", {"key": "stripe", "duration": "1h"})
+        charge.enqueue(1), charge.enqueue(2), echo.using(limit_key="stripe").enqueue(1)
+        drain()
+        for page in ("/admin/durable/limit/stripe/change/", "/admin/durable/limit/"):
+            context = admin_client.get(page, follow=True).context
+            assert [(hold.key, hold.queued.number, hold.steps) for hold in context["holds"]] == [
+                ("stripe", 1, 2)
+            ]
+        assert [row.steps for row in context["cl"].result_list] == [2]
+        admin_client.post("/admin/durable/limit/lift/", {"key": "stripe"})
+        drain()
+        assert sorted(calls) == [1, 2]
+
+    @pytest.mark.parametrize(
+        ("key", "duration"),
+        [("", "1h"), ("a\0", "1h"), ("a", ""), ("a", "soon"), ("a", "0"), ("a", "99999d")],
+    )
+    def test_the_admin_explains_an_invalid_hold(self, admin_client, key, duration):
+        form = {"key": key, "duration": duration}
+        (message,) = admin_client.post("/admin/durable/limit/hold/", form, follow=True).context["messages"]
+        assert (message.level_tag, read_holds("default")) == ("error", {})
+
+    def test_the_admin_changes_it_only_for_a_user_who_may_change_limits(self, client, django_user_model):
+        user = django_user_model.objects.create_user("ada", is_staff=True)
+        user.user_permissions.add(Permission.objects.get(codename="view_limit"))
+        client.force_login(user)
+        Limit.objects.hold("stripe", HOUR)
+        assert "/lift/" not in client.get("/admin/durable/limit/").text
+        for change in ("hold", "lift"):
+            form = {"key": "stripe", "duration": "2h"}
+            assert client.post(f"/admin/durable/limit/{change}/", form).status_code == 403
 
     def test_the_admin_lists_it_although_the_key_has_no_limit(self, admin_client):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("ended", 0)

@@ -14,9 +14,9 @@ from django_durable.core.durations import in_words, read
 from django_durable.diagnostics.reasons import format_time
 from django_durable.exceptions.messages import quoted
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
-from django_durable.management.output import printable, table
+from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Limit
-from django_durable.models.limit import LimitHold, LimitInUse, read_holds, read_limits
+from django_durable.models.limit import LimitHold, LimitInUse, count_waiting_steps, read_holds, read_limits
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")
@@ -71,6 +71,10 @@ class Command(DurableCommand):
         for key, until in holds.items():
             row = rows.setdefault(key, dict.fromkeys(LimitInUse._fields) | {"key": key})
             row["held_until"] = until.isoformat()
+        waiting = count_waiting_steps(using) | count_waiting_steps(using, by_limit=True)
+        steps = {key: waiting[key] for key in rows if waiting[key]}
+        for key, count in steps.items():
+            rows[key]["waiting_steps"] = count
         if options["format"] == "json":
             self.stdout.write(json.dumps(list(rows.values())))
         else:
@@ -80,6 +84,8 @@ class Command(DurableCommand):
                 self.stdout.write(f"{printable(key)}: a pattern; its row shows the busiest key")
             for key, until in holds.items():
                 self.stdout.write(_describe_hold(key, until))
+            for key, count in steps.items():
+                self.stdout.write(f"{printable(key)}: {pluralize(count, 'step')} waiting")
         if missing := set(keys) - rows.keys():
             raise CommandError(f"there is no limit for {', '.join(map(printable, sorted(missing)))}")
         if not rows and options["format"] == "text":
@@ -154,4 +160,6 @@ def _describe(limit: Limit) -> str:
     words = [] if limit.max_running is None else [f"{limit.max_running} running"]
     if limit.window is not None:
         words.append(f"{limit.max_starts} starts in {in_words(limit.window)}")
+    if limit.looks_like_pattern:
+        words.append("for this exact key only (it was set without --pattern)")
     return ", ".join(words) + (", for each matching key" if limit.pattern else "")

@@ -1,0 +1,188 @@
+"""The admin for the limits of keys, and for their holds."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import Any, NamedTuple, cast
+
+from django import forms
+from django.contrib import admin, messages
+from django.contrib.admin.utils import unquote
+from django.db.models import QuerySet
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.urls import path
+from django.utils.html import format_html
+from django.utils.safestring import SafeString
+from django.utils.text import capfirst
+from django.utils.translation import gettext as _
+from django.utils.translation import gettext_lazy
+from django.views.decorators.http import require_POST
+
+from django_durable.admin.base import DurableAdmin, log, may, require
+from django_durable.admin.display import NOTHING, LengthField, LinkedCount, Links, back, chip
+from django_durable.core.states import Status
+from django_durable.database import statements
+from django_durable.diagnostics.reasons import format_rate, format_time
+from django_durable.diagnostics.stats import Tally
+from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
+from django_durable.models import Limit
+from django_durable.models.limit import (
+    LimitQuerySet,
+    count_pattern_usage,
+    count_waiting_steps,
+    read_holds,
+    read_limits,
+)
+
+MOST_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
+
+
+class HoldRow(NamedTuple):
+    """A key that is on hold, with the queued runs and the steps that wait for it."""
+
+    key: str
+    chip: SafeString
+    queued: LinkedCount
+    steps: int
+
+
+@admin.register(Limit)
+class LimitAdmin(DurableAdmin):
+    list_display = ["key", "running", "starts", "queued", "waiting_steps"]
+    change_list_template = "admin/durable/limit/change_list.html"
+    search_fields = ["key"]
+
+    def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
+        return cast("LimitQuerySet", super().get_queryset(request)).with_usage()
+
+    def get_readonly_fields(self, request: HttpRequest, obj: Limit | None = None) -> Any:
+        return () if obj is None else ("key",)
+
+    def get_urls(self) -> list[Any]:
+        """Add the URLs that the buttons for holds post to."""
+        prefix = f"{self.opts.app_label}_{self.opts.model_name}"
+        view = self.admin_site.admin_view(require_POST(self._change_hold))
+        changes = {"hold": self._hold, "lift": self._lift}
+        own = [path(f"{name}/", view, {"change": each}, f"{prefix}_{name}") for name, each in changes.items()]
+        return own + super().get_urls()
+
+    def _change_hold(self, request: HttpRequest, change: Callable[[HttpRequest, str], str]) -> HttpResponse:
+        require(request, "change_limit")
+        try:
+            self.message_user(request, change(request, request.POST.get("key", "")), messages.SUCCESS)
+        except forms.ValidationError as error:
+            self.message_user(request, " ".join(error.messages), messages.ERROR)
+        except (InvalidIdentifier, InvalidLimit, InvalidOption) as error:
+            self.message_user(request, capfirst(str(error)), messages.ERROR)
+        return redirect(back(request, Links(self.admin_site.name).to("limit")))
+
+    def _hold(self, request: HttpRequest, key: str) -> str:
+        length = LengthField().clean(request.POST.get("duration"))
+        Limit.objects.using(self.using).hold(key, length)
+        if (until := read_holds(self.using).get(key)) is None:
+            raise forms.ValidationError(_("Enter a duration that is longer than zero."))
+        text = _("Limit key '%(key)s' is on hold until %(time)s.") % {"key": key, "time": format_time(until)}
+        log(request, [Limit(key=key)], text)
+        return text
+
+    def _lift(self, request: HttpRequest, key: str) -> str:
+        if not Limit.objects.using(self.using).lift(key):
+            return _("Limit key '%(key)s' was not on hold.") % {"key": key}
+        text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
+        log(request, [Limit(key=key)], text)
+        return text
+
+    def changelist_view(
+        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
+    ) -> HttpResponse:
+        """Show the holds above the list, because their keys need not have a row in it."""
+        return super().changelist_view(request, self._describe_holds(request) | (extra_context or {}))
+
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        if (limit := kwargs.get("obj")) is not None:
+            context |= self._describe_holds(request, limit)
+        return super().render_change_form(request, context, *args, **kwargs)
+
+    def _describe_holds(self, request: HttpRequest, limit: Limit | None = None) -> dict[str, Any]:
+        """Return the template context for all holds, or for those on the keys that a limit applies to."""
+        holds, links = read_holds(self.using), Links(self.admin_site.name)
+        if holds and limit is not None:
+            limits = read_limits(holds, self.using)
+            holds = {key: until for key, until in holds.items() if limits[key].source == limit.key}
+        queued, is_partial = self._count_queued() if holds else ({}, False)
+        steps = count_waiting_steps(self.using) if holds else {}
+        rows = [
+            HoldRow(
+                key,
+                chip(_("On hold until %(time)s") % {"time": format_time(until)}, "warn"),
+                LinkedCount(Tally(queued.get(key, 0), is_partial), self._link_to_runs(key, Status.ENQUEUED)),
+                steps.get(key, 0),
+            )
+            for key, until in holds.items()
+        ]
+        urls = {name: links.to("limit", page=name) for name in ("hold", "lift")}
+        return {"holds": rows, "hold_urls": urls if may(request, "change_limit") else None}
+
+    def save_model(self, request: HttpRequest, obj: Limit, form: Any, change: bool) -> None:
+        super().save_model(request, obj, form, change)
+        if obj.looks_like_pattern:
+            text = _("This limit applies only to the exact key '%(key)s'. To match a prefix, select Pattern.")
+            self.message_user(request, text % {"key": obj.key}, messages.WARNING)
+
+    def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
+        """Redirect from a key without a row to the pattern that applies to it, or else to its hold."""
+        key, links = unquote(object_id), Links(self.admin_site.name)
+        if self.has_view_or_change_permission(request) and statements.is_storable(key):
+            limit = read_limits([key], self.using)[key]
+            if limit.is_limited and limit.source != key:
+                return redirect(links.to("limit", limit.source) if limit.source else links.to("limit"))
+        return super().change_view(request, object_id, *args, **kwargs)
+
+    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
+        """Set `backlog` and `steps` on each limit. A pattern shows the usage of its busiest key."""
+        (counts, is_partial), steps = self._count_queued(), count_waiting_steps(self.using, by_limit=True)
+        of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)
+        for limit in rows:
+            own = limit.running, limit.starts, counts.get(limit.key, 0)
+            limit.running, limit.starts, queued = of_patterns.get(limit.key, own)
+            limit.backlog, limit.steps = Tally(queued, is_partial), steps.get(limit.key, 0)
+
+    def _count_queued(self) -> tuple[dict[str, int], bool]:
+        """Count the queued runs of each limit key. Also return whether some were not examined."""
+        counts = dict(statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using))
+        return counts, sum(counts.values()) >= MOST_QUEUED
+
+    def _link_to_runs(self, key: str, status: str) -> str:
+        return Links(self.admin_site.name).runs(status=status, q=f"limit:{key}")
+
+    @admin.display(description=gettext_lazy("running"), ordering="running")
+    def running(self, limit: Any) -> SafeString:
+        used = limit.running if limit.max_running is None else _render_use(limit.running, limit.max_running)
+        if limit.pattern:  # The list of runs can't be filtered by a pattern.
+            return format_html("{} ({})", used, _("busiest key"))
+        return format_html('<a href="{}">{}</a>', self._link_to_runs(limit.key, "in_flight"), used)
+
+    @admin.display(description=gettext_lazy("rate"), ordering="starts")
+    def starts(self, limit: Any) -> SafeString | str:
+        rate = limit.as_limits.rate
+        if rate is None:
+            return NOTHING
+        return _render_use(limit.starts, rate.limit, format_rate(rate.limit, rate.period))
+
+    @admin.display(description=gettext_lazy("queued"))
+    def queued(self, limit: Any) -> SafeString:
+        if limit.pattern:
+            return format_html("{}", limit.backlog)
+        return LinkedCount(limit.backlog, self._link_to_runs(limit.key, Status.ENQUEUED)).link
+
+    @admin.display(description=gettext_lazy("waiting steps"))
+    def waiting_steps(self, limit: Any) -> str:
+        return f"{limit.steps:,}"
+
+
+def _render_use(used: int, most: int, label: str = "") -> SafeString | str:
+    words = _("%(used)s of %(most)s") % {"used": used, "most": label or most}
+    return chip(words, "warn") if used >= most else words
