@@ -12,6 +12,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 
 from django_durable import (
+    Snooze,
     control,
     enqueue_by_name,
     gather,
@@ -28,11 +29,14 @@ from django_durable import (
 )
 from django_durable.claims.claimer import Claimer
 from django_durable.diagnostics.invariants import parameters, violations
+from django_durable.diagnostics.stats import count_statuses
 from django_durable.diagnostics.triggers import TRIGGERS, require_triggers
 from django_durable.health import problems
 from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import Limit, Queue
+from django_durable.runs.writer import Writer
 from django_durable.testing import drain, shift
+from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory
 
 pytestmark = pytest.mark.django_db
@@ -271,6 +275,39 @@ def test_a_run_without_code_is_reported_while_its_worker_skips_it(reported, exec
     assert (run.status, reported()) == ("ENQUEUED", ["no_code"])
 
 
+def test_a_run_that_a_bad_deploy_has_stopped_is_reported(reported, monkeypatch):
+    run = sale.enqueue()
+    drain()
+    monkeypatch.setitem(globals(), "charge", work)
+    send(run.id, None, "confirmation")
+    drain()
+    assert reported() == ["no_code"]
+    assert [reason.error for reason in control.why_waiting(run)] == ["UnexpectedStep"]
+
+
+def test_a_retry_that_was_postponed_does_not_lack_its_code(reported):
+    run = job.using(max_attempts=2).enqueue(True)
+    Runner(Writer("default"), "default").run(
+        *Claimer(ExecutorFactory().id, "default").claim("default", 1).runs
+    )
+    shift(HOUR)
+    enqueue_delayed("default")
+    control.set_delay(run.id, delay=HOUR)
+    assert (reported(), control.why_waiting(run)[0].cause) == ([], "retry")
+
+
+def test_a_step_that_snoozes_is_not_failing(admin_client):
+    @step
+    def poll():
+        raise Snooze(HOUR)
+
+    run = workflow(name="health.poller")(lambda: poll()).enqueue()
+    drain(raise_errors=True)
+    assert [reason.cause for reason in control.why_waiting(run)] == ["sleeping"]
+    page = admin_client.get("/admin/durable/workflowstatus/?status=retrying").context["cl"]
+    assert (page.result_count, count_statuses("default", 10)["retrying"].number) == (0, 0)
+
+
 @pytest.mark.parametrize("column", ["deadline", "expires_at"])
 def test_a_timeout_that_is_not_enforced_is_reported(reported, execute, column):
     job.using(delay=HOUR).enqueue()
@@ -303,11 +340,10 @@ def test_a_sleeping_run_whose_version_has_no_worker_is_reported_when_it_is_due(r
     assert reported() == ["overdue"]
 
 
-def test_what_an_operator_has_asked_for_is_not_unhealthy():
-    Queue.objects.set("mail")
-    Limit.objects.set("smtp", max_running=0)
+def test_a_paused_queue_is_not_unhealthy(execute):
     control.pause("default")
-    job.enqueue(), job.using(queue="mail", limit_key="smtp").enqueue()
+    job.enqueue()
+    execute(f"{RUNS} updated_at = now() - %s", 2 * HOUR)
     assert problems(HOUR, deep=True) == []
 
 

@@ -35,7 +35,7 @@ from django_durable.admin.display import (
 )
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
-from django_durable.admin.runs.filters import IN_FLIGHT, SPANS, STATUS_NAMES
+from django_durable.admin.runs.filters import IN_FLIGHT, SPANS, STATUS_NAMES, ChosenRuns
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import Cause, Reason, format_error_type
@@ -49,6 +49,7 @@ from django_durable.diagnostics.stats import (
 )
 from django_durable.health.survey import LOST_WORKER, Problem, Survey
 from django_durable.models import WorkflowStatus
+from django_durable.runs.refusals import Refusal, find_refusals
 
 MOST_QUEUES = 100
 MOST_GROUPS = 12  # groups of failures shown
@@ -130,7 +131,10 @@ class QueueRow:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FailureRow:
-    """Failures of one workflow with one cause. `message` is that of the latest."""
+    """Failures of one workflow with one cause. `message` is that of the latest.
+
+    `retry_url` is empty if none of them may be retried.
+    """
 
     name: str
     error: str
@@ -182,7 +186,8 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "failures_url": links.runs(status=Status.ERROR, ended=span),
         "problems": page.list_problems(request),
     }
-    if may(request, COMMANDS["retry"].permission):
+    may_retry_some = hidden_groups or any(row.retry_url for row in failures)
+    if may_retry_some and may(request, COMMANDS["retry"].permission):
         shown["retry_url"] = links.to("workflowstatus", "retry", page="ask", status=Status.ERROR, ended=span)
     if may(request, "view_queue"):
         queues = page.list_queues()
@@ -250,14 +255,19 @@ class Overview:
         latest = WorkflowStatus.objects.using(self.using).filter(pk__in=[group.last for group in groups])
         errors = dict(latest.values_list("pk", Left("error", LONGEST_ERROR))) if with_messages else {}
         is_partial = sum(found.in_queue.values()) > MOST_GROUPED
+        refusals = find_refusals("retry", [group.last for group in groups], self.using)
         rows = [
-            self._build_failure(each, errors.get(each.last), span, is_partial=is_partial) for each in groups
+            self._build_failure(
+                each, errors.get(each.last), refusals.get(each.last), span, is_partial=is_partial
+            )
+            for each in groups
         ]
         return rows, len(found.groups) - len(groups)
 
     def _build_failure(
-        self, group: FailureGroup, error: str | None, span: str, *, is_partial: bool
+        self, group: FailureGroup, error: str | None, refusal: Refusal | None, span: str, *, is_partial: bool
     ) -> FailureRow:
+        """Build the row of a group. `error` and `refusal` are those of its latest run."""
         cause = format_error_type(group.error)
         filters: dict[str, Any] = {
             "status": Status.ERROR,
@@ -265,6 +275,7 @@ class Overview:
             "name": group.workflow,
             "error": cause,
         }
+        may_retry = refusal is None or self._may_retry_any(filters, group.times)
         return FailureRow(
             name=group.workflow,
             error=cause,
@@ -272,8 +283,13 @@ class Overview:
             count=self._link(group.times, is_partial=is_partial, **filters),
             ago=self.times.render_age(self.now - group.ago, self.now),
             last_url=self.links.run(group.last),
-            retry_url=self.links.to("workflowstatus", "retry", page="ask", **filters),
+            retry_url=self.links.to("workflowstatus", "retry", page="ask", **filters) if may_retry else "",
         )
+
+    def _may_retry_any(self, filters: dict[str, Any], most: int) -> bool:
+        runs = ChosenRuns(filters, self.now).of_these(WorkflowStatus.objects.using(self.using))
+        ids = list(runs.order_by("-completed_at").values_list("pk", flat=True)[:most])
+        return None in find_refusals("retry", ids, self.using).values()
 
     def draw_charts(self, span: str) -> list[Histogram]:
         """Count the runs that finished and those that failed, in periods that begin at round times."""

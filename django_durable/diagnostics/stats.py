@@ -7,16 +7,16 @@ from dataclasses import dataclass
 from datetime import timedelta
 from typing import NamedTuple
 
-from django.db.models import BooleanField, F, Func, OuterRef, Q, Subquery
-from django.db.models.lookups import In
+from django.db.models import BooleanField, F, Func, OuterRef, Q, Subquery, TextField, Value
+from django.db.models.fields.json import KT
+from django.db.models.functions import Coalesce
 
 from django_durable import sql
 from django_durable.core.states import FINAL, Status
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers, Reason
-from django_durable.diagnostics.waiting import NO_CODE, reasons_in_brief
+from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.models import WorkflowStatus
-from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.models.workflow import UNDO_WORKFLOW
 
@@ -51,7 +51,7 @@ class IsRetryingStep(Func):
 
     template = (
         "EXISTS (SELECT FROM durable_step_output AS s "
-        f"WHERE s.workflow_id = %(expressions)s AND {sql.load_fragment('is_open_retry')})"
+        f"WHERE s.workflow_id = %(expressions)s AND {sql.load_fragment('is_failing_step')})"
     )
     arg_joiner = " AND s.output ~ "
     output_field = BooleanField()
@@ -65,7 +65,8 @@ def has_status(status: str) -> Q:
     if status == TIMED_OUT:
         return Q(status=Status.CANCELLED, deadline__lte=F("completed_at"))
     if status == WITHOUT_CODE:
-        return Q(In(ErrorCause("error"), NO_CODE), status=Status.DELAYED, seq__isnull=False)
+        of_attempt = Coalesce(KT("failed_attempts__-1__error"), Value(""), output_field=TextField())
+        return Q(status=Status.DELAYED, seq__isnull=False, error__isnull=False) & ~Q(error=of_attempt)
     if status == UNDO_FAILED:
         return Q(name=UNDO_WORKFLOW, status__in=sorted(FINAL - {Status.SUCCESS}))
     return Q(status=status) & INDEX_HINTS.get(Status(status), Q())
@@ -88,7 +89,7 @@ class Tally:
 
 def count_statuses(using: str, most: int) -> dict[str, Tally]:
     """Count the runs of each status and label, up to `most` of each."""
-    rows = statements.fetch("select_status_counts", {"most": most + 1, "no_code": list(NO_CODE)}, using)
+    rows = statements.fetch("select_status_counts", {"most": most + 1}, using)
     return {label: Tally(min(count, most), is_cut or count > most) for label, count, is_cut in rows}
 
 

@@ -26,14 +26,13 @@ from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
 from django_durable.diagnostics.limits import FullLimits, explain_waiting_steps
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
-from django_durable.exceptions import WorkflowNotFound
+from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
 from django_durable.runs.checkpoints import CURSOR, Cursor
 
-NO_CODE = ("UnknownWorkflow", "UnknownSerialization", "UnknownUndo", "UnknownPatch")
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
 MOST_RUNS = 5  # the maximum number of awaited runs that a reason lists
 # A run id may contain spaces. This limits how many are tried when the id is parsed from a topic.
@@ -52,19 +51,33 @@ EXPLAINING_FIELDS = (
 )
 
 
-def why_deferred(run: Any) -> Reason | None:
-    """Return a reason if the last worker that claimed the run lacked its code."""
-    if run.seq is None or not run.error or not summary(run.error).type.endswith(NO_CODE):
-        return None
-    text = _("No worker has the code for workflow '%(name)s'.") % {"name": run.name}
-    todo = _("deploy the code, or cancel the run.")
-    return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until)
+def _is_deferred_for_code(run: Any) -> bool:
+    """Return whether a delayed run has kept its position and an error that was not that of an attempt."""
+    if run.seq is None or not run.error:
+        return False
+    return not run.attempt or run.error != (run.failed_attempts or [{}])[-1].get("error")
+
+
+def _is_skipped(run: Any, workers: AbleWorkers) -> bool:
+    """Return whether a live worker lacks a queued run's workflow. After many such runs, it skips them."""
+    is_unknown = bool(run.error) and format_error_type(summary(run.error).type) == UnknownWorkflow.__name__
+    return is_unknown and not run.attempt and workers.registered.get(run.last_executor) in workers.alive
+
+
+def _explain_missing_code(run: Any) -> Reason:
+    kind = format_error_type(summary(run.error).type)
+    if kind == UnknownWorkflow.__name__:
+        text = _("No worker has the code for workflow '%(name)s'.") % {"name": run.name}
+    else:
+        text = _("The deployed code doesn't fit this run (%(error)s).") % {"error": kind}
+    todo = _("deploy the right code, or cancel the run.")
+    return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until, error=kind)
 
 
 def why_delayed(run: Any) -> Reason:
     """Explain why a delayed run is not queued yet."""
-    if no_code := why_deferred(run):
-        return no_code
+    if _is_deferred_for_code(run):
+        return _explain_missing_code(run)
     if run.delay_until <= run.clock:
         text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
@@ -91,13 +104,18 @@ def why_held(run: Any, using: str) -> Reason:
 
 
 def why_retrying(run: Any, record: str | None) -> Reason:
-    """Explain a step's retry record. The records of earlier releases do not name the step."""
+    """Explain the record of a step that failed or snoozed. Those of earlier releases don't name the step."""
     state = json.loads(record or "{}")
     errors = state.get("errors") or [None]
     failed = _("Step %(step)s failed") % state if "step" in state else _("A step failed")
     attempt, most = state.get("failures", len(errors)), state.get("max_attempts")
     until = datetime.fromtimestamp(state.get("until", 0), UTC)
-    return _explain_retry(failed, attempt, most, errors[-1], until if until > aware(run.clock) else None)
+    next_attempt = until if until > aware(run.clock) else None
+    if attempt:
+        return _explain_retry(failed, attempt, most, errors[-1], next_attempt)
+    text = _("Step %(step)s has snoozed until %(time)s.") if next_attempt else _("Step %(step)s has snoozed.")
+    words = {"step": state["step"], "time": next_attempt and format_time(next_attempt)}
+    return Reason(cause=Cause.SLEEPING, text=text % words, until=next_attempt)
 
 
 def _explain_retry(
@@ -333,11 +351,8 @@ class WhyWaiting:
             text = _("It has expired and will be cancelled.")
             yield Reason(cause=Cause.EXPIRED, text=text, since=run.expires_at)
             return
-        # A worker that meets many runs of an unknown workflow stops claiming them, so they stay queued.
-        if self.workers.registered.get(run.last_executor) in self.workers.alive and (
-            no_code := why_deferred(run)
-        ):
-            yield no_code
+        if _is_skipped(run, self.workers):
+            yield _explain_missing_code(run)
             return
         full = self._full_limits(run) if run.queue in self.queues else []
         yield from full

@@ -22,7 +22,7 @@ from django_durable.core.durations import in_words
 from django_durable.core.states import PARKED, Status
 from django_durable.database import statements
 from django_durable.diagnostics.invariants import unrecovered_runs, violations
-from django_durable.diagnostics.reasons import CRASHED, AbleWorkers, Cause, Reason
+from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
 from django_durable.diagnostics.stats import (
     APPROVAL,
     MOST_EXPLAINED,
@@ -40,7 +40,6 @@ from django_durable.diagnostics.stats import (
 from django_durable.diagnostics.triggers import explain_missing_triggers
 from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
 from django_durable.models import StepOutput, WorkflowStatus
-from django_durable.models.fields import ErrorCause
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
@@ -212,8 +211,7 @@ class Survey:
         ]
         facts: dict[str, Any] = {"queue": queue.name, "waited": queue.waited}
         for reason in reasons:
-            severity = Severity.NOTICE if reason.cause == Cause.LIMIT_IS_ZERO else Severity.STUCK
-            severity = Severity.NOTICE if queue.is_paused else self._escalate(severity, queue.waited)
+            severity = Severity.NOTICE if queue.is_paused else self._escalate(Severity.STUCK, queue.waited)
             yield _from_reason(reason, severity, **facts)
         if not self.workers.alive:
             return
@@ -277,14 +275,15 @@ class Survey:
             yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=row.name)
 
     def _find_missing_code(self) -> Iterator[Problem]:
-        """Report runs that workers keep deferring. Their age counts from their last progress."""
+        """Report runs that wait for a deploy. Their age counts from their last step, not their last claim."""
         if not (count := self.counts[WITHOUT_CODE]).number:
             return
         steps = StepOutput.objects.filter(workflow_id=OuterRef("pk")).order_by("-step")
         age = Now() - Greatest("created_at", Subquery(steps.values("completed_at")[:1]))
         runs = self._runs.filter(has_status(WITHOUT_CODE)).order_by("delay_until")
         oldest = max(runs.values_list(age, flat=True)[: min(count.number, MOST_EXPLAINED)], default=None)
-        text, todo = _("The workers lack the code for a workflow."), _("deploy it, or cancel its runs.")
+        text = _("The workers lack the code for some runs, or their code doesn't fit.")
+        todo = _("deploy the right code, or cancel the runs.")
         yield Problem(Cause.NO_CODE, self._escalate(Severity.STUCK, oldest), text, todo, count, WITHOUT_CODE)
 
     def _find_failed_undos(self) -> Iterator[Problem]:
@@ -298,27 +297,14 @@ class Survey:
             yield Problem(UNDO_FAILED, Severity.STUCK, text, todo, self.counts[UNDO_FAILED], UNDO_FAILED)
 
     def _find_quarantined_runs(self) -> Iterator[Problem]:
-        total = self.counts[PARKED]
-        if not total.number:
-            return
-        newest = self._runs.filter(status=PARKED).order_by("-completed_at")[: total.number]
-        crashed = sum(error in CRASHED for error in newest.values_list(ErrorCause("error"), flat=True))
-        if crashed:
+        if count := self.counts[PARKED].number:
             text = ngettext(
                 "A run was quarantined because its workers kept crashing.",
                 "Runs were quarantined because their workers kept crashing.",
-                crashed,
-            )
-            todo = ngettext("fix the cause, then resume it.", "fix the cause, then resume them.", crashed)
-            yield Problem("parked", Severity.STUCK, text, todo, replace(total, number=crashed), PARKED)
-        if count := total.number - crashed:
-            text = ngettext(
-                "A run was quarantined because the deployed code doesn't match its history.",
-                "Runs were quarantined because the deployed code doesn't match their history.",
                 count,
             )
-            todo = ngettext("fix the code, then resume it.", "fix the code, then resume them.", count)
-            yield Problem("mismatch", Severity.STUCK, text, todo, replace(total, number=count), PARKED)
+            todo = ngettext("fix the cause, then resume it.", "fix the cause, then resume them.", count)
+            yield Problem("parked", Severity.STUCK, text, todo, self.counts[PARKED], PARKED)
 
     def _find_violations(self) -> Iterator[Problem]:
         for each in violations(self.using) if self.deep else unrecovered_runs(self.using):

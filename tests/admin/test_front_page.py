@@ -24,6 +24,11 @@ pytestmark = pytest.mark.django_db
 FRONT = "/admin/durable/"
 
 
+@step
+def refund():
+    pass
+
+
 def shown(client, address=FRONT):
     response = client.get(address)
     assert response.status_code == 200
@@ -102,6 +107,25 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
     }
     found = admin_client.get(groups["a", "KeyError"].count.url).context["cl"].result_list
     assert [run.pk for run in found] == [last.pk]
+
+
+def test_a_retry_is_offered_only_if_some_of_the_runs_may_be_retried(admin_client):
+    charge = step(name="charge", undo=refund)(lambda: None)
+
+    @workflow
+    def sell(is_charged):
+        if is_charged:
+            charge()
+        raise ValueError
+
+    def count_buttons():
+        drain()
+        return admin_client.get(FRONT).text.count("/retry/")
+
+    sell.enqueue(True)
+    assert count_buttons() == 0
+    sell.enqueue(False), drain(), sell.enqueue(True)
+    assert count_buttons() == 2
 
 
 def test_what_holds_up_several_queues_is_reported_once(admin_client):

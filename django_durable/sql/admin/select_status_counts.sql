@@ -23,12 +23,13 @@ WITH begun AS MATERIALIZED (
     -- One scan for an array of ids is much faster than a lookup for each run.
     SELECT count(DISTINCT s.workflow_id) AS retrying
     FROM durable_step_output AS s
-    WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry)) AND {{is_open_retry}}
+    WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry)) AND {{is_failing_step}}
 ), of_delayed AS (
     SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
-        count(*) FILTER (WHERE w.seq IS NOT NULL AND {{error_class}} = ANY(%(no_code)s::text[])) AS no_code
+        -- A run that waits for a deploy has kept its position, and an error that was not that of an attempt.
+        count(*) FILTER (WHERE w.seq IS NOT NULL AND w.error <> coalesce(w.failed_attempts -> -1 ->> 'error', '')) AS no_code
     FROM (
-        SELECT w.attempt, w.seq, w.error FROM durable_workflow_status AS w
+        SELECT w.attempt, w.seq, w.error, w.failed_attempts FROM durable_workflow_status AS w
         WHERE w.status = 'DELAYED' ORDER BY w.delay_until LIMIT %(most)s
     ) AS w
 ), of_cancelled AS (

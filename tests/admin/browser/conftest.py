@@ -16,6 +16,7 @@ from django.test import Client
 from django.test.utils import override_settings
 from pytest_django.live_server_helper import LiveServer
 
+from django_durable.models.sync import sync_queues
 from django_durable.registry import workflows
 from tests.admin.incident.settings import DURABLE
 
@@ -131,6 +132,7 @@ def incident(django_db_setup: None, django_db_blocker: Any) -> Iterator[dict[str
                     contents[table] = b"".join(rows)
         finally:
             cursor.execute(f"TRUNCATE {', '.join(tables)}")
+            sync_queues(using="default")
     yield contents
     for declaration in [each for each in workflows if id(each) not in before]:
         workflows.remove(declaration)
@@ -140,7 +142,7 @@ def incident(django_db_setup: None, django_db_blocker: Any) -> Iterator[dict[str
 
 
 @pytest.fixture
-def hands(incident: dict[str, bytes], chromium: Any, server: str, transactional_db: None) -> Iterator[Hands]:
+def hands(chromium: Any, incident: dict[str, bytes], server: str, transactional_db: None) -> Iterator[Hands]:
     """Logged in, with a fresh copy of the incident. No page may cause an error in the browser's console."""
     with connection.cursor() as cursor:
         cursor.execute(f"TRUNCATE {', '.join(incident)}")
