@@ -252,7 +252,6 @@ class ReplayFailed(UnexpectedStep):
         self.number = int(number)  # An int subclass would be stored by its import path.
         self.recorded = recorded
         self.called = ""
-        self.__cause__ = error
 
 
 class ArgumentMismatch(DurableError, TypeError):

@@ -45,6 +45,7 @@ NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dic
 SUGGESTION_HINTS = {ImportError: "name_from", SyntaxError: "_metadata"}
 # Maps a module that creates its exception classes lazily to a function that makes it create them.
 CLASS_FACTORIES: dict[str, Callable[[], None]] = {}
+REPLACEMENT = "__durable_replacement__"  # marks a class that was created in place of a missing one
 
 BUILT_IN = (dict, list, str, bytes, int, float, tuple, set, frozenset)
 PLAIN = {*BUILT_IN, *EXACT, type(None)}
@@ -118,8 +119,13 @@ def find_error_class(data: dict[str, Any], *, in_body: bool) -> type[BaseExcepti
     alike = tuple(kind for kind in _walk_subclasses(bases[0]) if get_class_path(kind) == data["type"])
     if len(alike) == 1:
         return alike[0]
-    names = {"__module__": module, "__qualname__": name}
+    names = {"__module__": module, "__qualname__": name, REPLACEMENT: True}
     return type(name.rpartition(".")[2], alike or tuple(bases), names)
+
+
+def is_class_missing(error: BaseException) -> bool:
+    """Return whether the error was rebuilt without its class, although that was not local to a function."""
+    return REPLACEMENT in vars(type(error)) and "<locals>" not in type(error).__qualname__
 
 
 def _find_exception(path: str, *, importing: bool) -> type[BaseException] | None:

@@ -38,6 +38,7 @@ from django_durable.exceptions import (
     InvalidOption,
     NotSerializable,
     PayloadTooLarge,
+    PayloadUnreadable,
     ReferenceLost,
     ReplayFailed,
     Snooze,
@@ -48,7 +49,8 @@ from django_durable.exceptions import (
 )
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
-from django_durable.payloads.classes import type_name
+from django_durable.payloads.classes import get_class_path, type_name
+from django_durable.payloads.error_classes import is_class_missing
 from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.commands import reset_failed_steps
@@ -66,6 +68,9 @@ SNOOZED_AFTER_REPLAY = (
     "Run %s %s snoozed again after it only replayed its steps. Recorded steps are not called again after "
     "Snooze, so if their results decide, it will snooze forever. Raise Snooze inside the step, or give the "
     "step max_attempts"
+)
+CLASS_IS_MISSING = (
+    "the class {} of a recorded error no longer exists. If it was moved, import it in its old module"
 )
 
 DEFERRALS_PER_SECOND = 50
@@ -125,25 +130,25 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
     outcome = _handle_error(error, context, body.declaration)
-    if isinstance(outcome, Failed):
-        _check_history_was_replayed(body, error)
+    mismatch = _find_mismatch(body, error) if isinstance(outcome, Failed) else None
+    if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
+        raise mismatch from error
     return outcome
 
 
-def _check_history_was_replayed(body: Body, error: BaseException) -> None:
-    """Raise ReplayFailed if the body failed at a point that it once passed, and that could start an undo.
-
-    A task needn't be deterministic, and concurrent branches may fail before others have caught up.
-    """
+def _find_mismatch(body: Body, error: BaseException) -> Exception | None:
+    """Return an error of the deploy if the body failed at a point that it had passed before."""
     context = body.context
     if not isinstance(error, Exception) or isinstance(error, ReferenceLost):
-        return
-    if body.declaration.may_do_without_steps or context.numbering.has_tasks:
-        return
-    if skipped := find_skipped_calls(context):
-        mismatch = ReplayFailed(context.run.id, skipped[0].step, skipped[0].name, error)
-        if must_wait_for_deploy(mismatch, context.run, context.using):
-            raise mismatch
+        return None
+    origin = context.get_failure_origin(error) if is_class_missing(error) else None
+    if origin is not None and context.history.keys() >= set(origin.steps):  # No `except` could name it.
+        return PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
+    # A task needn't be deterministic, and one branch may fail before the others have caught up.
+    if body.declaration.may_do_without_steps or context.numbering.has_tasks or context.numbering.has_branches:
+        return None
+    skipped = find_skipped_calls(context)
+    return ReplayFailed(context.run.id, skipped[0].step, skipped[0].name, error) if skipped else None
 
 
 def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:

@@ -174,6 +174,10 @@ class Payment(Enum):
     CARD = 1
 
 
+class Declined(Exception):
+    pass
+
+
 class Vault:
     """A serializer whose storage can be down."""
 
@@ -270,6 +274,27 @@ class TestDeploy:
         run.cancel()
         drain()
         assert shop.log == ["charge", "refund"]
+
+    def test_a_recorded_error_whose_class_was_moved(self, shop, monkeypatch):
+        expected = Declined
+
+        @step
+        def insure():
+            raise Declined
+
+        @workflow
+        def sell():
+            shop.charge()
+            with suppress(expected):
+                insure()
+            recv()
+
+        run = sell.enqueue()
+        drain()
+        send(run.id, None)
+        monkeypatch.delitem(globals(), "Declined")
+        monkeypatch.setattr(expected, "__module__", "shop.errors")
+        self.assert_waits_for_the_fix(run, shop, monkeypatch.undo)
 
     def test_arguments_that_no_longer_fit(self, shop):
         @workflow
