@@ -129,6 +129,9 @@ def fill_features() -> None:
     from tests.releases import stored_features as f
     from tests.testapp.models import Ledger
 
+    def in_shop(workflow: Any, **options: Any) -> Any:
+        return workflow.using(queue=f.QUEUE, **options)
+
     def execute() -> None:
         with freeze():
             drain(f.QUEUE)
@@ -136,14 +139,14 @@ def fill_features() -> None:
     Queue.objects.set(f.QUEUE)
     f.OUT_OF_ORDER.update({"refund undo failed", "poll snoozed", "export retrying"})
     for order in ("undone", "undo failed"):
-        f.buy.using(id=order).enqueue(order, fails=True)
+        in_shop(f.buy, id=order).enqueue(order, fails=True)
     for order in ("undo pending", "bought", "cancelled later"):
-        f.buy.using(id=order).enqueue(order)
+        in_shop(f.buy, id=order).enqueue(order)
 
     for number in (1, 2, 3):
-        f.hold_turn.using(id=f"ordered {number}", limit_key="account", ordered=True).enqueue(number)
-    follow = f.hold_turn.using(deduplication_id="followed", on_duplicate="follow")
-    replace = f.hold_turn.using(deduplication_id="replaced", on_duplicate="replace")
+        in_shop(f.hold_turn, id=f"ordered {number}", limit_key="account", ordered=True).enqueue(number)
+    follow = in_shop(f.hold_turn, deduplication_id="followed", on_duplicate="follow")
+    replace = in_shop(f.hold_turn, deduplication_id="replaced", on_duplicate="replace")
     follow.using(id="followed").enqueue("first")
     replace.using(id="replaced").enqueue("old")
 
@@ -151,21 +154,21 @@ def fill_features() -> None:
     Limit.objects.set("mail", max_starts=1, per=CENTURY)
     Limit.objects.hold("held", CENTURY)
     for name in ("a 1", "a 2", "b 1"):
-        f.hold_turn.using(id=f"customer {name}", limit_key=f"customer:{name[0]}").enqueue(name)
-    f.hold_turn.using(id="held run", limit_key="held").enqueue("held")
+        in_shop(f.hold_turn, id=f"customer {name}", limit_key=f"customer:{name[0]}").enqueue(name)
+    in_shop(f.hold_turn, id="held run", limit_key="held").enqueue("held")
     for name, key in (("within rate", "mail"), ("over rate", "mail"), ("held step", "held")):
-        f.announce.using(id=name).enqueue(name, key)
+        in_shop(f.announce, id=name).enqueue(name, key)
         execute()
 
     f.create_rows()
-    f.count_rows.using(id="batch failed").enqueue("failed")
+    in_shop(f.count_rows, id="batch failed").enqueue("failed")
     with fail_step(f.increment, ValueError("bad row")):
         execute()
-    f.count_rows.using(id="batch paused").enqueue("paused")
-    enqueue_selection(f.count_selection.using(id="selected"), Ledger.objects.filter(step="selected"))
+    in_shop(f.count_rows, id="batch paused").enqueue("paused")
+    enqueue_selection(in_shop(f.count_selection, id="selected"), Ledger.objects.filter(step="selected"))
 
-    send(f.compare.using(id="async").enqueue(), 1, "a")
-    f.watch.using(id="snoozed").enqueue()
+    send(in_shop(f.compare, id="async").enqueue(), 1, "a")
+    in_shop(f.watch, id="snoozed").enqueue()
     f.export.enqueue("retrying")
     f.export.enqueue("waiting")
     execute()
@@ -175,7 +178,7 @@ def fill_features() -> None:
     replace.using(id="replacement").enqueue("new")
     retrieve("undo pending").cancel()
     later = Ledger.objects.filter(step="selected later")
-    enqueue_selection(f.count_selection.using(id="selected later"), later)
+    enqueue_selection(in_shop(f.count_selection, id="selected later"), later)
 
 
 def leave_in_flight(run: Any) -> None:

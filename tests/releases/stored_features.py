@@ -57,7 +57,7 @@ def close(run):
     return record(f"close {run.arguments()['order']}")
 
 
-@workflow(name="stored.buy", queue=QUEUE, on_failure=close)
+@workflow(name="stored.buy", on_failure=close)
 def buy(order, fails=False):
     reserve(order)
     charge(order)
@@ -67,7 +67,7 @@ def buy(order, fails=False):
     return record(f"ship {order}")
 
 
-@workflow(name="stored.hold_turn", queue=QUEUE)
+@workflow(name="stored.hold_turn")
 def hold_turn(name):
     record(f"begin {name}")
     recv()
@@ -79,7 +79,7 @@ def post(name, key):
     return perform(f"post {name}")
 
 
-@workflow(name="stored.announce", queue=QUEUE)
+@workflow(name="stored.announce")
 def announce(name, key):
     return post(name, key)
 
@@ -95,12 +95,12 @@ def increment(rows):
     rows.update(amount=F("amount") + 1)
 
 
-@workflow(name="stored.count_rows", queue=QUEUE)
+@workflow(name="stored.count_rows")
 def count_rows(group):
     return in_batches(Ledger.objects.filter(step=group), increment, size=2, pause=HOUR)
 
 
-@workflow(name="stored.count_selection", queue=QUEUE)
+@workflow(name="stored.count_selection")
 def count_selection(selection):
     return in_batches(selection, increment, size=2, pause=HOUR)
 
@@ -110,7 +110,7 @@ async def quote(name):
     return perform(f"quote {name}")
 
 
-@workflow(name="stored.compare", queue=QUEUE)
+@workflow(name="stored.compare")
 async def compare():
     async def branch(name):
         return [await arecv(name), await quote(name)]
@@ -126,7 +126,7 @@ def poll(name):
     return perform(f"poll {name}")
 
 
-@workflow(name="stored.watch", queue=QUEUE)
+@workflow(name="stored.watch")
 def watch():
     drawn = f"{now()} {uuid4()} {random()}"
     return record(drawn) == drawn, poll("snoozed")

@@ -226,7 +226,9 @@ def test_stored_runs_keep_their_turns(effects):
     assert statuses("ordered 1", "ordered 2", "ordered 3") == ["WAITING", "DELAYED", "DELAYED"]
     assert statuses("followed", "follower") == ["WAITING", "DELAYED"]
     assert statuses("replaced", "replacement") == ["CANCELLED", "WAITING"]
-    follow = features.hold_turn.using(deduplication_id="followed", on_duplicate="follow")
+    follow = features.hold_turn.using(
+        queue=features.QUEUE, deduplication_id="followed", on_duplicate="follow"
+    )
     assert follow.enqueue("third").id == "follower"
 
     for run in ("ordered 3", "ordered 2", "ordered 1", "follower", "followed", "replacement"):
