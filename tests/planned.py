@@ -199,6 +199,7 @@ EXECUTION = {
         {
             **CALL,
             "key": None,
+            "seconds": 0.1,
             "attempts_step": -2,
             "used_selection": "durable.selection:1",
             "queue": "default",

@@ -33,6 +33,8 @@ from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, W
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
+from django_durable.runs.refusals import RunFacts
+from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 
 UNITS = ((86_400, "d"), (3_600, "h"), (60, "min"), (1, "s"))
 NOTHING = "-"  # the admin's placeholder for an empty value
@@ -179,6 +181,23 @@ def get_label(run: Any) -> str:
         return TIMED_OUT
     is_retrying = any(reason.cause == Cause.RETRY for reason in getattr(run, "reasons", ()))
     return RETRYING if is_retrying else str(run.status)
+
+
+def undo_chip(run: RunFacts) -> SafeString | str:
+    """Render what has become of a run's undo, if it has one."""
+    if not run.is_undone:
+        return ""
+    if run.has_failed_undo:
+        return chip(_("Undo cancelled") if run.undo_status == Status.CANCELLED else _("Undo failed"), "bad")
+    return chip(_("Being undone"), "busy") if run.is_being_undone else chip(_("Undone"), "quiet")
+
+
+def describe_follow_up(run: RunFacts, links: Links) -> SafeString | str:
+    """Name the run whose undo or failure handler this run is, if it is one."""
+    if run.follows is None:
+        return ""
+    text = _("Undo of {}") if run.name == UNDO_WORKFLOW else _("Failure handler of {}")
+    return fill_html(text, fill_html('<a href="{}">{}</a>', links.run(run.follows), short(run.follows)))
 
 
 def run_chip(run: Any) -> SafeString:

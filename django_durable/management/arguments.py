@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import re
 from argparse import ArgumentParser, ArgumentTypeError
+from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, date, datetime, time, timedelta
 from typing import Any
@@ -25,6 +26,10 @@ from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.registry import workflows
+from django_durable.runs.commands import check_step, preview
+from django_durable.runs.refusals import Refusal
+from django_durable.workflows.calls.base import by_database
+from django_durable.workflows.calls.handle import get_addresses
 from django_durable.workflows.filters import STATUSES, Filters, build_queryset
 
 BATCH = 500  # runs in one transaction
@@ -124,6 +129,8 @@ def parse_value(text: str) -> Any:
         return json.loads(text)
     except ValueError:
         return text
+    except RecursionError:
+        raise CommandError("the JSON value is nested too deeply") from None
 
 
 def _parse_attribute(text: str) -> tuple[str, Any]:
@@ -197,27 +204,41 @@ def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
 
 
 class SelectedRuns:
-    """The runs that a subcommand would change. Raises CommandError unless it gets either ids or filters."""
+    """The runs that match a subcommand when it begins, and what it would do to them.
+
+    Later runs, such as the undos and forks that the subcommand itself causes, are never included. Raises
+    CommandError unless it gets either ids or filters.
+    """
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:
-        self.ids: list[str] = options["ids"]
-        if bool(self.ids) == has_filters(options):
+        if bool(options["ids"]) == has_filters(options):
             raise CommandError(
                 f"say which runs to {verb}: give either ids or filters such as --status failed"
             )
-        self._verb = verb
-        runs = filter_runs(options, using)
-        self.rows = runs if verb == "fork" else runs.filter(status__in=sources(verb))
+        if options["ids"]:
+            self._matching = None
+            self.ids: list[str] = list(dict.fromkeys(options["ids"]))
+            groups = by_database(get_addresses(self.ids))
+        else:
+            # Runs with other statuses would be refused, and there may be millions of them.
+            self._matching = filter_runs(options, using).filter(status__in=sources(verb))
+            self.ids = list(self._matching.order_by("created_at", "pk").values_list("pk", flat=True))
+            groups = {using: self.ids}
+        step = check_step("the step", options.get("from_step", options.get("to_step", 1)))
+        how = {"from_step": step, "cascade": options.get("cascade", False)}
+        previews = [preview(verb, ids, alias, **how) for alias, ids in groups.items()]
+        self.count = sum(len(each.allowed) + each.descendants for each in previews)
+        self.undone = sum(each.undone for each in previews)
+        self.refused = sum((each.refused for each in previews), Counter[Refusal]())
+        self.missing = len(self.ids) - sum(len(each.allowed) for each in previews) - self.refused.total()
+        if self._matching is not None:
+            self.ids = previews[0].allowed
 
     def batches(self) -> Iterator[list[str]]:
-        """Yield the ids in batches. Each appears once, even if the subcommand changes a filtered column."""
-        given, ids = self.ids, self.rows.order_by("pk").values_list("pk", flat=True)
-        if self._verb == "fork" and not given:
-            given = list(ids)  # Read all of the ids first, because the forks will match the filters too.
-        if given or self._verb == "fork":
-            yield from (given[start : start + BATCH] for start in range(0, len(given), BATCH))
-            return
-        last = ""
-        while batch := list(ids.filter(pk__gt=last)[:BATCH]):
+        """Yield the ids in batches, without the runs that have stopped matching the filters."""
+        for start in range(0, len(self.ids), BATCH):
+            batch = self.ids[start : start + BATCH]
+            if self._matching is not None:
+                matching = set(self._matching.filter(pk__in=batch).values_list("pk", flat=True))
+                batch = [each for each in batch if each in matching]
             yield batch
-            last = batch[-1]

@@ -31,6 +31,7 @@ from django_durable.management.output import (
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.payloads.errors import restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
+from django_durable.runs.checkpoints import CURSOR, Cursor
 from django_durable.runs.commands import list_follow_ups
 from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 from django_durable.workflows.history import (
@@ -41,6 +42,8 @@ from django_durable.workflows.history import (
     Call,
     History,
     describe_call,
+    parse_cursor,
+    parse_percent,
     round_wait,
     to_utc,
 )
@@ -65,11 +68,11 @@ def summarize_run(run: WorkflowStatus) -> dict[str, Any]:
     }
 
 
-def describe_run(run: WorkflowStatus) -> Iterator[str]:
+def describe_run(run: Any) -> Iterator[str]:
     """Yield the lines that describe a run: a summary, why it is waiting, its steps and its error.
 
     The error comes last, because the end of the output is what the user sees first. `run` must be annotated
-    with the database's time as `clock`.
+    with the database's time as `clock`, and with REPORTED_PROGRESS as `progress`.
     """
     yield f"{printable(run.name)}  {printable(run.pk)}"
     reasons = control.why_waiting(run.pk)
@@ -90,6 +93,10 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
         label = "worker" if run.executor_id else "last worker"
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_reasons(reasons)
+    if run.status != Status.SUCCESS and (percent := parse_percent(run.progress)) is not None:
+        yield f"progress: {percent} %"
+    if follows := run.headers.get("follows"):
+        yield printable(f"{'undo' if run.name == UNDO_WORKFLOW else 'failure handler'} of run {follows}")
     for follow_up in list_follow_ups(run):
         kind = "undo" if follow_up.name == UNDO_WORKFLOW else f"failure handler {follow_up.name}"
         yield printable(f"{kind}: {follow_up.pk}, {LABELS[Status(follow_up.status)].lower()}")
@@ -102,6 +109,9 @@ def describe_run(run: WorkflowStatus) -> Iterator[str]:
             yield printable(f"attempt {attempt} of step {retries.step or number} failed:")
             text = failure.traceback or f"{failure.type}: {failure.message}"
             yield from map(printable, text.rstrip().splitlines())
+    if run.status == Status.CANCELLED and history.wait_topic:
+        awaited = "several things" if history.wait_topic == "any" else history.wait_topic
+        yield printable(f"it was waiting for: {awaited}")
     if has_timed_out(run):
         yield describe_cancellation(run, None)
     elif run.error is not None and run.status == Status.CANCELLED:
@@ -156,12 +166,21 @@ def _read_retries(history: History) -> dict[int, Retries]:
     }
 
 
+def _read_cursors(history: History, numbers: list[int]) -> dict[int, Cursor | None]:
+    records = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=numbers)
+    return {
+        step: parse_cursor(Payload(text, len(text)) if text else None)
+        for step, text in records.values_list("step", "output")
+    }
+
+
 def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
     """Yield a table of the latest calls, with one row for each step, sleep, wait and child."""
     calls = history.calls[-MOST_STEPS:]
     failed = [call.record.step for call in calls if call.record and call.failed]
     steps = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=failed)
     errors = dict(steps.values_list("step", "error"))
+    cursors = _read_cursors(history, [call.number for call in calls if call.name.startswith(CURSOR)])
     runs = WorkflowStatus.objects.using(history.using).filter(
         pk__in=[call.child for call in calls if call.child]
     )
@@ -169,7 +188,13 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
     rows = [
         _format_child(call, children[call.child], history)
         if call.child and call.child in children
-        else _format_call(call, errors.get(call.record.step) if call.record else None, retrying, history)
+        else _format_call(
+            call,
+            errors.get(call.record.step) if call.record else None,
+            cursors.get(call.number),
+            retrying,
+            history,
+        )
         for call in calls
     ]
     if rows:
@@ -180,11 +205,11 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
 
 
 def _format_call(
-    call: Call, error: str | None, retrying: dict[int, Retries], history: History
+    call: Call, error: str | None, cursor: Cursor | None, retrying: dict[int, Retries], history: History
 ) -> tuple[object, ...]:
     name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
     took = (call.end or history.end) - call.begin
-    if call.end is None:
+    if call.end is None or (cursor and not cursor.is_done):
         result = "interrupted" if history.run.completed_at else "in progress"
     elif error is not None:
         result = format_error_type(root_cause(error).type)
@@ -192,7 +217,11 @@ def _format_call(
         result = "cancelled" if call.name == GIVEN_UP else "done"
     if retries := retrying.get(call.number):
         name = " ".join(filter(None, describe_call(retries.step or "(retried step)")))
-        result += f", {pluralize(retries.failures, 'failed attempt')}"
+        result += f", {pluralize(retries.failures, 'failed attempt')}" if retries.failures else ", snoozed"
+    elif cursor:
+        result += (
+            f", {cursor.rows:,} of {cursor.rows if cursor.is_done else max(cursor.total, cursor.rows):,} rows"
+        )
     elif call.record and call.record.attempts > 1:
         result += f", attempt {call.record.attempts}"
     return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result

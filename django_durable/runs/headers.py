@@ -5,7 +5,7 @@ from __future__ import annotations
 import json
 import logging
 import re
-from collections.abc import Iterator
+from collections.abc import Iterator, Mapping
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from contextvars import Context, ContextVar
 from datetime import timedelta, tzinfo
@@ -21,6 +21,7 @@ from django.utils.module_loading import import_string
 from django_durable.conf import settings
 from django_durable.database import tenants
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
+from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
 from django_durable.payloads import serializer
 from django_durable.registry import WorkflowDeclaration
@@ -37,6 +38,7 @@ UNKNOWN_ZONE = (
 logger = logging.getLogger("django_durable.surroundings")
 
 _has_defaults: ContextVar[bool] = ContextVar("durable_has_default_context", default=False)
+_inherited: ContextVar[dict[str, Any] | None] = ContextVar("durable_inherited_context", default=None)
 
 
 class ContextHook(Protocol):
@@ -55,6 +57,8 @@ class ContextHook(Protocol):
 
 def capture() -> dict[str, Any]:
     """Capture the current context as the headers of a new run, in plain JSON values."""
+    if (inherited := _inherited.get()) is not None:
+        return inherited
     headers: dict[str, Any] = {}
     language, zone = translation.get_language(), timezone.get_current_timezone()
     if language is not None and language != django_settings.LANGUAGE_CODE:
@@ -67,6 +71,18 @@ def capture() -> dict[str, Any]:
         if value is not None:
             headers[path] = value
     return headers
+
+
+@contextmanager
+def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
+    """Give the runs that the block enqueues the context in these headers, and none of the caller's."""
+    # The keys of hooks are dotted paths.
+    context = {key: value for key, value in headers.items() if key in ("language", "timezone") or "." in key}
+    token = _inherited.set(context)
+    try:
+        yield
+    finally:
+        _inherited.reset(token)
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
@@ -133,7 +149,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
         for path in settings().context if given else ():
             if path in given:
-                stack.enter_context(_load_hook(path).restored(given[path]))
+                stack.enter_context(hiding_own_queries(_load_hook(path).restored(given[path])))
         yield
 
 

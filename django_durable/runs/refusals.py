@@ -6,9 +6,9 @@ admin's buttons, confirmations and `--dry-run` ask it beforehand, so they all co
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from enum import StrEnum
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.utils.translation import gettext_noop
 
@@ -79,7 +79,7 @@ class Wording(NamedTuple):
 WORDINGS = {
     Obstacle.DELETED: Wording(gettext_noop("deleted"), gettext_noop("it has been deleted")),
     Obstacle.UNDONE: Wording(
-        gettext_noop("with an undo that rules out continuing"),
+        gettext_noop("with an undo"),
         gettext_noop(
             "its steps are or will be undone. To start over, fork it from step 1 after the undo succeeds"
         ),
@@ -163,9 +163,11 @@ def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1)
     return {run.id: find_refusal(verb, run, from_step) for run in runs}
 
 
-def get_label(refusal: Refusal) -> str:
-    """Return the words that describe the refused runs after their number, as in "3 succeeded"."""
-    return LABELS[refusal].lower() if isinstance(refusal, Status) else WORDINGS[refusal].label
+def summarize(counts: Mapping[Any, int], translate: Callable[[str], str] = str) -> str:
+    """Describe the numbers of runs by refusal, as in "3 succeeded, 1 being undone"."""
+    labels: dict[str, str] = {status: translate(label).lower() for status, label in LABELS.items()}
+    labels |= {obstacle: translate(wording.label) for obstacle, wording in WORDINGS.items()}
+    return ", ".join(f"{count:,} {labels[refusal]}" for refusal, count in sorted(counts.items()))
 
 
 def explain(refusal: Refusal, run: RunFacts, translate: Callable[[str], str] = str) -> str:

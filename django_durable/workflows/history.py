@@ -18,7 +18,7 @@ from functools import cached_property
 from itertools import pairwise
 from typing import Any, NamedTuple
 
-from django.db.models import Case, Q, TextField, When
+from django.db.models import Case, OuterRef, Q, Subquery, TextField, When
 from django.db.models.functions import Left
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
@@ -26,10 +26,12 @@ from django.utils.translation import gettext_lazy
 from django_durable.conf import settings
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
+from django_durable.diagnostics.payloads import Payload
 from django_durable.diagnostics.waiting import has_missed_heartbeats
 from django_durable.models import Executor, Message
-from django_durable.models.history import StepOutput
-from django_durable.runs.checkpoints import CURSOR
+from django_durable.models.history import Event, StepOutput
+from django_durable.runs.checkpoints import CURSOR, Cursor
+from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import numbering
 from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
 
@@ -45,6 +47,10 @@ MOST_MEASURED = 10_000  # A run with more records than this has no working and w
 LAST_STEP = numbering.LAST
 UNIX_TIME = re.compile(r'(?:^|"until": ?)(\d{1,11}(?:\.\d+)?)(?![\d.e])')
 TIME_CHARACTERS = 2_000  # The time is near the start of an output, at most after the name of a step.
+# An annotation for runs: the start of the value that progress() last reported. See `parse_percent()`.
+REPORTED_PROGRESS = Subquery(
+    Event.objects.filter(workflow_id=OuterRef("pk"), key=PROGRESS).values(start=Left("value", 30))
+)
 
 # For each magnitude of a duration, the smallest unit that is displayed.
 ROUNDING = (
@@ -219,6 +225,8 @@ class History:
                     self._add_unfinished_step(record)
             elif record.name == SLEEP:
                 self._add_sleep(record)
+            elif record.name.startswith(CURSOR):
+                self._add_batches(record)
             elif record.name in WAITS:
                 call = self._build_wait(record, by_number.get(record.step + 1))
                 if record.child in children:
@@ -265,6 +273,19 @@ class History:
                 return name
         return None
 
+    @property
+    def wait_topic(self) -> str:
+        """What the run is waiting for, or was waiting for when it was cancelled, such as "message paid"."""
+        if self.run.status not in (Status.WAITING, Status.CANCELLED):
+            return ""
+        match self.run.wait_topics:
+            # A wait for an event may also end when the event's run does.
+            case [str(event), str(run)] if event.startswith(f"event {run.removeprefix('run ')} "):
+                return event
+            case [str(only)] if self.run.status == Status.CANCELLED:
+                return only
+        return self.run.wait_topic or ("any" if self.run.wait_topics else "")
+
     def _find_begin(self, record: Record) -> datetime:
         """Return when the workflow reached a call whose start is not recorded: after the call before it."""
         reached = self._reached.get(record.branch) or self._reached.get("")
@@ -297,6 +318,13 @@ class History:
             call.begin = first_begin
             self._add_back_off(first_begin, retries, min(retries.until or self.end, record.started_at))
         return call
+
+    def _add_batches(self, cursor: Record) -> None:
+        """Add a call of in_batches(). Its record is only as long as its work. The rest was pauses."""
+        begin, end = self._find_first_attempt(cursor), cursor.completed_at
+        call = Call(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
+        self.calls.append(self._finish(cursor, call, State.WAITING))
+        self._periods.append(Period(cursor.started_at, end, State.WORKING))
 
     def _add_unfinished_step(self, retries: Record) -> None:
         begin = self._find_first_attempt(retries)
@@ -403,6 +431,9 @@ class History:
         is_lost = (
             first and first.name in WAITS and first.end and first.begin < first.end <= self._seen_running[0]
         )
+        # The same goes for batches that paused, whose record starts later than they did.
+        if first and first.name.startswith(CURSOR):
+            is_lost = self._seen_running[0] not in self._claims
         return None if is_lost else self._seen_running[0]
 
     @property
@@ -486,6 +517,21 @@ def describe_call(name: str) -> tuple[str, str]:
     if found := MODEL_REQUEST.fullmatch(name):
         return _("Model request"), found["agent"]
     return name, ""
+
+
+def parse_cursor(output: Payload | None) -> Cursor | None:
+    """Return the cursor in the record of an in_batches() call, or None if it can't be read."""
+    state = output.parse() if output else None
+    return Cursor(**state) if isinstance(state, dict) and state.keys() == set(Cursor._fields) else None
+
+
+def parse_percent(reported: str | None) -> int | None:
+    """Return the percentage for a stored value of progress(), or None if that is not a number."""
+    try:
+        # Rounding first keeps 0.29 from becoming 28.
+        return min(max(int(round(float(reported or "") * 100, 6)), 0), 100)
+    except (OverflowError, ValueError):
+        return None
 
 
 def round_wait(span: timedelta) -> timedelta:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import pytest
 from django.urls import reverse
+from django.utils.html import strip_tags
 
 from django_durable.testing import drain, fail_step
 from tests.workflows.test_follow_ups import shop  # noqa: F401
@@ -38,5 +39,20 @@ def test_a_cancel_warns_of_the_undo_and_a_refused_fork_is_explained(admin_client
     assert "cannot resume" in admin_client.get(command(run, "cancel")).text
     admin_client.post(command(run, "cancel"))
     response = admin_client.post(command(run, "fork"), follow=True)
-    assert "A fork cannot" in response.text
+    assert "Its steps are being undone" in response.text
     assert "has not been undone yet" in response.text
+
+
+def test_the_list_says_what_became_of_each_undo_and_offers_no_retry(admin_client, shop):  # noqa: F811
+    with fail_step(shop.refund, OSError):
+        shop.buy.using(id="sale-1").enqueue(1)
+        drain()
+    shop.buy.using(id="sale-2").enqueue(2)
+    drain()
+    listed = admin_client.get(reverse("admin:durable_workflowstatus_changelist")).context["cl"].result_list
+    rows = {run.pk: (strip_tags(run.summary), run.button) for run in listed}
+    assert rows["sale-1"][0].startswith("Undo failed")
+    assert rows["sale-2"][0].startswith("Undone")
+    assert rows["sale-1"][1] == rows["sale-2"][1] == ""
+    assert [("Retry" in button) for text, button in rows.values() if "Undo of sale-1" in text] == [True]
+    assert any("Failure handler of sale-2" in text for text, _button in rows.values())

@@ -22,6 +22,7 @@ COMMANDED = {
     "retry_now": Status.WAITING,
     "start_now": Status.DELAYED,
     "fork": Status.SUCCESS,
+    "rewind": Status.SUCCESS,
     "cancel": Status.ENQUEUED,
 }
 USERS = ["nobody", "staff", "viewer", "others", "holder", "superuser"]
@@ -58,7 +59,7 @@ def test_a_command_needs_its_right_and_a_post(client, user, name):
     log_in(client, user, COMMANDS[name].permission)
     one = reverse("admin:durable_workflowstatus_do", args=[run.pk, name])
     allowed = 200 if user in ("holder", "superuser") else 302 if user == "nobody" else 403
-    asks = name in ("cancel", "fork")
+    asks = name in ("cancel", "fork", "rewind")
     assert client.get(one).status_code == (allowed if asks or user in ("nobody", "staff") else 405)
     all_of_them = reverse("admin:durable_workflowstatus_ask", args=[name], query={"q": run.pk})
     assert client.get(all_of_them).status_code == allowed

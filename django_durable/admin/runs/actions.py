@@ -16,28 +16,30 @@ from django.contrib.admin.utils import unquote
 from django.http import Http404, HttpRequest, HttpResponse, HttpResponseNotAllowed
 from django.shortcuts import redirect
 from django.template.response import TemplateResponse
+from django.utils.text import capfirst
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, ngettext, ngettext_lazy
 
 from django_durable import api, control
 from django_durable.admin.base import log, require
-from django_durable.admin.display import WORDS, Links, status_chip, with_query
+from django_durable.admin.display import Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
 from django_durable.core.options import Options
-from django_durable.core.states import TRANSITIONS, Status
+from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.errors import is_unavailable
 from django_durable.database.retry import is_conflict, is_locked, run_in_transaction
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import check_edited
-from django_durable.exceptions import DurableError, TransitionRefused, WorkflowNotFound
+from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus
-from django_durable.models.queue import HELD_UNTIL
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
-from django_durable.runs.commands import acting_as, end_back_off, record_activity
+from django_durable.runs import refusals, tasks
+from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
+from django_durable.runs.headers import inheriting_context
 from django_durable.workflows.calls.children import enqueue_unrecorded
 from django_durable.workflows.history import LAST_STEP, History
 
@@ -47,6 +49,7 @@ MOST_TRACEBACKS = 3
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
+KEPT_HEADERS = (tasks.HEADER, "min_format")
 
 EVENTS = {
     "cancel": gettext_lazy("Cancelled"),
@@ -81,33 +84,29 @@ class CommandInput:
 class RunCommand:
     """A command that can be applied to runs.
 
-    `name` appears in URLs. `effect` and `button` are shown on the confirmation page for many runs. `act`
-    returns the ids of the runs that it changed or created.
+    `name` appears in URLs, and `verb` is what `runs.refusals` is asked about. `effect` and `button` are shown
+    on the confirmation page for many runs. `act` returns the ids of the runs that it changed or created.
     """
 
     name: str
+    verb: str
     permission: str
     label: Any
     done: Any
     effect: Any
     button: Any
-    sources: frozenset[Status]
     act: Callable[[list[str], CommandInput], list[str]]
+    asks: bool = False  # whether even a single run needs a confirmation
+    # Workers of earlier releases would ignore the filters that they don't know, and change too many runs.
+    min_format: int = 3
 
-    def allows(self, status: str) -> bool:
-        return status in self.sources
+    def allows(self, run: refusals.RunFacts, from_step: int = 1) -> bool:
+        return refusals.find_refusal(self.verb, run, from_step) is None
 
 
 def _cancel(ids: list[str], given: CommandInput) -> list[str]:
     reason = ": ".join(filter(None, [f"cancelled in the admin by {given.by}", given.reason]))
     return _record("cancel", control.cancel(ids, reason=reason, cascade=True))
-
-
-def _start_now(ids: list[str], given: CommandInput) -> list[str]:
-    """End the delay of these runs. Those that wait for their turn would not start, so they are skipped."""
-    runs = WorkflowStatus.objects.using(routing.current()).filter(pk__in=ids, delay_until=HELD_UNTIL)
-    held = set(runs.values_list("pk", flat=True))
-    return _record("start_now", control.set_delay([each for each in ids if each not in held], delay=0))
 
 
 def _record(event: str, ids: list[str], **details: object) -> list[str]:
@@ -122,6 +121,7 @@ COMMANDS = {
     for command in (
         RunCommand(
             name="retry",
+            verb="retry",
             permission="retry_workflow",
             label=gettext_lazy("Retry"),
             done=gettext_lazy("retried"),
@@ -129,11 +129,11 @@ COMMANDS = {
                 "Each run continues from the step that failed. Steps that succeeded are not repeated."
             ),
             button=ngettext_lazy("Retry %(count)s run", "Retry %(count)s runs", "number"),
-            sources=TRANSITIONS["retry"][0],
             act=lambda ids, given: control.retry(ids),
         ),
         RunCommand(
             name="retry_now",
+            verb="retry_now",
             permission="retry_workflow",
             label=gettext_lazy("Retry now"),
             done=gettext_lazy("retried without waiting"),
@@ -142,32 +142,31 @@ COMMANDS = {
                 "It counts toward the maximum number of attempts."
             ),
             button=ngettext_lazy("Retry %(count)s run now", "Retry %(count)s runs now", "number"),
-            sources=frozenset({Status.DELAYED, Status.WAITING}),
             act=lambda ids, given: _record("retry_now", end_back_off(ids, using=routing.current())),
         ),
         RunCommand(
             name="resume",
+            verb="resume_stopped",
             permission="resume_workflow",
             label=gettext_lazy("Resume"),
             done=gettext_lazy("resumed"),
             effect=gettext_lazy("Each run goes to the end of its queue, and continues where it stopped."),
             button=ngettext_lazy("Resume %(count)s run", "Resume %(count)s runs", "number"),
-            # Queued runs are excluded, because they would lose their position in the queue.
-            sources=TRANSITIONS["resume"][0] - {Status.ENQUEUED},
             act=lambda ids, given: control.resume(ids),
         ),
         RunCommand(
             name="start_now",
+            verb="start_now",
             permission="resume_workflow",
             label=gettext_lazy("Start now"),
             done=gettext_lazy("started early"),
             effect=gettext_lazy("Each run is queued immediately, without waiting for its start time."),
             button=ngettext_lazy("Start %(count)s run now", "Start %(count)s runs now", "number"),
-            sources=frozenset({Status.DELAYED}),
-            act=_start_now,
+            act=lambda ids, given: _record("start_now", control.set_delay(ids, delay=0)),
         ),
         RunCommand(
             name="fork",
+            verb="fork",
             permission="fork_workflow",
             label=gettext_lazy("Fork"),
             done=gettext_lazy("forked"),
@@ -177,30 +176,53 @@ COMMANDS = {
                 "happen twice. The originals are not stopped."
             ),
             button=ngettext_lazy("Fork %(count)s run", "Fork %(count)s runs", "number"),
-            sources=frozenset(Status),
             act=lambda ids, given: control.fork(ids, from_step=given.from_step),
+            asks=True,
+            min_format=4,  # Earlier workers would not wait for a successful undo.
+        ),
+        RunCommand(
+            name="rewind",
+            verb="rewind",
+            permission="fork_workflow",
+            label=gettext_lazy("Rewind"),
+            done=gettext_lazy("rewound"),
+            effect=gettext_lazy(
+                "Each run loses its result and the records of the step that you choose and all later ones, "
+                "and executes these steps again. Their payments, emails and other effects can happen twice."
+            ),
+            button=ngettext_lazy("Rewind %(count)s run", "Rewind %(count)s runs", "number"),
+            act=lambda ids, given: control.rewind(ids, to_step=given.from_step),
+            asks=True,
+            min_format=4,
         ),
         RunCommand(
             name="cancel",
+            verb="cancel",
             permission="cancel_workflow",
             label=gettext_lazy("Cancel"),
             done=gettext_lazy("cancelled"),
-            effect=gettext_lazy(
-                "Each run is cancelled with its unfinished descendants. Only steps with an undo are undone."
-            ),
+            effect=gettext_lazy("Each run is cancelled with its unfinished descendants."),
             button=ngettext_lazy("Cancel %(count)s run", "Cancel %(count)s runs", "number"),
-            sources=TRANSITIONS["cancel"][0],
             act=_cancel,
+            asks=True,
         ),
     )
 }
+
+
+def find_next_command(run: refusals.RunFacts, permitted: Mapping[str, RunCommand]) -> RunCommand | None:
+    """Return the permitted command that gets the run going, if there is one."""
+    commands = (
+        permitted[name] for name in ("retry", "resume", "retry_now", "start_now") if name in permitted
+    )
+    return next((command for command in commands if command.allows(run)), None)
 
 
 class CommandResult(NamedTuple):
     """The result of a command.
 
     `ids` lists the runs that it changed, `failed` those for which it failed, and `copies` the runs that it
-    created. `skipped` counts the remaining runs by status.
+    created. `skipped` counts the remaining runs by their refusal.
     """
 
     ids: list[str]
@@ -210,16 +232,14 @@ class CommandResult(NamedTuple):
 
 
 def apply_command(command: RunCommand, ids: Sequence[str], given: CommandInput, using: str) -> CommandResult:
-    """Apply the command, in order, to the runs whose status allows it."""
-    runs = WorkflowStatus.objects.using(using)
+    """Apply the command, in order, to the runs that allow it."""
     result = CommandResult([], Counter(), [], [])
     for start in range(0, len(ids), BATCH):
-        batch = ids[start : start + BATCH]
-        allowed = set(runs.filter(pk__in=batch, status__in=command.sources).values_list("pk", flat=True))
         with acting_as(given.by, given.reason):
-            _apply_to_batch(command, [each for each in batch if each in allowed], given, using, result)
+            _apply_to_batch(command, list(ids[start : start + BATCH]), given, using, result)
     others = list(set(ids).difference(result.ids, result.failed))
-    result.skipped.update(runs.filter(pk__in=others).values_list("status", flat=True))
+    refused = preview(command.verb, others, using, from_step=given.from_step).refused
+    result.skipped.update(map(str, refused.elements()))  # A bulk change stores these keys as plain JSON.
     return result
 
 
@@ -230,13 +250,15 @@ def _apply_to_batch(
 
     After an error, try each half of the batch separately to find the runs that cause it.
     """
-    parts = [batch] if batch else []
+
+    def act(ids: list[str]) -> list[str]:
+        return command.act(lock_allowed(command.verb, ids, using, given.from_step), given)
+
+    parts = [batch]
     while parts:
         part = parts.pop()
         try:
-            returned = run_in_transaction(partial(command.act, part, given), using)
-        except (TransitionRefused, WorkflowNotFound):
-            continue  # These errors are raised only for a batch of one run. Larger batches skip such runs.
+            returned = run_in_transaction(partial(act, part), using)
         except Exception as error:
             if is_unavailable(error) or is_conflict(error) or is_locked(error):
                 raise  # No run caused this error. In a bulk change, the worker retries the whole step.
@@ -277,13 +299,18 @@ def describe_changed(command: RunCommand, count: int) -> str:
 
 
 def describe_skipped(counts: Counter[str]) -> str:
-    statuses = (f"{count:,} {str(WORDS[Status(status)]).lower()}" for status, count in sorted(counts.items()))
     text = ngettext(
         "%(count)s run was skipped (%(statuses)s).",
         "%(count)s runs were skipped (%(statuses)s).",
         counts.total(),
     )
-    return text % {"count": f"{counts.total():,}", "statuses": ", ".join(statuses)}
+    return text % {"count": f"{counts.total():,}", "statuses": refusals.summarize(counts, _)}
+
+
+def describe_refusal(verb: str, run: refusals.RunFacts, from_step: int = 1) -> str:
+    """Return a sentence that says why `verb` may not be applied to the run, or "" if it may."""
+    refusal = refusals.find_refusal(verb, run, from_step)
+    return f"{capfirst(refusals.explain(refusal, run, _))}." if refusal else ""
 
 
 def describe_failures(count: int) -> str:
@@ -355,48 +382,61 @@ class RunCommands:
             if statements.is_storable(pk)
             else None
         )
-        if found is None:
+        facts = next(refusals.read_facts([pk], self.using, starts_over=True), None)
+        if found is None or facts is None:
             raise Http404
         self.run: WorkflowStatus = found
+        self.facts = facts
 
     def do(self, name: str) -> HttpResponse:
-        """Apply a command on POST. For a cancel or a fork, a GET request shows what it would do."""
+        """Apply a command on POST. If the command asks first, a GET request shows what it would do."""
         if name not in COMMANDS:
             raise Http404
-        if self.request.method != "POST" and name not in ("cancel", "fork"):
+        command = COMMANDS[name]
+        if self.request.method != "POST" and not command.asks:
             return HttpResponseNotAllowed(["POST"])
-        require(self.request, COMMANDS[name].permission)
+        require(self.request, command.permission)
         step = self.request.GET.get("from_step", "1")
         from_step = int(step) if step.isdecimal() and len(step) < 11 and 0 < int(step) <= LAST_STEP else 1
+        refusal = describe_refusal(command.verb, self.facts, from_step)
         form = ReasonForm(self.request.POST if self.request.method == "POST" else None)
         if not form.is_valid():
-            return self._confirm_fork(form, from_step) if name == "fork" else self._confirm_cancel(form)
+            if name in ("fork", "rewind"):
+                return self._confirm_repeat(name, form, from_step, refusal)
+            return self._confirm_cancel(form, refusal)
         given = CommandInput(by=str(self.request.user), from_step=from_step, **form.cleaned_data)
-        result = self.admin.apply_command(self.request, COMMANDS[name], [self.run.pk], given)
-        if result.skipped and name == "fork":
-            text = _("A fork cannot keep a step that has an undo, or start while the run is being undone.")
-            messages.error(self.request, text)
+        result = self.admin.apply_command(self.request, command, [self.run.pk], given)
+        if result.skipped and refusal:
+            messages.warning(self.request, refusal)
         return redirect(self.links.run(result.copies[0]) if result.copies else self._build_return_url())
 
-    def _confirm_cancel(self, form: ReasonForm) -> HttpResponse:
-        children = WorkflowStatus.objects.using(self.using).filter(parent=self.run.pk, completed_at=None)
+    def _confirm_cancel(self, form: ReasonForm, refusal: str) -> HttpResponse:
+        effects = preview("cancel", [self.run.pk], self.using, cascade=True)
         return self._render(
             "cancel",
             _("Cancel this run?"),
             form=form,
+            refusal=refusal,
             status=status_chip(self.run.status),
-            is_allowed=COMMANDS["cancel"].allows(self.run.status),
             is_running=self.run.status == Status.PENDING,
-            children=children.count(),
+            has_undo=self.facts.has_undo,
+            children=effects.descendants,
+            undone=effects.undone,
         )
 
-    def _confirm_fork(self, form: ReasonForm, from_step: int) -> HttpResponse:
+    def _confirm_repeat(self, name: str, form: ReasonForm, from_step: int, refusal: str) -> HttpResponse:
+        """Ask before a fork or a rewind, and list the steps that it would repeat."""
         history = History(self.run, self.using, around=from_step)
         repeated = [call for call in history.calls if call.number >= from_step]
+        titles = {
+            "fork": _("Fork this run from step %(number)s?"),
+            "rewind": _("Rewind this run to step %(number)s?"),
+        }
         return self._render(
-            "fork",
-            _("Fork this run from step %(number)s?") % {"number": from_step},
+            name,
+            titles[name] % {"number": from_step},
             form=form,
+            refusal=refusal,
             from_step=from_step,
             rows=Steps(history, self.links, with_payloads=False).build_rows(repeated[:STEPS_PER_PAGE]),
             has_more=len(repeated) > STEPS_PER_PAGE or not history.has_end,
@@ -433,7 +473,7 @@ class RunCommands:
     def again(self) -> HttpResponse:
         """Let the user edit the arguments and start a new run with them. The original run is not stopped."""
         require(self.request, "fork_workflow", "view_payload")
-        if refusal := explain_not_editable(self.run.serialization, len(self.run.input)):
+        if refusal := explain_not_again(self.facts, self.run.serialization, len(self.run.input)):
             messages.error(self.request, refusal)
             return redirect(self._build_return_url())
         form = ArgumentsForm(self.request.POST or None, initial={"arguments": _read_arguments(self.run)})
@@ -449,7 +489,10 @@ class RunCommands:
         kept = {name: getattr(self.run, name) for name in KEPT}
         options = Options(**kept, attributes=self.run.attributes)
         # The new run takes its turn as a fork does. To follow or replace would discard another caller's run.
-        new = enqueue_unrecorded(self.run.name, options, call, copy_turn_headers(self.run.headers))
+        headers = copy_turn_headers(self.run.headers)
+        headers |= {name: value for name, value in self.run.headers.items() if name in KEPT_HEADERS}
+        with inheriting_context(self.run.headers):
+            new = enqueue_unrecorded(self.run.name, options, call, headers)
         using = routing.for_enqueue(options.queue)
         self._record("again", run=new.id)
         original, self.run = self.run, WorkflowStatus.objects.using(using).get(pk=new.id)
@@ -497,8 +540,10 @@ def describe_event(entry: Mapping[str, Any]) -> str:
     return str(EVENTS[event] % words) if event in EVENTS else event
 
 
-def explain_not_editable(serialization: str, size: int) -> str:
-    """Return why arguments of this format and size cannot be edited, or an empty string if they can."""
+def explain_not_again(run: refusals.RunFacts, serialization: str, size: int) -> str:
+    """Return why the run cannot be run again with arguments of this format and size, or "" if it can."""
+    if refusal := describe_refusal("again", run):
+        return refusal
     if serialization != "json":
         return _("Its arguments are not stored as JSON.")
     if redacts():

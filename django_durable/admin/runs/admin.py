@@ -20,31 +20,42 @@ from django_durable.admin.runs.actions import (
     COMMANDS,
     CommandInput,
     CommandResult,
+    ReasonForm,
     RunCommand,
     RunCommands,
     apply_command,
     report_result,
 )
-from django_durable.admin.runs.bulk import ConfirmPage
+from django_durable.admin.runs.bulk import ConfirmPage, render_question
 from django_durable.admin.runs.changelist import RunListAdmin
 from django_durable.admin.runs.detail import RunPage
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
 from django_durable.models import WorkflowStatus
+from django_durable.workflows.history import REPORTED_PROGRESS
 
 HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "failed_attempts")
 
 
 def _build_action(command: RunCommand) -> Any:
-    """Build an admin action for a command. Selecting all rows leads to the confirmation page."""
+    """Build an admin action for a command. It asks first if the command does, or if all rows are selected."""
 
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
         if request.POST.get("select_across") == "1":
             return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
-        model_admin.apply_command(request, command, ids, CommandInput(by=str(request.user)))
+        form = ReasonForm(request.POST if "confirmed" in request.POST else None)
+        if command.asks and not form.is_valid():
+            back = request.get_full_path()
+            return (
+                render_question(model_admin, request, command, ids, selected=ids, form=form, back=back)
+                if ids
+                else None
+            )
+        given = CommandInput(by=str(request.user), **(form.cleaned_data if command.asks else {}))
+        model_admin.apply_command(request, command, ids, given)
         return None
 
     act.__name__ = command.name
@@ -96,7 +107,12 @@ class RunAdmin(RunListAdmin):
             **Payload.columns("output"),
             **Payload.columns("error", LONGEST_RECORD),
         }
-        rows = self.get_queryset(request).defer(None).defer("input", "output", "error").annotate(**columns)
+        rows = (
+            self.get_queryset(request)
+            .defer(None)
+            .defer("input", "output", "error")
+            .annotate(**columns, progress=REPORTED_PROGRESS)
+        )
         return rows.filter(pk=object_id).first()
 
     def get_fieldsets(self, request: HttpRequest, obj: Any = None) -> Any:

@@ -42,7 +42,8 @@ from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import AbleWorkers, format_time
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.history import StepOutput
-from django_durable.runs import enqueue
+from django_durable.runs import enqueue, refusals
+from django_durable.runs.commands import preview
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.history import LAST_STEP
 
@@ -51,8 +52,7 @@ NAME = "django_durable.change_runs"
 AT_ONCE = 100
 
 MOST_COUNTED = 10_000
-MIN_FORMAT = 3  # Earlier workers would ignore the filters that they don't know, and change too many runs.
-TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry")  # the verbs that `durable_runs` has too
+TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry", "rewind")  # the verbs that `durable_runs` has too
 
 
 @dataclass(frozen=True, slots=True)
@@ -66,11 +66,20 @@ class BulkProgress:
     failed: int
     total: int
     is_over: bool
+    has_succeeded: bool
+
+    @property
+    def done(self) -> int:
+        return self.changed + self.skipped.total() + self.failed
+
+    @property
+    def changed_meanwhile(self) -> int:
+        """The number of runs that changed before their batch, and so left the selection."""
+        return max(self.total - self.done, 0) if self.has_succeeded and self.total <= MOST_COUNTED else 0
 
     @property
     def percent(self) -> int:
-        done = self.changed + self.skipped.total() + self.failed
-        return 100 if self.is_over else min(100 * done // max(self.total, 1), 99)
+        return 100 if self.has_succeeded else min(100 * self.done // max(self.total, 1), 99)
 
     @property
     def summary(self) -> str:
@@ -98,7 +107,7 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     attributes = {"change": change, "command": command, "count": count, "by": given.by}
     options = change_runs.using(
-        queue=_choose_queue(using), priority=PRIORITIES[-1], attributes=attributes
+        queue=_choose_queue(COMMANDS[command], using), priority=PRIORITIES[-1], attributes=attributes
     ).options
     args = (command, dict(chosen.filters), chosen.at, given.by, given.from_step, given.reason)
     # Bypass database routing. The change acts on the database that it runs in, which must be the one that the
@@ -107,7 +116,7 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
         NAME,
         options,
         enqueue.encoded(NAME, (args, {})),
-        headers={"min_format": MIN_FORMAT},
+        headers={"min_format": COMMANDS[command].min_format},
         using=using,
         makes_queue=routing.has_several(),
     )
@@ -165,34 +174,61 @@ def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
         failed=found.get("failed", 0),  # Steps recorded by an older release lack this count.
         total=run.attributes.get("count", 0),
         is_over=run.status in FINAL,
+        has_succeeded=run.status == Status.SUCCESS,
     )
 
 
-def _choose_queue(using: str) -> str:
+def _choose_queue(command: RunCommand, using: str) -> str:
     """Choose an unpaused queue that a worker serves, preferably the default one."""
-    if served := _list_served_queues(using):
+    if served := _list_served_queues(command, using):
         return served[0]
     first = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True).first()
     return DEFAULT_QUEUE if routing.holds_queue(using, DEFAULT_QUEUE) or first is None else first
 
 
-def _list_served_queues(using: str) -> list[str]:
+def _list_served_queues(command: RunCommand, using: str) -> list[str]:
     """Return the unpaused queues in which a worker would execute a bulk change, the default one first."""
     names = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True)
     workers = AbleWorkers(using)
-    served = [name for name in names if any(worker.format >= MIN_FORMAT for worker in workers.serving(name))]
+    served = [
+        name for name in names if any(worker.format >= command.min_format for worker in workers.serving(name))
+    ]
     return sorted(served, key=lambda name: name != DEFAULT_QUEUE)
 
 
 class FromStep(forms.Form):
-    """Asks for the step at which a fork starts."""
+    """Asks for the step at which a fork or a rewind starts."""
 
     from_step = forms.IntegerField(
         min_value=1, max_value=LAST_STEP, initial=1, label=gettext_lazy("From step number")
     )
 
 
-FORMS: dict[str, type[forms.Form]] = {"fork": FromStep, "cancel": ReasonForm}
+FORMS: dict[str, type[forms.Form]] = {"fork": FromStep, "rewind": FromStep, "cancel": ReasonForm}
+
+
+def render_question(
+    admin: Any, request: HttpRequest, command: RunCommand, ids: list[str], **values: object
+) -> HttpResponse:
+    """Render the page that says what a command would do to these runs. It counts up to MOST_COUNTED."""
+    effects = preview(command.verb, ids[:MOST_COUNTED], routing.current(), cascade=True)
+    allowed, plus = len(effects.allowed), "+" if len(ids) > MOST_COUNTED else ""
+    button = command.button % {"number": allowed, "count": f"{allowed:,}{plus}"}
+    context = {
+        **admin.admin_site.each_context(request),
+        **effects._asdict(),
+        "title": f"{button}?",
+        "opts": WorkflowStatus._meta,
+        "command": command,
+        "button": button,
+        "allowed": allowed,
+        "plus": plus,
+        "others": effects.refused.total(),
+        "why": refusals.summarize(effects.refused, _),
+        "media": admin.media,
+        **values,
+    }
+    return TemplateResponse(request, "admin/durable/workflowstatus/question.html", context)
 
 
 class ConfirmPage:
@@ -206,7 +242,8 @@ class ConfirmPage:
         self.admin, self.request = admin, request
         self.using = routing.current()
         self.links = Links(admin.admin_site.name)
-        at = instant(request.GET.get("at", "")) or _read_time(self.using)
+        now = _read_time(self.using)
+        at = min(instant(request.GET.get("at", "")) or now, now)
         self.chosen = ChosenRuns.from_request(request, at, self.using)
         self.form = FORMS.get(name, forms.Form)(request.POST if request.method == "POST" else None)
 
@@ -221,43 +258,28 @@ class ConfirmPage:
         return self._apply(CommandInput(by=str(self.request.user), **self.form.cleaned_data))
 
     def _render(self) -> HttpResponse:
-        statuses, command = self._count_statuses(), self.command
-        allowed = sum(count for status, count in statuses.items() if command.allows(status))
-        count = f"{allowed:,}" if statuses.total() <= MOST_COUNTED else f"{min(allowed, MOST_COUNTED):,}+"
-        button = command.button % {"number": allowed, "count": count}
-        context = {
-            **self.admin.admin_site.each_context(self.request),
-            "title": f"{button}?",
-            "opts": WorkflowStatus._meta,
-            "command": command,
-            "button": button,
-            "is_dangerous": command.name in FORMS,
-            "words": self.chosen.in_words(self.using),
-            "at": format_time(self.chosen.at),
-            "allowed": allowed,
-            "running": statuses[Status.PENDING] if command.name == "cancel" else 0,
-            "others": statuses.total() - allowed,
-            "lacks_worker": statuses.total() > AT_ONCE and not _list_served_queues(self.using),
-            "at_once": AT_ONCE,
-            "has_terminal_command": command.name in TERMINAL_COMMANDS,
-            "form": self.form,
-            "address": self.links.to(
-                "workflowstatus",
-                self.command.name,
-                page="ask",
-                **self.chosen.filters,
-                at=self.chosen.at.isoformat(),
-            ),
-            "back": self.links.runs(**self.chosen.filters),
-            "media": self.admin.media,
-        }
-        return TemplateResponse(self.request, "admin/durable/workflowstatus/question.html", context)
+        ids, command, chosen = self._list_ids(), self.command, self.chosen
+        query = {**chosen.filters, "at": chosen.at.isoformat()}
+        return render_question(
+            self.admin,
+            self.request,
+            command,
+            ids,
+            words=chosen.in_words(self.using),
+            at=format_time(chosen.at),
+            lacks_worker=len(ids) > AT_ONCE and not _list_served_queues(command, self.using),
+            at_once=AT_ONCE,
+            has_terminal_command=command.name in TERMINAL_COMMANDS,
+            form=self.form,
+            address=self.links.to("workflowstatus", command.name, page="ask", **query),
+            back=self.links.runs(**chosen.filters),
+        )
 
     def _apply(self, given: CommandInput) -> HttpResponse:
         ids = list_ids_if_few(self.chosen, self.using)
         title = f"{self.command.label}: {self.chosen.in_words(self.using)}"
         if ids is None:
-            handle = start(self.command.name, self.chosen, given, self._count_statuses().total())
+            handle = start(self.command.name, self.chosen, given, len(self._list_ids()))
             log(self.request, [WorkflowStatus.objects.using(self.using).get(pk=handle.id)], title)
             return redirect(self.links.run(handle.id))
         result = apply_command(self.command, ids, given, self.using)
@@ -266,9 +288,9 @@ class ConfirmPage:
         report_result(self.request, self.command, result)
         return redirect(self.links.runs(**self.chosen.filters))
 
-    def _count_statuses(self) -> Counter[str]:
+    def _list_ids(self) -> list[str]:
         rows = self.chosen.rows(self.using).order_by()
-        return Counter(rows.values_list("status", flat=True)[: MOST_COUNTED + 1])
+        return list(rows.values_list("pk", flat=True)[: MOST_COUNTED + 1])
 
 
 def _read_time(using: str) -> datetime:

@@ -33,6 +33,7 @@ from django_durable.admin.display import (
     Links,
     RowLinks,
     TimeFormat,
+    describe_follow_up,
     explain,
     fill_html,
     format_age,
@@ -40,9 +41,10 @@ from django_durable.admin.display import (
     length,
     moment,
     status_chip,
+    undo_chip,
     with_query,
 )
-from django_durable.admin.runs.actions import COMMANDS, RunCommand
+from django_durable.admin.runs.actions import COMMANDS, RunCommand, find_next_command
 from django_durable.admin.runs.filters import (
     FILTERS,
     RANGE_FILTERS,
@@ -54,13 +56,13 @@ from django_durable.admin.runs.filters import (
     is_sorted_by_end,
     may_search_payloads,
 )
-from django_durable.core.states import PARKED, Status
+from django_durable.core.states import PARKED, SOURCES, Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
     Cause,
     describe_cancellation,
-    describe_quarantine,
+    describe_crashes,
     format_error_type,
 )
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses, list_failure_causes
@@ -71,12 +73,12 @@ from django_durable.models.history import APPROVAL_TOPIC
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows
+from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
+from django_durable.workflows.history import REPORTED_PROGRESS, parse_percent
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
 SHOWN_CHARACTERS = 120  # of a message, or of the arguments
-# Each row has a button for the first of these commands that the run's status allows.
-OFFERED = ("retry", "resume", "start_now", "cancel")
 # The fields that a row shows, and the parts that it shows of those that are too large to load whole.
 ROW_FIELDS = (
     *("name", "status", "queue", "claims", "wait_topic"),
@@ -91,6 +93,7 @@ ROW_EXCERPTS: dict[str, Any] = {
         StepOutput.objects.filter(workflow_id=OuterRef("pk"), step=1).values("started_at")
     ),
     "last_event": F("activity__-1__event"),
+    "progress": REPORTED_PROGRESS,
 }
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
@@ -362,6 +365,7 @@ class ListRows:
     def complete(self, runs: Sequence[Any]) -> None:
         """Set `reasons`, `state`, `summary`, `arguments`, `time` and `button` on each run."""
         explain(runs, self.using)
+        facts = {each.id: each for each in read_facts([run.pk for run in runs], self.using)}
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
         state, title = '{}<span class="durable-below" title="{}">{}</span>', gettext("Queue")
         for run in runs:
@@ -369,7 +373,20 @@ class ListRows:
             run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
             run.arguments = self._format_arguments(run.name, run.input_start, run.shown_attributes)
             run.time = self._render_time(run, getattr(run, column))
-            run.button = self._render_button(run)
+            known = facts.get(run.pk)  # It is missing if the run has just been deleted.
+            run.button = self._render_button(run, known) if known else ""
+            if known and (notes := self._list_notes(run, known)):
+                run.summary = fill_html(
+                    '<span class="durable-notes">{}</span>{}', SafeString(" ".join(notes)), run.summary
+                )
+
+    def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
+        """Render the state of the run's undo, the run that it follows, and its progress."""
+        notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
+        if run.status != Status.SUCCESS and (percent := parse_percent(run.progress)) is not None:
+            bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
+            notes.append(fill_html(bar, percent, self.gettext("Progress")))
+        return list(filter(None, notes))
 
     def _render_time(self, run: Any, time: datetime) -> SafeString:
         """Render how long ago `time` was, and how long the run took or has been running."""
@@ -396,12 +413,14 @@ class ListRows:
             case Status.ERROR:
                 message = format_message(error, run.name)
                 return fill_html("<strong>{}</strong> {}", format_error_type(cause), message)
+            case Status.CANCELLED if run.name == STAND_IN:
+                return gettext("Deleted, but its code is still executing")
             case Status.CANCELLED:
                 return _shorten(
                     describe_cancellation(run, error if may_search_payloads(self.request) else None)
                 )
             case Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED:
-                return describe_quarantine(cause, run.claims, run.last_event)
+                return describe_crashes(run.claims, run.last_event)
         return ""
 
     def _format_arguments(self, workflow: str, stored: str, attributes: dict[str, Any]) -> str:
@@ -413,20 +432,15 @@ class ListRows:
         given = [*arguments, *((name, format_value(value)) for name, value in attributes.items())]
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 
-    def _render_button(self, run: Any) -> SafeString | str:
+    def _render_button(self, run: Any, facts: RunFacts) -> SafeString | str:
         """Render the most likely next action. A command's view redirects back to this list."""
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
-        is_retrying = any(reason.cause == Cause.RETRY and reason.until for reason in run.reasons)
-        names: Sequence[str] = ("retry_now", *OFFERED) if is_retrying else OFFERED
-        if any(reason.cause == Cause.TURN for reason in run.reasons):
-            names = ("cancel",)  # It cannot be started before its turn.
-        offered = (self.commands[name] for name in names if name in self.commands)
-        command = next((command for command in offered if command.allows(run.status)), None)
-        if command is None:
+        command = find_next_command(facts, self.commands) or self.commands.get("cancel")
+        if command is None or not command.allows(facts):
             return ""
         address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=self.query)
-        if command.name == "cancel":  # A GET request asks for confirmation.
+        if command.asks:
             return _render_link(address, f"{command.label}…", run)
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
@@ -445,7 +459,7 @@ def _applies_to_list(command: RunCommand, status: str) -> bool:
         return status == RETRYING
     if command.name == "start_now" and status == RETRYING:
         return False  # "Retry now" covers these runs too.
-    return not status or any(map(command.allows, STATUSES_OF_LABELS.get(status, [status])))
+    return not status or not SOURCES[command.verb].isdisjoint(STATUSES_OF_LABELS.get(status, [status]))
 
 
 class RunListAdmin(ReadOnlyAdmin):

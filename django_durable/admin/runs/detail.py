@@ -12,7 +12,7 @@ from typing import Any, NamedTuple
 from django.contrib.admin.models import LogEntry
 from django.contrib.contenttypes.models import ContentType
 from django.db.models import Q
-from django.http import HttpRequest
+from django.http import Http404, HttpRequest
 from django.utils.html import format_html, strip_tags
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone_name
@@ -24,14 +24,23 @@ from django_durable.admin.display import (
     WORDS,
     Links,
     ReasonsOnPage,
+    describe_follow_up,
     exact,
     length,
     moment,
     run_chip,
     short,
     status_chip,
+    undo_chip,
 )
-from django_durable.admin.runs.actions import COMMANDS, MessageForm, describe_event, explain_not_editable
+from django_durable.admin.runs.actions import (
+    COMMANDS,
+    MessageForm,
+    describe_event,
+    describe_refusal,
+    explain_not_again,
+    find_next_command,
+)
 from django_durable.admin.runs.bulk import read_progress
 from django_durable.admin.runs.filters import calls_to_approve
 from django_durable.admin.runs.steps import (
@@ -46,8 +55,7 @@ from django_durable.diagnostics.payloads import Payload, format_value, parse_fai
 from django_durable.diagnostics.reasons import (
     Cause,
     describe_cancellation,
-    describe_quarantine,
-    format_error_type,
+    describe_crashes,
     format_time,
     has_timed_out,
 )
@@ -59,12 +67,20 @@ from django_durable.payloads.model_references import SELECTION
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
 from django_durable.runs.commands import list_follow_ups, read_origin
-from django_durable.runs.refusals import find_refusals
-from django_durable.workflows.calls.events import SET_EVENT
+from django_durable.runs.refusals import STAND_IN, read_facts
+from django_durable.workflows.calls.events import PROGRESS, SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
 from django_durable.workflows.follow_ups import UNDO_WORKFLOW
-from django_durable.workflows.history import LAST_STEP, RETRIES, History, describe_call, parse_time, to_utc
+from django_durable.workflows.history import (
+    LAST_STEP,
+    RETRIES,
+    History,
+    describe_call,
+    parse_percent,
+    parse_time,
+    to_utc,
+)
 
 MOST_SHOWN = 20  # events, streams, messages and entries of the admin's log
 MOST_OF_STREAM = 5
@@ -139,7 +155,10 @@ class PublishedValues:
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
         kind = "output" if step else "input"
-        return PublishedValue(what, moment(at), payload and payload.text(self.run.name, kind, step))
+        text = payload and payload.text(self.run.name, kind, step)
+        if isinstance(row, Event) and row.key == PROGRESS and (percent := parse_percent(text)) is not None:
+            text = str(percent / 100)
+        return PublishedValue(what, moment(at), text)
 
 
 class Button(NamedTuple):
@@ -183,6 +202,10 @@ class RunPage:
         self.run, self.request, self.links, self.using = run, request, links, using
         self.may_see_payloads = may(request, "view_payload")
         self.error = Payload.of(run, "error")
+        self.commands = {name: each for name, each in COMMANDS.items() if may(request, each.permission)}
+        if (facts := next(read_facts([run.pk], using, starts_over=True), None)) is None:
+            raise Http404  # The run has just been deleted.
+        self.facts = facts
 
     def build_context(self) -> dict[str, Any]:
         run, request, may_see = self.run, self.request, self.may_see_payloads
@@ -196,6 +219,9 @@ class RunPage:
         given, output = Payload.of(run, "input"), Payload.of(run, "output")
         return {
             "status": status,
+            "undo_status": undo_chip(self.facts),
+            "follows": describe_follow_up(self.facts, self.links),
+            "percent": None if run.status == Status.SUCCESS else parse_percent(run.progress),
             # The headline continues the chip, so it doesn't repeat the chip's words.
             "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
             "has_code": run.name in workflows,
@@ -206,6 +232,7 @@ class RunPage:
             "refresh": 0 if run.status in FINAL else REFRESH,
             "times": self._list_times(),
             "follow_ups": self._list_follow_ups(),
+            "cannot_start_over": describe_refusal("fork", self.facts),
             "children": self._count_children(steps),
             "may_see_payloads": may_see,
             "arguments": given.list_arguments(run.name) if given and may_see else [],
@@ -214,7 +241,7 @@ class RunPage:
             "steps": steps,
             "failed_steps": self._count_failed_steps(),
             "last_step": LAST_STEP,
-            "fork": self._link_to_command("fork") if may(request, COMMANDS["fork"].permission) else "",
+            "may_repeat": any(row.commands for row in steps.rows),
             "message": message,
             "approvals": calls_to_approve(run, self.using) if message and may_see else [],
             "published": values.read_published(),
@@ -257,7 +284,15 @@ class RunPage:
         else:
             start = 0 if self.run.status == Status.SUCCESS else len(history.calls)
         steps = Steps(history, self.links, with_payloads=self.may_see_payloads)
-        return steps.build_page(start, only_failed=only_failed)
+        page = steps.build_page(start, only_failed=only_failed)
+        repeating = [self.commands[name] for name in ("fork", "rewind") if name in self.commands]
+        for row in page.rows:
+            row.commands = [
+                (command.label, self._link_to_command(command.name, from_step=row.number))
+                for command in repeating
+                if row.number and command.allows(self.facts, row.number)
+            ]
+        return page
 
     @property
     def _failed_records(self) -> Any:
@@ -274,14 +309,15 @@ class RunPage:
         run, history = self.run, self._current
         words = {"time": format_time(history.end)}
         last = history.activity[-1] if history.activity else {}
+        if run.name == STAND_IN:
+            return _("Deleted, but its code is still executing")
         if run.status == Status.CANCELLED:
             if last.get("event") == "cancel" and last.get("by") and not has_timed_out(run):
                 return _("Cancelled by %(user)s at %(time)s") % {**words, "user": last["by"]}
             message = self.error.failure(run.name).message if self.error and self.may_see_payloads else None
             return describe_cancellation(run, message)
         if run.status == PARKED:
-            cause = self.error and format_error_type(self.error.failure(run.name).type)
-            return describe_quarantine(cause, run.claims, last.get("event"))
+            return describe_crashes(run.claims, last.get("event"))
         if run.status in FINAL:
             return _("%(ago)s ago, at %(time)s") % {**words, "ago": length(history.now - history.end)}
         if history.is_worker_silent:
@@ -316,8 +352,9 @@ class RunPage:
                 title = _("Its workers died after step %(step)s") % {"step": last}
             yield Problem(title, None, outlook, is_final=True)
         elif run.status not in FINAL:
-            retrying = [call for call in history.calls if call.name == RETRIES][:MOST_RETRYING]
-            for row in steps.build_rows(retrying) if retrying else ():
+            retrying = [call for call in history.calls if call.name == RETRIES]
+            failing = [call for call in retrying if call.retries and call.retries.attempts][:MOST_RETRYING]
+            for row in steps.build_rows(failing) if failing else ():
                 most = row.retries and row.retries.max_attempts
                 words = {"step": row.title if row.name else row.number, "attempt": row.attempts, "most": most}
                 title = _("Step %(step)s failed (attempt %(attempt)s of %(most)s)")
@@ -357,34 +394,41 @@ class RunPage:
 
     def _list_buttons(self) -> list[Button]:
         """Return the buttons that apply to the run. The one that gets it going again comes first."""
-        run, history = self.run, self._current
-        is_backing_off = run.attempt > 0 and run.status == Status.DELAYED
-        is_backing_off |= any(
-            call.name == RETRIES and call.until and call.until > history.now for call in history.calls
-        )
-        names = [] if is_held(run) else ["retry", "resume", "retry_now" if is_backing_off else "start_now"]
-        buttons = [
-            Button(name, str(COMMANDS[name].label), self._link_to_command(name), style="main")
-            for name in names
-            if self._offers(name)
-        ]
+        run, buttons = self.run, self._list_undo_buttons()
+        if command := find_next_command(self.facts, self.commands):
+            address = self._link_to_command(command.name)
+            buttons.append(Button(command.name, str(command.label), address, style="main"))
         if may(self.request, "fork_workflow") and self.may_see_payloads:
             address = self.links.to("workflowstatus", run.pk, page="again")
-            why_disabled = explain_not_editable(run.serialization, run.input_size)
+            why_disabled = explain_not_again(self.facts, run.serialization, run.input_size)
             buttons.append(Button("again", _("Run again…"), address, asks=True, why_disabled=why_disabled))
-        if self._offers("cancel"):
+        if "cancel" in self.commands and self.commands["cancel"].allows(self.facts):
             buttons.append(
                 Button("cancel", _("Cancel run…"), self._link_to_command("cancel"), asks=True, style="risky")
             )
         return buttons
 
-    def _offers(self, name: str) -> bool:
-        if name in ("retry", "resume") and find_refusals(name, [self.run.pk], self.using).get(self.run.pk):
-            return False
-        return COMMANDS[name].allows(self.run.status) and may(self.request, COMMANDS[name].permission)
+    def _list_undo_buttons(self) -> list[Button]:
+        """Return the button that gets the run's undo going again, if that has not succeeded."""
+        ids = [run.pk for run in self._follow_ups if run.name == UNDO_WORKFLOW and self.facts.has_failed_undo]
+        labels = {"retry": _("Retry the undo"), "resume": _("Resume the undo")}
+        return [
+            Button(
+                "undo",
+                labels[command.name],
+                self.links.to("workflowstatus", undo.id, command.name, page="do"),
+                style="main",
+            )
+            for undo in read_facts(ids, self.using)
+            if (command := find_next_command(undo, self.commands)) and command.name in labels
+        ]
 
-    def _link_to_command(self, name: str) -> str:
-        return self.links.to("workflowstatus", self.run.pk, name, page="do")
+    @cached_property
+    def _follow_ups(self) -> list[WorkflowStatus]:
+        return list_follow_ups(self.run)
+
+    def _link_to_command(self, name: str, **query: object) -> str:
+        return self.links.to("workflowstatus", self.run.pk, name, page="do", **query)
 
     def _list_times(self) -> list[tuple[str, str]]:
         spent = self._current.whole.measure()
@@ -400,7 +444,7 @@ class RunPage:
                 "status": status_chip(run.status),
                 "undos": self._list_undos(run) if run.name == UNDO_WORKFLOW else None,
             }
-            for run in list_follow_ups(self.run)[-MOST_SHOWN:]
+            for run in self._follow_ups[-MOST_SHOWN:]
         ]
 
     def _list_undos(self, undo_run: WorkflowStatus) -> list[str]:
@@ -504,8 +548,6 @@ class RunPage:
         yield _("Queue"), _link(links.to("queue", run.queue), run.queue)
         yield _("Worker"), self._describe_worker()
         yield _("Parent"), run.parent_id and links.link("workflowstatus", run.parent_id)
-        follows = run.headers.get("follows")
-        yield _("Follow-up of"), follows and links.link("workflowstatus", str(follows))
         yield _("Forked from"), run.forked_from and links.link("workflowstatus", run.forked_from)
         yield (
             _("Schedule"),

@@ -22,7 +22,7 @@ from django_durable.diagnostics.waiting import describe_cursor
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
-from django_durable.runs.checkpoints import CURSOR, Cursor
+from django_durable.runs.checkpoints import CURSOR
 from django_durable.workflows.history import (
     GET_EVENT,
     GIVEN_UP,
@@ -36,6 +36,7 @@ from django_durable.workflows.history import (
     History,
     Record,
     describe_call,
+    parse_cursor,
     round_wait,
     to_utc,
 )
@@ -79,6 +80,7 @@ class StepRow:
     day: date | None = None  # set if the row is the first of its day
     bars: list[TimelineBar] = field(default_factory=list)
     timeline: SafeString | str = ""
+    commands: list[tuple[str, str]] = field(default_factory=list)  # labels and URLs
 
     @property
     def failures(self) -> int:
@@ -205,6 +207,9 @@ class Steps:
             self._add_child(row, call, child)
         elif is_wait:
             self._add_wait(row, call)
+        elif call.record and call.name.startswith(CURSOR):
+            began, end = call.record.started_at, call.record.completed_at
+            row.bars = [TimelineBar(row.begin, end, "wait"), TimelineBar(began, end, "work")]
         elif not row.bars:
             kind = "open" if call.is_first_attempt else "bad" if call.failed else "work"
             row.bars = [TimelineBar(row.begin, row.end or row.begin, kind)]
@@ -220,9 +225,7 @@ class Steps:
         elif error:
             row.failure = error.failure(self.run.name, name)
         elif name.startswith(CURSOR):
-            state = output.parse() if output else None
-            if isinstance(state, dict) and state.keys() == set(Cursor._fields):
-                row.note = describe_cursor(Cursor(**state))
+            row.note = describe_cursor(cursor) if (cursor := parse_cursor(output)) else ""
         elif name == ENQUEUE_MANY:
             row.url = self.links.runs(parent=self.run.pk)
             if output and isinstance(ids := output.parse(), list):
@@ -235,14 +238,18 @@ class Steps:
 
     def _add_retries(self, row: StepRow, call: Call, record: Record, payloads: Any) -> None:
         stored, known = payloads and Payload.of(payloads, "output"), call.name if call.record else None
-        row.retries = retries = parse_retries(stored, record.attempts, self.run.name, known)
+        retries = parse_retries(stored, record.attempts, self.run.name, known)
+        # A step that has only snoozed has this record too.
+        row.retries, attempt, pause = (
+            (retries, "bad", "retry") if retries.failures else (None, "work", "wait")
+        )
         end, first_failure = row.end or call.begin, max(record.started_at, call.begin)
-        row.bars = [TimelineBar(call.begin, first_failure, "bad")]
+        row.bars = [TimelineBar(call.begin, first_failure, attempt)]
         if call.record is not None:
             # The last attempt began after the last back-off. The end of a short one is not recorded.
             resumed = min(max(call.record.started_at, record.completed_at), end)
             kind = "bad" if call.failed else "work"
-            row.bars += [TimelineBar(first_failure, resumed, "retry"), TimelineBar(resumed, end, kind)]
+            row.bars += [TimelineBar(first_failure, resumed, pause), TimelineBar(resumed, end, kind)]
             return
         row.title, row.detail = describe_call(retries.step or _("Step %(number)s") % {"number": call.number})
         row.name = retries.step or ""
@@ -251,11 +258,13 @@ class Steps:
         row.next_attempt = call.until
         is_running = self.run.status == Status.PENDING and (call.until is None or call.until <= end)
         resumed = max(record.completed_at, self.history.claimed_at or end) if is_running else end
-        row.bars += [TimelineBar(first_failure, resumed, "retry")]
+        row.bars += [TimelineBar(first_failure, resumed, pause)]
         row.bars += [TimelineBar(resumed, end, "open")] if is_running else []
+        if not retries.failures and call.until and not is_running:
+            row.note = _("Snoozed until %(time)s") % {"time": format_time(call.until)}
 
     def _add_wait(self, row: StepRow, call: Call) -> None:
-        if row.is_in_progress and call.name == RECV:
+        if call.end is None and call.name == RECV:
             row.detail = self._find_awaited("message") or ""
         if call.end is None and call.until and call.until > self.history.end:
             text = _("Until %(time)s") if call.name == SLEEP else _("Times out at %(time)s")
@@ -288,18 +297,10 @@ class Steps:
             kind = "open" if row.is_in_progress else "bad" if child.status == Status.ERROR else "work"
             row.bars.append(TimelineBar(started, end, kind))
 
-    @property
-    def _wait_topic(self) -> str:
-        """What the run waits for. A wait for an event may also end when the event's run does."""
-        match self.run.wait_topic, self.run.wait_topics:
-            case "any", [str(event), str(run)] if event.startswith(f"event {run.removeprefix('run ')} "):
-                return event
-        return self.run.wait_topic or ""
-
     def _find_awaited(self, kind: str) -> str | None:
-        """Return the topic, event or run that the run is waiting for, if its wait is of this kind."""
-        waits_for, _space, what = self._wait_topic.partition(" ")
-        return what if self.run.status == Status.WAITING and waits_for == kind else None
+        """Return the topic, event or run that the run is or was last waiting for, if that is of this kind."""
+        waits_for, _space, what = self.history.wait_topic.partition(" ")
+        return what if waits_for == kind else None
 
     def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
         """Describe the time since the last record, unless another row already covers it."""
@@ -334,6 +335,9 @@ class Steps:
             note = _("The run lost its worker here, in the next step or in the workflow's own code.")
             if history.fatal_step:
                 title, note = describe_call(history.fatal_step)[0], title
+        elif status == Status.CANCELLED and history.wait_topic and all(call.end for call in history.calls):
+            title, kind, bar = self._name_unrecorded_wait([]) or "", "wait", "wait"
+            note = _("The run was still waiting when it timed out or was cancelled.")
         elif status == Status.CANCELLED and rows and all(call.end for call in history.calls):
             title, kind, bar = _("Interrupted"), "wait", "wait"
             note = _("Nothing more had been recorded when the run was cancelled.")
@@ -356,7 +360,7 @@ class Steps:
         )
 
     def _name_unrecorded_wait(self, rows: list[StepRow]) -> str | None:
-        kind = self._wait_topic.partition(" ")[0]
+        kind = self.history.wait_topic.partition(" ")[0]
         pending = {row.name for row in rows if row.is_in_progress}
         if kind in ("run", "children"):
             has_row = any(row.is_in_progress and row.kind == "child" for row in rows) or RESULT in pending

@@ -1,4 +1,4 @@
-"""List, inspect, cancel, resume, retry, fork, delete, export and import runs."""
+"""List, inspect, cancel, resume, retry, rewind, fork, delete, export and import runs."""
 
 from __future__ import annotations
 
@@ -14,7 +14,7 @@ from django_durable.core.states import LABELS, Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.reasons import Reason, format_error_type
 from django_durable.diagnostics.waiting import reasons_in_brief
-from django_durable.exceptions import TransitionRefused
+from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.management.arguments import (
     SelectedRuns,
     add_filters,
@@ -33,23 +33,28 @@ from django_durable.management.export import read_document, run_document, write_
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
-from django_durable.workflows.calls.base import find, find_database
+from django_durable.runs import refusals
+from django_durable.workflows.calls.base import find_database
 from django_durable.workflows.filters import HEAVY, Filters, build_queryset
+from django_durable.workflows.history import REPORTED_PROGRESS
 
 COLUMNS = ("workflow", "status", "queue", "age", "error", "id")
 VERBS = {
     "cancel": ("cancelled", "cancel unfinished runs"),
     "resume": ("resumed", "resume cancelled and quarantined runs (for a paused queue, see durable_queues)"),
     "retry": ("retried", "retry failed runs from the step that failed"),
+    "rewind": ("rewound", "execute finished runs again from a given step"),
     "fork": ("forked", "start copies that continue from a given step"),
     "delete": ("deleted", "delete finished runs and their history"),
 }
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
+# The options that each verb passes to its function in `control`.
+PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind": ("to_step",)}
 MOST_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
 
 
 class Command(DurableCommand):
-    help = "List and inspect runs, or cancel, resume, retry, fork, delete, export or import them."
+    help = "List and inspect runs, or cancel, resume, retry, rewind, fork, delete, export or import them."
 
     def add_arguments(self, parser: CommandParser) -> None:
         verbs = parser.add_subparsers(dest="verb", required=True, metavar=ALL_VERBS)
@@ -72,6 +77,9 @@ class Command(DurableCommand):
         cancel.add_argument("--cascade", action="store_true", help="also cancel the runs that they started")
         fork.add_argument(
             "--from-step", type=int, default=1, metavar="N", help="first step to run again (default: 1)"
+        )
+        verbs.choices["rewind"].add_argument(
+            "--to-step", type=int, required=True, metavar="N", help="first step to run again"
         )
         export = verbs.add_parser("export", help="write a run and its history as JSON")
         export.add_argument("id", metavar="ID", help="an id, or the start of one")
@@ -120,27 +128,30 @@ class Command(DurableCommand):
     def _change(self, using: str, options: dict[str, Any]) -> None:
         verb, done = options["verb"], VERBS[options["verb"]][0]
         chosen = SelectedRuns(verb, options, using)
-        databases = set(find(chosen.ids).values()) or {using}
-        count = sum(chosen.rows.using(alias).count() for alias in databases)
+        count = chosen.count
         if not count:
             reject_misspelt_names(options, using)
         has_warned = verb == "resume" and self._warn_about_paused_queue(options["queue"] or [], using)
+        undone = f"{chosen.undone:,} of them would be undone, and could never be resumed"
         if options["dry_run"]:
-            self.stdout.write(f"{count:,} would be {done}")
+            self.stdout.write(f"{count:,} would be {done}" + f"\n{undone}" * bool(chosen.undone))
+            if skipped := _describe_skipped(chosen, "would be skipped"):
+                self.stderr.write(skipped, self.style.WARNING)
             return
         if count and verb == "delete":
             self.confirm(f"Permanently delete {pluralize(count, 'run')}, including the history?", options)
+        elif chosen.undone:
+            self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
         elif count and has_warned:
             self.confirm(f"Resume {pluralize(count, 'run')}?", options)
-        total, changed = len(chosen.ids) or count, 0
-        with ProgressBar(total, self.stderr) as progress:
+        changed = 0
+        with ProgressBar(len(chosen.ids), self.stderr) as progress:
             for ids in chosen.batches():
                 changed += self._change_batch(verb, ids, options)
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
-        if (left := total - changed) > 0:  # A cascade can change more runs than were selected.
-            skipped = f"{left:,} skipped: the runs do not exist, or their status or an undo does not allow it"
-            if chosen.ids and not changed:
+        if skipped := _describe_skipped(chosen, "skipped", late=max(count - changed, 0)):
+            if options["ids"] and not changed:
                 raise CommandError(skipped)
             self.stderr.write(skipped, self.style.WARNING)
 
@@ -154,16 +165,13 @@ class Command(DurableCommand):
         return is_paused
 
     def _change_batch(self, verb: str, ids: list[str], options: dict[str, Any]) -> int:
-        more = {"reason": options["reason"], "cascade": options["cascade"]} if verb == "cancel" else {}
-        if verb == "fork":
-            more = {"from_step": options["from_step"]}
-        changed: list[str]
+        more = {name: options[name] for name in PARAMETERS.get(verb, ())}
         try:
-            changed = getattr(control, verb)(ids, **more)
-        except TransitionRefused:
-            if options["ids"]:
+            changed: list[str] = getattr(control, verb)(ids, **more)
+        except (TransitionRefused, WorkflowNotFound):
+            if len(options["ids"]) == 1:
                 raise
-            return 0  # The batch had only one run, and its status has changed since it was selected.
+            return 0  # These errors are raised only for a batch of one run. Larger batches skip such runs.
         if options["ids"] and verb == "fork":
             self.stdout.write("\n".join(map(printable, changed)))
         return len(changed)
@@ -178,6 +186,17 @@ class Command(DurableCommand):
         self.stdout.write(f"{printable(run.pk)}: {printable(run.name)}, {status}")
 
 
+def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:
+    """Say how many of the runs are left out, and why. `late` runs have changed since they were selected."""
+    others = {"not found": chosen.missing, "changed in the meantime": late}
+    parts = [
+        refusals.summarize(chosen.refused),
+        *(f"{count:,} {why}" for why, count in others.items() if count),
+    ]
+    total = chosen.refused.total() + sum(others.values())
+    return f"{total:,} {verb}: {', '.join(filter(None, parts))}" if total else ""
+
+
 def _get_error(run: Any, reasons: Sequence[Reason]) -> str | None:
     """Return the class name of the error that made the run fail, or after which it is retrying."""
     if run.status == Status.ERROR:
@@ -189,7 +208,7 @@ def _find_run(run_id: str) -> WorkflowStatus:
     """Return the run that has this id, or else the only one whose id starts with it."""
     using = find_database(run_id)
     exact, by_prefix = (
-        build_queryset(filters, using).annotate(clock=ClockTimestamp())
+        build_queryset(filters, using).annotate(clock=ClockTimestamp(), progress=REPORTED_PROGRESS)
         for filters in (Filters(ids=run_id), Filters(id_prefix=run_id))
     )
     found: list[WorkflowStatus] = list(exact) or list(by_prefix[:MOST_SUGGESTED])

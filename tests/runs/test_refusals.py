@@ -1,0 +1,270 @@
+"""The API, the terminal and the admin agree on what may be done to a run."""
+
+from __future__ import annotations
+
+import re
+from contextlib import contextmanager
+from contextvars import ContextVar
+from io import StringIO
+
+import pytest
+from django.core.management import CommandError, call_command
+from django.db import transaction
+from django.urls import reverse
+from django.utils import timezone, translation
+
+from django_durable import Status, control, step, workflow
+from django_durable.exceptions import TransitionRefused, WorkflowNotFound
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain, fail_step
+from tests.admin.runs import back_off, run_in
+from tests.factories import LimitFactory, QueueFactory
+from tests.races.executions import owner, recover
+from tests.testapp.workflows import echo
+from tests.worker_jobs import claim_ready, free_slot
+from tests.workflows.test_follow_ups import prune, shop  # noqa: F401
+
+pytestmark = pytest.mark.django_db
+
+LIST = "/admin/durable/workflowstatus/"
+tenant = ContextVar("tenant", default=None)
+
+
+class Tenant:
+    def capture(self):
+        return tenant.get()
+
+    @contextmanager
+    def restored(self, value):
+        token = tenant.set(value)
+        try:
+            yield
+        finally:
+            tenant.reset(token)
+
+
+@pytest.fixture(name="store")
+def _store(shop):  # noqa: F811
+    return shop
+
+
+def command(*arguments):
+    output = StringIO()
+    call_command("durable_runs", *arguments, stdout=output, stderr=output)
+    return output.getvalue()
+
+
+def ask(client, name, **filters):
+    return client.get(reverse("admin:durable_workflowstatus_ask", args=[name], query=filters))
+
+
+def run_again(client, run, arguments='{"args": [7]}'):
+    return client.post(f"{LIST}{run.id}/again/", {"arguments": arguments}, follow=True)
+
+
+def spoil_undo(store, how):
+    """Return an order whose undo is in this state."""
+    run = store.buy.enqueue(7, "wait")
+    drain()
+    run.cancel()
+    if how == "cancelled":
+        run.follow_ups()[0].cancel()
+    elif how == "failed":
+        with fail_step(store.refund, OSError):
+            drain()
+    return run
+
+
+# Starting over
+
+
+@pytest.mark.parametrize("how", ["queued", "failed", "cancelled"])
+def test_starting_over_waits_for_a_successful_undo(store, admin_client, how):
+    run = spoil_undo(store, how)
+    prune()
+    with pytest.raises(TransitionRefused, match="undo"):
+        run.fork()
+    assert "undo" in str(*run_again(admin_client, run).context["messages"])
+    assert "Fork run" not in admin_client.get(f"{LIST}{run.id}/do/fork/").text
+    assert WorkflowStatus.objects.filter(name=store.buy.name).count() == 1
+
+    for button in admin_client.get(f"{LIST}{run.id}/change/").context["durable"]["buttons"]:
+        if button.name == "undo":
+            admin_client.post(button.address)
+    drain()
+    run.fork()
+    run_again(admin_client, run)
+    assert WorkflowStatus.objects.filter(name=store.buy.name).count() == 3
+
+
+def test_deleting_a_failed_undo_allows_a_fork(store):
+    run = spoil_undo(store, "failed")
+    run.follow_ups()[0].delete()
+    assert run.fork().status == Status.ENQUEUED
+
+
+@pytest.mark.parametrize("verb", ["fork", "rewind"])
+def test_starting_over_waits_for_the_undo_of_a_descendant_that_it_would_repeat(store, verb):
+    middle = workflow(name="middle")(lambda: store.buy(7))
+    run = workflow(name="top")(lambda: middle()).enqueue()
+    with fail_step(store.refund, OSError):
+        drain()
+    with pytest.raises(TransitionRefused, match="step 1 started"):
+        getattr(run, verb)(1)
+    run.fork(3).cancel()
+    control.retry([each.pk for each in control.list_workflows(status="undo failed")])
+    drain()
+    getattr(run, verb)(1)
+
+
+@pytest.mark.parametrize("original", ["acme", None])
+def test_run_again_has_the_context_of_the_original_and_not_of_the_request(admin_client, settings, original):
+    settings.DURABLE = {**getattr(settings, "DURABLE", {}), "CONTEXT": [f"{__name__}.Tenant"]}
+    seen = []
+
+    @step
+    def look():
+        seen.append((tenant.get(), translation.get_language(), timezone.get_current_timezone_name()))
+
+    with Tenant().restored(original), translation.override("de" if original else settings.LANGUAGE_CODE):
+        run = workflow(name="invoice")(lambda order: look()).enqueue(7)
+    with Tenant().restored("public"), timezone.override("Asia/Tokyo"):
+        run_again(admin_client, run)
+    drain()
+    assert seen[0][0] == original
+    assert seen == [seen[0]] * 2
+
+
+# Numbers that agree
+
+
+@pytest.mark.parametrize("name", ["retry", "resume", "rewind", "fork", "cancel"])
+def test_the_confirmation_the_dry_run_and_the_command_count_the_same_runs(store, admin_client, name):
+    spoil_undo(store, "failed")
+    for then in ("fail", "wait", "succeed"):
+        store.buy.enqueue(7, then)
+    store.fails.enqueue()
+    store.fails.using(delay=60).enqueue().cancel()
+    drain()
+    arguments = [name, "--queue", "default", *(["--to-step", "1"] if name == "rewind" else [])]
+    promised = ask(admin_client, name, queue="default").context["allowed"]
+    assert promised
+    assert command(*arguments, "--dry-run").startswith(f"{promised} would be")
+    assert re.match(rf"{promised} \w+\n", command(*arguments))
+
+
+def test_only_runs_that_wait_for_an_attempt_are_counted_for_retry_now(admin_client):
+    run_in(Status.WAITING, does=back_off)
+    run_in(Status.WAITING)
+    run_in(Status.DELAYED)
+    question = ask(admin_client, "retry_now", queue="default")
+    assert "2 not waiting for a retry" in question.text
+    answer = admin_client.post(question.context["address"], follow=True)
+    assert question.context["allowed"] == 1
+    assert "1 run retried" in answer.text
+
+
+@pytest.mark.parametrize("where", ["terminal", "background"])
+def test_a_bulk_cancel_leaves_its_own_follow_ups_alone(store, admin_client, monkeypatch, where):
+    for path in ("management.arguments.BATCH", "admin.runs.bulk.BATCH", "admin.runs.bulk.AT_ONCE"):
+        monkeypatch.setattr(f"django_durable.{path}", 2)
+    store.buy.enqueue_many([((order, "wait"), {}) for order in range(5)])
+    drain()
+    if where == "terminal":
+        assert "5 of them would be undone" in command("cancel", "--queue", "default", "--dry-run")
+        assert command("cancel", "--queue", "default") == "5 cancelled\n"
+    else:
+        question = ask(admin_client, "cancel", queue="default")
+        assert "5 runs will be undone" in question.text
+        admin_client.post(question.context["address"])
+    drain()
+    assert [sum(line.startswith(word) for line in store.log) for word in ("refund", "close")] == [5, 5]
+
+
+def test_a_cascade_counts_the_descendants_that_it_cancels_and_undoes(store, admin_client):
+    run = workflow(name="parent")(lambda: store.buy(7, "wait")).enqueue()
+    drain()
+    assert "1 run will be undone" in admin_client.get(f"{LIST}{run.id}/do/cancel/").text
+    assert command("cancel", run.id, "--cascade", "--dry-run").startswith("2 would be cancelled\n1 of them")
+    assert command("cancel", run.id, "--cascade") == "2 cancelled\n"
+
+
+def test_the_terminal_says_why_it_skips_the_runs_that_it_is_given(store):
+    undone, succeeded = store.buy.enqueue(7), store.buy.enqueue(8, "succeed")
+    drain()
+    with pytest.raises(CommandError, match="3 skipped: 1 succeeded, 1 with an undo, 1 not found"):
+        command("retry", undone.id, succeeded.id, "missing")
+
+
+def test_the_action_menu_asks_before_it_cancels(store, admin_client):
+    run = store.buy.enqueue(7, "wait")
+    drain()
+    question = admin_client.post(LIST, {"action": "cancel", "index": 0, "_selected_action": run.id})
+    assert "1 run will be undone" in question.text
+    assert run.status == Status.WAITING
+    hidden = re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', question.text)
+    admin_client.post(LIST, {**dict(hidden), "reason": "fraud"})
+    assert run.status == Status.CANCELLED
+    assert "fraud" in run.record.error
+
+
+# Deleting a run whose code has not stopped
+
+
+@pytest.mark.parametrize("stop", ["returns", "crashes"])
+@pytest.mark.parametrize("limit", ["key", "concurrency", "partition_concurrency"])
+def test_a_deleted_run_keeps_its_place_until_its_code_has_stopped(admin_client, limit, stop):
+    QueueFactory(name="mail", **({} if limit == "key" else {limit: 1}))
+    LimitFactory(key="k", max_running=1 if limit == "key" else 9)
+    job = echo.using(queue="mail", limit_key="k", partition_key="p", id="first")
+    first = job.enqueue("secret")
+    (running,) = claim_ready(queue="mail")
+    executor = owner(running)
+    first.cancel()
+    first.delete()
+    with pytest.raises(WorkflowNotFound):
+        first.cancel()
+    assert (control.list_workflows(), control.counts()) == ([], {})
+    stand_in = WorkflowStatus.objects.get()
+    for address in (LIST, f"{LIST}{stand_in.pk}/change/"):
+        page = admin_client.get(address).text
+        assert "Deleted, but" in page
+        assert "secret" not in page
+    with pytest.raises(TransitionRefused, match="deleted"):
+        control.resume(stand_in.pk)
+
+    job.enqueue("next")  # The id is free.
+    assert claim_ready(queue="mail") == []
+    assert WorkflowStatus.objects.adopt(executor, [running]) == []
+    assert claim_ready(queue="mail") == []
+    if stop == "returns":
+        free_slot(running.fence)
+    else:
+        recover(executor)
+    assert [run.id for run in claim_ready(queue="mail")] == ["first"]
+    assert WorkflowStatus.objects.count() == 1
+
+
+# Transactions
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("commits", [True, False])
+def test_commands_join_the_transaction_if_autocommit_is_off(settings, commits):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    run = echo.enqueue(1)
+    transaction.set_autocommit(False)
+    try:
+        assert run.status == Status.ENQUEUED
+        control.set_priority(run, 3)
+        run.cancel()
+        run.resume()
+        run.cancel()
+        run.fork()
+        for policy in ("follow", "follow", "replace"):
+            echo.using(deduplication_id="once", on_duplicate=policy).enqueue(2)
+        transaction.commit() if commits else transaction.rollback()
+    finally:
+        transaction.rollback()
+        transaction.set_autocommit(True)
+    assert control.counts() == ({"CANCELLED": 2, "ENQUEUED": 1, "DELAYED": 1} if commits else {"ENQUEUED": 1})
