@@ -17,5 +17,7 @@ WITH {{own_run}}, recorded AS (
     SET consumed_step = NULL
     FROM owned
     WHERE m.workflow_id = owned.id AND m.consumed_step = %(step)s
+        -- Only a call with a checkpoint has received one. This spares the others a read of all the run's messages.
+        AND (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = %(id)s::text AND s.step = %(step)s)
 )
 SELECT owned.id FROM owned
