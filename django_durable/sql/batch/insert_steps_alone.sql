@@ -9,7 +9,8 @@ WITH owned AS MATERIALIZED (
     WHERE w.id = ANY(%(ids)s::text[])
     FOR NO KEY UPDATE SKIP LOCKED
 ), given AS MATERIALIZED (
-    SELECT s.*, pg_advisory_xact_lock_shared({{executor_mark}}, hashtext(owned.executor_id::text)) IS NULL
+    SELECT s.*, pg_advisory_xact_lock_shared({{executor_mark}}, hashtext(owned.executor_id::text)) IS NULL,
+        {{commit_to_disk}}
     FROM {{given_steps}}
     JOIN owned ON owned.id = s.workflow_id AND owned.claim_token = s.token
     WHERE s.previous IS NULL

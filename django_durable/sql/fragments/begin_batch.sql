@@ -15,4 +15,5 @@ SELECT
     (
         SELECT count(pg_advisory_xact_lock_shared({{executor_mark}}, hashtext(executor_id::text)))
         FROM (SELECT executor_id FROM writers WHERE is_held LIMIT 1) AS one
-    )
+    ),
+    {{commit_to_disk}}

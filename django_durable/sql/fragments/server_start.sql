@@ -1,2 +1,2 @@
--- When the server started, in microseconds since 1970. A failover or a restart changes it.
-(extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint
+-- A number that a failover changes: when the server started, if the role may ask that.
+(SELECT durable_server_id())
