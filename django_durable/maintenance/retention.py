@@ -2,17 +2,29 @@
 
 from __future__ import annotations
 
+import logging
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
+from typing import Any
+
+from django.db import connections
+from django.db.models import ForeignKey, ManyToOneRel
 
 from django_durable.core.states import FINAL
 from django_durable.database import statements
 from django_durable.database.retry import bounded_transaction
+from django_durable.models import WorkflowStatus
 
 BATCH = 500
 BUCKETS = 1000  # rate buckets that one batch checks
+REFERENCED = (
+    "Old runs are kept because the foreign key %s refers to them. To let them be deleted, give that field "
+    "db_constraint=False and on_delete=models.DO_NOTHING."
+)
+
+logger = logging.getLogger("django_durable.maintenance")
 
 
 @dataclass(slots=True)
@@ -44,6 +56,7 @@ class Pruner:
         self.batch = batch
         self._reached: dict[str, datetime | None] = {}
         self._bucket = ""  # cursor: the last rate bucket that was pruned
+        self._reported: set[str] = set()  # foreign keys
 
     def run_once(self) -> Pruned:
         """Delete one batch of runs per status and one batch of starts.
@@ -52,30 +65,39 @@ class Pruner:
         """
         done = Pruned()
         for status, age in self.ages.items():
-            count, last = self._prune(status, age, self._reached.get(status))
-            if count >= self.batch:
-                self._reached[status] = last
-                done.is_cut_short = True
-            else:
-                self._reached.pop(status, None)
+            count, self._reached[status] = self._prune(status, age, self._reached.get(status))
+            done.is_cut_short |= self._reached[status] is not None
             done.runs[status] += count
         done.starts = self._prune_starts()
         done.is_cut_short = done.is_cut_short or done.starts >= self.batch or self._bucket != ""
         return done
 
     def _prune(self, status: str, age: timedelta, after: datetime | None) -> tuple[int, datetime | None]:
-        """Delete one batch of runs; return their number and the time at which the last one ended.
+        """Delete one batch of runs; return their number and, if more may be left, the time to continue at.
 
         The next batch starts at that time, so it skips the older runs that are kept.
         """
         params = {"status": status, "age": age, "after": after, "batch": self.batch}
         with bounded_transaction(self.using):
-            held = statements.fetch("lock_old_runs", params, self.using)
-            if held:
-                statements.change(
-                    "delete_runs", {"ids": [workflow_id for workflow_id, _ in held]}, self.using
-                )
-        return len(held), max((ended for _, ended in held), default=None)
+            ended_at: dict[str, datetime] = dict(statements.fetch("lock_old_runs", params, self.using))
+            if ids := sorted(ended_at.keys() - self._find_referenced(list(ended_at))):
+                statements.change("delete_runs", {"ids": ids}, self.using)
+        if len(ended_at) < self.batch:
+            return len(ids), None
+        # If nothing was deleted, the same runs must not come up again.
+        return len(ids), max(ended_at.values()) + timedelta(microseconds=0 if ids else 1)
+
+    def _find_referenced(self, ids: list[str]) -> set[str]:
+        """Return the runs that can't be deleted, because rows of the project refer to them."""
+        referenced: set[str] = set()
+        for key in _list_foreign_keys(self.using) if ids else ():
+            rows = key.model._base_manager.using(self.using).filter(**{f"{key.attname}__in": ids})
+            found = set(rows.order_by().values_list(key.attname, flat=True).distinct())
+            if found and str(key) not in self._reported:
+                self._reported.add(str(key))
+                logger.warning(REFERENCED, key, extra={"event": "referenced_runs", "field": str(key)})
+            referenced |= found
+        return referenced
 
     def _prune_starts(self) -> int:
         """Delete a batch of old starts and return their number.
@@ -88,3 +110,11 @@ class Pruner:
         if count < self.batch:
             self._bucket = last if buckets == BUCKETS else ""
         return int(count)
+
+
+def _list_foreign_keys(using: str) -> list[ForeignKey[Any, Any]]:
+    """Return the foreign keys to runs that this database enforces, including those of many-to-many fields."""
+    relations = WorkflowStatus._meta.get_fields(include_hidden=True)
+    keys = [each.field for each in relations if isinstance(each, ManyToOneRel) and each.field.db_constraint]
+    tables = connections[using].introspection.table_names() if keys else []
+    return [key for key in keys if key.model._meta.db_table in tables]
