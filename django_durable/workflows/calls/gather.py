@@ -12,11 +12,13 @@ from django_durable.core.run import Wait
 from django_durable.exceptions import (
     InvalidIdentifier,
     InvalidOption,
+    PayloadTooLarge,
     UnexpectedStep,
     WaitInTransaction,
     WorkflowNotFound,
 )
 from django_durable.exceptions.messages import quoted
+from django_durable.runs.tasks import AnyTaskResult, find_task
 from django_durable.workflows.calls.base import (
     RunAddress,
     by_database,
@@ -32,6 +34,7 @@ from django_durable.workflows.calls.results import (
     check_not_own_run,
     find_runs_behind,
     poll_results,
+    poll_statuses,
     read_results,
     record_results,
     result_checkpoint,
@@ -45,20 +48,26 @@ HANDLES = "handles or ids of runs, not their results"
 HINT = f"gather() takes {HANDLES}"
 
 
-def gather(runs: Sequence[str | Handle], *, return_exceptions: bool) -> Operation:
+def gather(runs: Sequence[str | Handle | AnyTaskResult], *, return_exceptions: bool) -> Operation:
     """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
     context, ids = current(), _ids("gather()", runs)
+    check_not_own_run(enclosing_workflow(), ids, "gather()")
     if context is None:
         return _gather_outside(get_addresses(runs), return_exceptions)
     context.check_no_transaction("gather()")
-    check_not_own_run(context, ids, "gather()")
     numbers = [context.take_number() for _ in ids]
     return _gather(context, numbers, ids, return_exceptions)
 
 
 def _ids(call: str, runs: Sequence[Any]) -> list[str]:
     for run in runs:
-        if not isinstance(run, str | Handle):
+        if isinstance(run, AnyTaskResult):
+            if (context := current()) is not None and find_task(context.run.name) is not None:
+                raise InvalidOption(
+                    f"A task can't wait for other tasks with {call}, because it would enqueue them again "
+                    "when it continues. Enqueue them from a workflow."
+                )
+        elif not isinstance(run, str | Handle):
             several = isinstance(run, list | tuple | set | dict)
             hint = f"put a * before the {type(run).__name__}" if several else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
@@ -93,6 +102,8 @@ def _gather(
         return record_results(
             context, [result_checkpoint(context, number, Raised(missing), missing.workflow_id)]
         )[0]
+    except PayloadTooLarge as error:
+        found = dict.fromkeys(ids, Raised(error))
     checkpoints = [
         result_checkpoint(
             context, number, found.get(run) or Raised(behind.get(run) or WorkflowNotFound(run, HINT)), run
@@ -112,16 +123,16 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
     return [value.error if isinstance(value, Raised) else value for value in values]
 
 
-def wait_first(runs: Sequence[str | Handle]) -> Operation:
+def wait_first(runs: Sequence[str | Handle | AnyTaskResult]) -> Operation:
     """Wait for the first run to end, and return its handle. Inside a body this is recorded."""
     context, ids = current(), _ids("wait_first()", runs)
     if not ids or len(set(ids)) < len(ids):
         raise InvalidOption("wait_first() needs one or more runs, without duplicates")
+    if len(ids) == 1:
+        check_not_own_run(enclosing_workflow(), ids, "wait_first()")
     if context is None:
         return _wait_first_outside(get_addresses(runs))
     context.check_no_transaction("wait_first()")
-    if len(ids) == 1:
-        check_not_own_run(context, ids, "wait_first()")
     return converted(_wait_first(context, context.take_number(), ids), Handle)
 
 
@@ -139,7 +150,7 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
         return record_error(context, number, WAIT_FIRST, behind[ids[0]])
 
     def poll(_: Wait | None) -> str | Wait:
-        found = poll_results(context, ids)
+        found = poll_statuses(context, ids)
         are_children = all(run.parent == context.run.id for run in found.values())
         return _find_first(ids, found) or Wait(runs=tuple(ids), children_only=are_children)
 
@@ -161,7 +172,7 @@ def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
     groups = by_database(runs)
 
     def poll(_: Wait | None) -> Handle | Wait:
-        firsts = {using: _find_first(ids, read_results(ids, using)) for using, ids in groups.items()}
+        firsts = {using: _find_first(ids, read_results(ids, using, most=0)) for using, ids in groups.items()}
         ended = [Handle(first, using) for using, first in firsts.items() if first is not None]
         if len(ended) > 1:
             ended.sort(key=lambda run: run.record.completed_at or timezone.now())

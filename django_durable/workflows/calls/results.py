@@ -12,15 +12,17 @@ from typing import Any, NamedTuple
 
 from django.db import connections
 
+from django_durable.conf import settings
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
-from django_durable.database.statements import text_array
+from django_durable.database.statements import batch_slices, text_array
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.exceptions import (
     ChildCancelled,
     InvalidOption,
+    PayloadTooLarge,
     ResultTimeout,
     StepFailed,
     WaitInTransaction,
@@ -36,12 +38,15 @@ from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.calls.base import explained, read_in_batch
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, required
 
 RESULT = "durable.result"
 RESULT_TIMER = "durable.result.timer"
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
+BYTES_IN_BATCH = 1024 * 1024  # Larger results are read by the run itself, rather than by the shared writer.
+MOST_PAYLOADS = 16  # The results of one gather() may be this many times MAX_PAYLOAD.
 BEHIND = (
     "Waiting for run %r would take forever, because it has the same key and cannot start until this run has "
     "ended. Enqueue it without waiting for its result, or give it another key."
@@ -59,6 +64,7 @@ class RunResult(NamedTuple):
     error: str | None
     serialization: str
     parent: str | None = None
+    size: int = 0  # of the payloads, in bytes
 
     @property
     def has_ended(self) -> bool:
@@ -85,22 +91,44 @@ class RunResult(NamedTuple):
         return rebuilt
 
 
-def read_results(ids: Sequence[str], using: str) -> dict[str, RunResult]:
-    """Return the runs that exist, in order of completion. Payloads are read only if all have ended."""
-    params = _build_params(ids)
+def read_results(ids: Sequence[str], using: str, most: float = math.inf) -> dict[str, RunResult]:
+    """Return the runs that exist, in order of completion.
+
+    Payloads are read only if all have ended, and together they have at most `most` bytes.
+    """
+    params = _build_params(ids, most)
     return {row[0]: RunResult(*row) for row in statements.fetch("select_results", params, using)}
 
 
 def poll_results(
     context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
 ) -> dict[str, RunResult]:
-    """Read runs as `read_results` does, but for a body."""
-    params = _build_params(ids)
+    """Read runs for a body, with their payloads if all have ended. This may raise PayloadTooLarge."""
+    found = poll_statuses(context, ids, suspension)
+    if _count_final_bytes(found) > BYTES_IN_BATCH:
+        # A single result is never refused, because it was accepted when it was stored.
+        most = MOST_PAYLOADS * settings().max_payload if len(ids) > 1 else math.inf
+        found = retry_on_outage(lambda: read_results(ids, context.using, most), context.using)
+        if (size := _count_final_bytes(found)) > most:
+            raise PayloadTooLarge("the results of gather()", size, int(most))
+    return found
+
+
+def poll_statuses(
+    context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
+) -> dict[str, RunResult]:
+    """Read runs in a batch of the writer. Large payloads are left out."""
+    params = _build_params(ids, BYTES_IN_BATCH)
     return {row[0]: RunResult(*row) for row in read_in_batch(context, "select_results", params, suspension)}
 
 
-def _build_params(ids: Sequence[str]) -> dict[str, str]:
-    return {"ids": text_array(run for run in ids if statements.is_storable(run))}
+def _count_final_bytes(found: dict[str, RunResult]) -> int:
+    """Return the size of the payloads, or 0 while a run is still active."""
+    return sum(run.size for run in found.values()) if all(run.has_ended for run in found.values()) else 0
+
+
+def _build_params(ids: Sequence[str], most: float) -> dict[str, Any]:
+    return {"ids": text_array(run for run in ids if statements.is_storable(run)), "most": float(most)}
 
 
 def check_found(ids: Sequence[str], found: Collection[str], hint: str = "") -> None:
@@ -109,9 +137,9 @@ def check_found(ids: Sequence[str], found: Collection[str], hint: str = "") -> N
             raise WorkflowNotFound(workflow_id, hint)
 
 
-def check_not_own_run(context: WorkflowContext, ids: Sequence[str], call: str) -> None:
-    """Raise InvalidOption if a body waits for its own run, because that wait would never end."""
-    if context.run.id in ids:
+def check_not_own_run(context: WorkflowContext | None, ids: Sequence[str], call: str) -> None:
+    """Raise InvalidOption if a run's code waits for that run, because that wait would never end."""
+    if context is not None and context.run.id in ids:
         raise InvalidOption(
             f"Workflow {context.run.id!r} cannot wait for its own result with {call}. "
             "Wait for another run, or give the child another id."
@@ -152,6 +180,8 @@ def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: fl
 
     `using` returns the run's database. It may run a query, so it isn't called until the operation is driven.
     """
+    if seconds is None:
+        check_not_own_run(enclosing_workflow(), [workflow_id], "result()")
     if behind := find_runs_behind(enclosing_workflow(), [workflow_id]):
         raise behind[workflow_id]
     explain_at = time.monotonic() + SILENT_FOR
@@ -224,6 +254,7 @@ def result_checkpoint(
     error = (
         explained(found.error, context.using) if isinstance(found, Raised) else found.failure(ChildCancelled)
     )
+    check_awaited_error(error, workflow_id, run, context.using)
     output, tag = (
         (None, run.serialization) if isinstance(found, Raised) else (found.output, found.serialization)
     )
@@ -234,8 +265,10 @@ def result_checkpoint(
 
 
 def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
-    """Record results, and return them as a replay would."""
-    receipt = context.submit(*checkpoints)
-    if receipt is not None:
-        context.await_commit(receipt)
+    """Record results, and return them as a replay would. Other runs can write between two batches of them."""
+    for part in batch_slices([checkpoint.size for checkpoint in checkpoints]):
+        if part.start:
+            context.await_writes()
+        if (receipt := context.submit(*checkpoints[part])) is not None:
+            context.await_commit(receipt)
     return list(map(decoded, checkpoints))
