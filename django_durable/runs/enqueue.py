@@ -21,7 +21,7 @@ from django_durable.core.states import ACTIVE
 from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
 from django_durable.database.notifications import fetch_and_notify, notify_workers
-from django_durable.database.statements import ClockTimestamp, batch_slices, text_array
+from django_durable.database.statements import ClockTimestamp, Rows, batch_slices, text_array
 from django_durable.exceptions import (
     ConflictingWorkflow,
     Deduplicated,
@@ -155,12 +155,27 @@ def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
 def hold_until_commit(workflow_id: str, using: str) -> None:
     """Keep a run that has not started from starting until the caller's transaction ends.
 
-    The run stands in for a new one, so it must see what the caller has written.
+    The run stands in for a new one, so it must see what the caller has written. Overlapping callers could
+    hold it forever, so once it is overdue, only a caller who finds it unlocked holds it.
     """
-    if connections[using].get_autocommit():
+
+    def hold(*, even_if_overdue: bool) -> Rows:
+        return statements.fetch(
+            "lock_unstarted_run", {"id": workflow_id, "even_if_overdue": even_if_overdue}, using
+        )
+
+    if connections[using].get_autocommit() or not (rows := hold(even_if_overdue=False)):
         return
-    if statements.fetch("lock_unstarted_run", {"id": workflow_id}, using):
-        notify_workers(using)  # Workers skip the run while it is locked, so notify them after the commit.
+    ((is_held,),) = rows
+    if is_held or (_is_unlocked(workflow_id, using) and hold(even_if_overdue=True)):
+        notify_workers(using)  # Workers skip the run while it is held, so notify them after the commit.
+
+
+def _is_unlocked(workflow_id: str, using: str) -> bool:
+    with transaction.atomic(using):
+        rows = statements.fetch("lock_run_if_free", {"id": workflow_id}, using)
+        transaction.set_rollback(True, using)  # This releases the lock.
+    return bool(rows)
 
 
 def resolve_alias(name: str) -> str:
@@ -338,7 +353,7 @@ def _build_columns(name: str, options: Options, calls: Sequence[Call]) -> dict[s
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
     columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}
-    if known and known.fills_keys:
+    if known and known.find_templates(options):
         own = [known.fill_options(options, *call) for call in calls]
         columns["limit_keys"] = [each.limit_key for each in own]
         columns["partition_keys"] = [each.partition_key for each in own]

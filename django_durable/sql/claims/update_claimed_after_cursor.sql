@@ -21,7 +21,7 @@ WITH plain AS MATERIALIZED (
 ), free AS MATERIALIZED (
     SELECT w.ctid AS tid
     FROM durable_workflow_status AS w
-    WHERE w.ctid = ANY(ARRAY(SELECT seen.tid FROM seen)) AND w.status = 'ENQUEUED'
+    WHERE w.ctid = ANY(ARRAY(SELECT seen.tid FROM seen)) AND w.status = 'ENQUEUED' AND {{is_not_held}}
     ORDER BY w.rank, w.line
     LIMIT {{slots_left}}
     FOR NO KEY UPDATE SKIP LOCKED

@@ -21,6 +21,7 @@ WITH plain AS MATERIALIZED (
     SELECT w.ctid, w.limit_key
     FROM durable_workflow_status AS w
     WHERE w.queue = %(queue)s AND w.line IS NOT NULL AND {{may_start_now}} AND EXISTS (SELECT FROM plain)
+        AND {{is_not_held}}
     ORDER BY w.rank, w.line
     LIMIT {{slots_left}}
     FOR NO KEY UPDATE SKIP LOCKED

@@ -8,7 +8,7 @@
 WITH locked AS MATERIALIZED (
     SELECT w.ctid, w.id, w.status, w.queue, w.expires_at, w.app_version
     FROM durable_workflow_status AS w
-    WHERE w.id = ANY(%(ids)s::text[])
+    WHERE w.id = ANY(%(ids)s::text[]) AND {{is_not_held}}
     FOR NO KEY UPDATE SKIP LOCKED
 ), whole AS MATERIALIZED (
     SELECT array_agg(w.ctid) AS tids, {{claim_settings}}

@@ -1,19 +1,16 @@
--- Keep a queued or delayed run from starting until this transaction ends. Claims skip locked rows.
--- The lock is shared, so that callers who enqueue the same run do not wait for each other. Overlapping callers could
--- then hold the run forever, so once it is overdue, only a caller who finds it unlocked holds it.
+-- Keep a queued or delayed run from starting until this transaction ends. See the fragment is_not_held.
+-- The locks are the weakest there are, so that callers who enqueue the same run can go on to change it.
 --   rides on   durable_workflow_status_pkey
---   locks      the row, FOR SHARE; if it is overdue, FOR NO KEY UPDATE SKIP LOCKED
---   returns    the id; nothing if the run has started, or is overdue and locked
-WITH shared AS (
-    SELECT w.id
-    FROM durable_workflow_status AS w
-    WHERE w.id = %(id)s AND w.status || '' IN ('DELAYED', 'ENQUEUED')
-        AND greatest(w.updated_at, w.delay_until) > statement_timestamp() - interval '5 seconds'
-    FOR SHARE
-), overdue AS (
-    SELECT w.id
-    FROM durable_workflow_status AS w
-    WHERE w.id = %(id)s AND w.status || '' IN ('DELAYED', 'ENQUEUED') AND NOT EXISTS (SELECT FROM shared)
-    FOR NO KEY UPDATE SKIP LOCKED
-)
-SELECT id FROM shared UNION ALL SELECT id FROM overdue
+--   locks      a shared advisory lock, then the row FOR KEY SHARE; neither for an overdue run, unless `even_if_overdue`
+--   returns    whether the run is held; nothing if it has started
+SELECT CASE
+    WHEN greatest(run.updated_at, run.delay_until) > statement_timestamp() - interval '5 seconds' OR %(even_if_overdue)s
+        THEN (
+            SELECT true
+            FROM durable_workflow_status AS w, pg_advisory_xact_lock_shared({{advisory_lock_of_run run.id}})
+            WHERE w.id = run.id
+            FOR KEY SHARE OF w
+        )
+END IS TRUE
+FROM durable_workflow_status AS run
+WHERE run.id = %(id)s AND run.status || '' IN ('DELAYED', 'ENQUEUED')
