@@ -40,6 +40,7 @@ from django_durable.claims.usage import (
 )
 from django_durable.core.run import Run
 from django_durable.database import statements
+from django_durable.database.locks import LONG_LOCK, describe_holders, find_holders
 from django_durable.database.retry import transaction
 from django_durable.database.statements import Rows, Statement
 from django_durable.instrumentation import instrument
@@ -53,7 +54,6 @@ __all__ = ["ClaimResult", "Claimer"]
 
 CONTENTION_LASTS = 1.0  # seconds after contention during which claims wait for their peers
 PEER_TIMEOUT = 0.5  # A longer wait for peers means that one of them hangs, or the server is overloaded.
-LONG_LOCK = 2.0  # Warn about a limit that is locked for this many seconds. A claim takes milliseconds.
 REJECTED_DELAY = "5 seconds"
 MOST_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
 
@@ -409,15 +409,7 @@ class Claimer:
         for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:
             hints.locked_since[key] = math.inf
             kind, table = ("Queue", "durable_queue") if key is None else ("Limit key", "durable_limit")
-            # The query finds nothing if this role may not see the other session.
-            holders = statements.fetch(
-                "select_long_locks", {"table": table, "seconds": LONG_LOCK}, self.using
-            )
-            holder = (
-                " (server process {}, application {!r}, {}, open for {:.0f} s)".format(*holders[0])
-                if holders
-                else ""
-            )
+            holder = describe_holders(find_holders(self.using, (table,)))
             message = (
                 "%s %r has been locked for %.0f s by a transaction%s. Its runs will start when that ends."
             )

@@ -11,10 +11,12 @@ because a run was cancelled. So a changed limit needs to wake only the first wai
 from __future__ import annotations
 
 from collections.abc import Collection, Mapping, Sequence
+from functools import partial
 from typing import NamedTuple
 
 from django_durable.core.run import Fence
 from django_durable.database import statements
+from django_durable.database.locks import retry_while_locked
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import bounded_transaction
 from django_durable.database.statements import Statement, text_array
@@ -83,6 +85,10 @@ def take_start(request: StartRequest, using: str) -> Answer:
 
     Raise InvalidLimit if the rate could never allow its cost.
     """
+    return retry_while_locked(partial(_take_start, request, using), using, request.workflow_id)
+
+
+def _take_start(request: StartRequest, using: str) -> Answer:
     params = {**request._asdict(), "keys": text_array([request.key]), "most": MOST_SCHEDULED}
     reads = (*READ_LIMIT, "select_first_waiters")
     with bounded_transaction(using):

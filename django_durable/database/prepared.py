@@ -37,6 +37,7 @@ SETTINGS = (
     "set_read_committed",
     "set_plans_and_timeouts",
     "set_plans_as_before",
+    "set_short_lock_timeout",
     "set_sorts_forbidden",
     "set_sorts_allowed",
 )

@@ -13,6 +13,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
+from contextvars import ContextVar
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -69,6 +70,9 @@ ROWS_A_STATEMENT = 1000
 CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
 # In all common collations, this character sorts after any that may follow a prefix in an id.
 LAST_LETTER = "\u9fa5"
+
+# The database on which statements give up on locks quickly. See `locks.short_lock_waits`.
+impatient_on: ContextVar[str | None] = ContextVar("durable_impatient_on", default=None)
 
 
 class Result(NamedTuple):
@@ -143,7 +147,8 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     with connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
         plans = get_plans(connection)
-        script = _add_settings(statements, plans, is_open=is_open)
+        is_impatient = is_open and impatient_on.get() == using
+        script = _add_settings(statements, plans, is_open=is_open, is_impatient=is_impatient)
         if _can_join_statements(connection):
             return _send_joined(script, plans, cursor)
         with _sync_pipeline(connection), nullcontext() if is_open else transaction.atomic(using):
@@ -161,13 +166,17 @@ def setting_once(using: str) -> Iterator[None]:
         plans.keeps_settings = plans.has_settings = False
 
 
-def _add_settings(statements: Sequence[Statement], plans: PreparedStatements, *, is_open: bool) -> Script:
+def _add_settings(
+    statements: Sequence[Statement], plans: PreparedStatements, *, is_open: bool, is_impatient: bool
+) -> Script:
     """Surround statements with the settings they need. These end with the transaction, or are restored."""
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
-    if len(statements) == 1 and statements[0][0] in NEEDS_NO_SETTINGS:
+    if len(statements) == 1 and statements[0][0] in NEEDS_NO_SETTINGS and not is_impatient:
         return [*script, *statements]
     if not plans.has_settings:
         script.append(("set_plans_and_timeouts", None))
+    if is_impatient:
+        script.append(("set_short_lock_timeout", None))
     plans.has_settings = plans.keeps_settings
     may_sort = True
     for statement in statements:

@@ -26,6 +26,7 @@ from django_durable.conf import settings
 from django_durable.core.states import PARKED
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error
+from django_durable.database.locks import report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.statements import uuid_array
 from django_durable.models import Executor
@@ -124,6 +125,7 @@ class Recovery:
             executor_lost.send_robust(Executor, executor=executor, successor=None)
         if done.left:
             self._end_frozen_sessions(done.left)
+            report_lock("The recovery of a run", None, self.using)
         return done
 
     def _end_frozen_sessions(self, executors: set[UUID]) -> None:

@@ -41,6 +41,7 @@ class Writer:
     def __init__(self, using: str) -> None:
         self.using = using
         self.witnesses = Witnesses()
+        self.blocked: set[Fence] = set()  # executions whose writes are set aside because a row stays locked
 
     def submit(self, *receipts: Receipt) -> None:
         """Write in the given order, and finish the receipts. A superseded execution gets Superseded."""

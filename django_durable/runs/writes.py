@@ -11,6 +11,7 @@ from enum import Enum, auto
 from typing import Any, NamedTuple
 
 from django_durable.core.run import Completed, Fence, Outcome, Released
+from django_durable.database.locks import wait_for_write
 from django_durable.exceptions import ControlFlow
 from django_durable.runs.checkpoints import Checkpoint
 
@@ -96,12 +97,23 @@ class Receipt:
     The answer of a checkpoint or of children is False if an earlier attempt had already committed them.
     """
 
-    __slots__ = ("_callbacks", "answer", "error", "failures", "fence", "is_awaited", "is_done", "write")
+    __slots__ = (
+        "_callbacks",
+        "answer",
+        "error",
+        "failures",
+        "fence",
+        "is_awaited",
+        "is_blocked",
+        "is_done",
+        "write",
+    )
 
     def __init__(self, write: Write, *, is_awaited: bool = False) -> None:
         self.write = write
         self.fence = write.fence
         self.is_awaited = is_awaited  # whether the caller does nothing else until it has the answer
+        self.is_blocked = False  # whether a row that it needs has stayed locked
         self.is_done = False
         self.answer: Any = None
         self.error: BaseException | None = None
@@ -116,7 +128,7 @@ class Receipt:
             self._callbacks.append(done.release)
             # Check again after the append. The flag is set before the callbacks run, so no wake-up is lost.
             if not self.is_done:
-                done.acquire()
+                wait_for_write(lambda seconds: done.acquire(timeout=seconds), lambda: self.is_blocked)
         if self.error is not None:
             raise self.error
         return self.answer

@@ -21,7 +21,8 @@ from django_durable.core.cron import Times, between, build_times, latest
 from django_durable.core.options import Options
 from django_durable.core.validators import check_optional_duration
 from django_durable.database import statements
-from django_durable.database.errors import is_connection_lost, is_read_only
+from django_durable.database.errors import is_connection_lost, is_own_timeout, is_read_only
+from django_durable.database.locks import LONG_LOCK, report_lock, short_lock_waits
 from django_durable.database.retry import transaction
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
@@ -37,6 +38,7 @@ BATCH = 500  # schedules in one transaction
 MAX_CATCH_UP = 1000  # missed occurrences of one schedule that one transaction catches up on
 ON_TIME = timedelta(seconds=5)  # An occurrence that is later than this counts as missed.
 RETRY_DELAY = 60.0  # seconds until this worker retries a schedule that raised an error
+LOCKED_DELAY = 1.0  # the same for a schedule that needs a locked row, times the number that are put off
 NO_SCHEDULES: dict[str, list[str]] = {"declared": [], "opened": [], "put_off": []}
 
 logger = logging.getLogger("django_durable.schedules")
@@ -92,7 +94,7 @@ class Scheduler:
     def run_once(self) -> int:
         """Fire one batch of due schedules, and return how many there were.
 
-        An error in one schedule does not stop the others.
+        An error in one schedule, or a locked row that it needs, does not stop the others.
         """
         try:
             return self._fire_batch(self.batch)
@@ -110,17 +112,24 @@ class Scheduler:
             except Exception as error:
                 if is_connection_lost(error) or is_read_only(error) or not self._locked:
                     raise
-                name = self._locked[0].name
-                self._retry_at[name] = time.monotonic() + RETRY_DELAY
-                message = "Schedule %r could not start its run. Retrying in %.0f s."
-                extra = {"event": "schedule_failed", "schedule": name}
-                logger.exception(message, name, RETRY_DELAY, extra=extra)
+                self._put_off(self._locked[0], error)
             taken += 1
         return taken
 
+    def _put_off(self, row: DueSchedule, error: Exception) -> None:
+        if is_own_timeout(error):  # An open transaction has used the schedule's deduplication id.
+            self._retry_at[row.name] = time.monotonic() + LOCKED_DELAY * (1 + len(self._retry_at))
+            if (row.now - (row.next_at or row.starts_after)).total_seconds() > LONG_LOCK:
+                report_lock("Schedule", row.name, self.using)
+        else:
+            self._retry_at[row.name] = time.monotonic() + RETRY_DELAY
+            message = "Schedule %r could not start its run. Retrying in %.0f s."
+            extra = {"event": "schedule_failed", "schedule": row.name}
+            logger.error(message, row.name, RETRY_DELAY, exc_info=error, extra=extra)
+
     def _fire_batch(self, batch: int) -> int:
         self._locked = []
-        with transaction(self.using):
+        with transaction(self.using), short_lock_waits(self.using):
             rows = statements.fetch("lock_due_schedules", {**self.may_fire, "batch": batch}, self.using)
             self._locked = [DueSchedule(*map(_in_utc, row)) for row in rows]
             fired = [fire(row) for row in self._locked]
@@ -174,7 +183,7 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
         row = each.row
-        filled = row.input if _fills_keys(row.workflow) else None
+        filled = row.input if _fills_keys(row) else None
         for occurrence in each.due:
             run = _build_run(row, occurrence)
             expires_in = _extend_expiry(row, run)
@@ -206,8 +215,9 @@ def enqueue_extra_run(row: DueSchedule, using: str) -> str:
     return own_id
 
 
-def _fills_keys(workflow: str) -> bool:
-    return workflow in workflows and workflows.get(workflow).fills_keys
+def _fills_keys(row: DueSchedule) -> bool:
+    options = _merge_options(row.workflow, row.queue, row.options, row.serialization, None)
+    return row.workflow in workflows and bool(workflows.get(row.workflow).find_templates(options))
 
 
 def _build_run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:

@@ -15,7 +15,7 @@ from datetime import timedelta
 from typing import Any, TextIO
 
 from django.apps import apps as installed
-from django.db import connections, router
+from django.db import connections, router, transaction
 from django.db.migrations.executor import MigrationExecutor
 from django.db.models import QuerySet
 
@@ -57,7 +57,9 @@ def sync(using: str, *, only_missing: bool = False) -> int:
     for name, row in found.items():
         values = {field: value for field, value in wanted[name].items() if getattr(row, field) != value}
         if values:
-            changed += rows.filter(pk=name).update(**values)
+            with transaction.atomic(using):  # A row that is locked is left to the next sync.
+                unlocked = rows.filter(pk=name).select_for_update(skip_locked=True)
+                changed += rows.filter(pk__in=list(unlocked.values_list("pk", flat=True))).update(**values)
     return changed
 
 

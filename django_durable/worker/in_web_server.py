@@ -43,7 +43,9 @@ class BackgroundWorker:
 
     def start(self) -> None:
         """Start the worker, unless it is already running, and return immediately."""
-        from django_durable.worker.worker import Worker, check_gevent  # This imports the models.
+        # These import the models.
+        from django_durable.worker.startup import wait_for_triggers
+        from django_durable.worker.worker import Worker, check_gevent
 
         if self._thread is not None and self._thread.is_alive():
             return
@@ -53,6 +55,8 @@ class BackgroundWorker:
 
         def work() -> None:
             try:
+                wait_for_triggers(self.options.using, worker.requests)
+                connections.close_all()
                 worker.run()
             finally:
                 connections.close_all()

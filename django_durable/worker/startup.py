@@ -15,13 +15,15 @@ from typing import Any
 
 import psycopg
 from django.core.exceptions import ImproperlyConfigured
-from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connections
+from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, OperationalError, connections
 from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 
 from django_durable import compat
 from django_durable.database import statements
+from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.prepared import is_behind_pooler
+from django_durable.diagnostics.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.registry import isolated_steps, workflows
@@ -40,6 +42,7 @@ FEW_CONNECTIONS = (
     "This worker needs up to %d connections to database %r, but only %d are available (%d are missing), "
     "so runs will take turns. Raise %s, or lower --slots."
 )
+UNCOUNTED = "Could not check how many connections database %r has left: %s"
 TOO_FEW_CONNECTIONS = (
     "A worker needs at least {} connections to database {!r}, but only {} are available. Raise {}, "
     "or close other connections."
@@ -93,6 +96,22 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
         requests.wakeup.wait(CHECK_INTERVAL)
 
 
+def wait_for_triggers(using: str, requests: StopRequests) -> None:
+    """Wait until the triggers are in place, for a worker that can't refuse to start by exiting."""
+    is_logged = False
+    while not requests.wants_stop:
+        try:
+            return require_triggers(using)
+        except OperationalError:  # The database is down, and the worker will wait for it.
+            return None
+        except ImproperlyConfigured as error:
+            if not is_logged:
+                logger.error("%s The worker will start then.", error, extra={"event": "missing_triggers"})
+            is_logged = True
+        requests.wakeup.wait(CHECK_INTERVAL)
+    return None
+
+
 def find_unapplied_migrations(using: str) -> list[str]:
     """Return the names of unapplied migrations, or an empty list if waiting for them would not help."""
     try:
@@ -115,7 +134,11 @@ def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
 
 
 def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
-    """Adapt the options to the available connections. Raise ImproperlyConfigured if there aren't enough."""
+    """Adapt the options to the available connections.
+
+    Raise ImproperlyConfigured if there aren't enough, or if the triggers would not fire on them.
+    """
+    require_triggers(options.using)
     limits = _find_connection_limits(options.using)
     if not limits:
         return options
@@ -147,9 +170,15 @@ def _find_connection_limits(using: str) -> list[tuple[int, str]]:
     """
     limits = []
     if not is_behind_pooler(connections[using]):
-        ((left,),) = statements.fetch("select_connections_left", {}, using)
-        # This query's connection is closed before the worker starts.
-        limits.append((int(left) + 1, "the limit of the role, the database or the server"))
+        try:
+            ((left,),) = statements.fetch("select_connections_left", {}, using)
+        except DatabaseError as error:
+            if classify_error(error) is not ErrorKind.BAD_STATEMENT:  # such as a missing privilege
+                raise
+            logger.info(UNCOUNTED, using, first_line(error), extra={"event": "connections_unknown"})
+        else:
+            # This query's connection is closed before the worker starts.
+            limits.append((int(left) + 1, "the limit of the role, the database or the server"))
     if pool := connections[using].settings_dict["OPTIONS"].get("pool"):
         sizes = pool if isinstance(pool, dict) else {}
         limits.append(

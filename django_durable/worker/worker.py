@@ -23,6 +23,7 @@ from pathlib import Path
 from django.core.exceptions import ImproperlyConfigured
 from django.dispatch import Signal
 
+from django_durable import discovery
 from django_durable.conf import Settings, settings
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
@@ -49,6 +50,7 @@ from django_durable.worker.services.monitors import (
     CheckOwnership,
     LeaveFrozenServer,
     ReportBlockedLoop,
+    ReportBlockedSteps,
     ReportOldWorkers,
     ReportUnservedQueues,
     Watchdog,
@@ -65,7 +67,7 @@ PAUSES_PER_LEASE = 6
 MEGABYTE = 1024 * 1024
 RECYCLED = {"event": "recycled"}
 DRAINING = "Stopping: %d runs have %g s to finish. Send another signal (Ctrl-C) to release them now."
-STUCK = "Exiting, so that a new worker can replace this one and its stuck slots."
+STUCK = "Exiting, so that a new worker can replace this one and its stuck threads."
 STUCK_EXIT_CODE = 75  # EX_TEMPFAIL. Unlike 1, it tells a parent that starting another worker will help.
 RARE_POLLS = (
     "The poll interval of this worker (%g s) is not below DURABLE['LEASE'] (%g s), so recovered runs may "
@@ -108,7 +110,8 @@ class WorkerThreads:
             options.heartbeat_file,
             on_change=self._wake_poller,
             on_worker_count=self._set_worker_count,
-            is_stuck=lambda: self.ownership.stuck_since is not None,
+            is_stuck=lambda: self.ownership.stuck_since is not None or bool(self.watchdog.hung),
+            can_write=lambda: self.can_write,
             list_steps=self.slots.list_long_steps,
         )
         self.served_queues = ServedQueues(
@@ -146,7 +149,7 @@ class WorkerThreads:
             is_listening=self.served_queues.is_listening,
         )
         self.job_threads = {thread.name: thread for thread in self._build_threads()}
-        self.watchdog = Watchdog(
+        self.watchdog: Watchdog = Watchdog(
             self.job_threads,
             settings.lease,
             on_cut=self.failover.record_cut,
@@ -170,6 +173,11 @@ class WorkerThreads:
         self.writer.release(self.slots.close())
 
     @property
+    def can_write(self) -> bool:
+        """False while the writer's thread is stuck in the application's code."""
+        return "poller" not in self.watchdog.hung
+
+    @property
     def is_drained(self) -> bool:
         """Whether all runs have ended, and everything is written."""
         return self.slots.is_idle and not self.writer.backlog
@@ -184,7 +192,7 @@ class WorkerThreads:
             self.slots.disown()
         self.writer.give_up_at(deadline)
         ended = [
-            thread.stop(max(0.0, deadline - time.monotonic()))
+            thread.stop(0.0 if thread.name in self.watchdog.hung else max(0.0, deadline - time.monotonic()))
             for thread in reversed(self.job_threads.values())
         ]
         return self.slots.join(deadline if not left else time.monotonic()) and all(ended)
@@ -207,6 +215,7 @@ class WorkerThreads:
                 Prune(Pruner(using, self.settings.retention)),
                 ReportUnservedQueues(using, is_registered=lambda: self.heartbeat.executor is not None),
                 ReportOldWorkers(using),
+                ReportBlockedSteps(self.slots, using),
             ]
             yield thread("maintenance", *jobs, shares_connection=True)
         if self.options.listens:
@@ -312,12 +321,13 @@ class Worker:
     """A worker. When asked to stop, it drains and then releases the runs that are left.
 
     A second signal skips the drain. Python can't stop a thread, so a worker that `has_own_process` exits with
-    an error once all its slots have been stuck for the shutdown timeout.
+    an error once all its slots have been stuck for the shutdown timeout, or a job thread for a lease.
     """
 
     def __init__(
         self, options: WorkerOptions, requests: StopRequests, *, has_own_process: bool = False
     ) -> None:
+        discovery.import_all()
         self.has_own_process = has_own_process
         self.is_stuck = False
         self.options = options
@@ -346,10 +356,12 @@ class Worker:
     def should_exit(self) -> bool:
         """Return whether the worker is stuck, has reached its run or memory limit, or finished its burst."""
         options, slots, stuck_since = self.options, self.threads.slots, self.threads.ownership.stuck_since
-        if self.has_own_process and time.monotonic() - (stuck_since or math.inf) >= options.shutdown_timeout:
+        has_no_slots = time.monotonic() - (stuck_since or math.inf) >= options.shutdown_timeout
+        if self.has_own_process and (has_no_slots or self.threads.watchdog.hung):
             self.is_stuck = True
             logger.critical(STUCK, extra={"event": "stuck_exit"})
-            log_stacks()
+            if has_no_slots:  # Otherwise the watchdog has logged them.
+                log_stacks()
         elif slots.is_spent and slots.is_idle:
             logger.info("Exiting after %d runs, as set by --max-tasks", options.max_tasks, extra=RECYCLED)
         elif options.max_memory is not None and (used := get_resident_megabytes()) > options.max_memory:
@@ -395,7 +407,7 @@ class Worker:
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
         while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
-            if self.is_stuck and not self._count_unfinished():
+            if not self.threads.can_write or (self.is_stuck and not self._count_unfinished()):
                 break
             self.requests.wakeup.wait(QUICK_CHECK_INTERVAL)
             self._watch()

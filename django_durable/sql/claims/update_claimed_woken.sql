@@ -1,6 +1,6 @@
 -- Claim suspended runs that are due. They still count toward the shared limits, so only per-worker limits apply.
 -- With partition_worker_concurrency, the first due runs may all belong to partitions that are full in this worker. The
--- statement then reads up to 10,000 due runs, chooses those that fit, and locks only these.
+-- statement then reads up to 10,000 due runs, chooses those that fit, and locks the first of these.
 --   rides on   durable_wake; durable_owned if the queue has a per-worker limit
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows that are due and fit
 --   returns    claimed_run_columns of the claimed runs, or one row of nulls. It also sets slots_left for the next statement
@@ -48,12 +48,12 @@ WITH allowed AS MATERIALIZED (
         LEFT JOIN own ON own.partition = scanned.partition
     ) AS ranked, worker
     WHERE ranked.nth <= worker.of_partition
-    ORDER BY ranked.wake_at
-    LIMIT coalesce((SELECT worker.capacity FROM worker), 0)
 ), held AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
     WHERE w.id = ANY(ARRAY(SELECT fitting.id FROM fitting))
+    ORDER BY w.wake_at
+    LIMIT coalesce((SELECT worker.capacity FROM worker), 0)
     FOR NO KEY UPDATE SKIP LOCKED
 ), taken AS (
     UPDATE durable_workflow_status AS w

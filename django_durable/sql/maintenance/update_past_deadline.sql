@@ -1,18 +1,18 @@
 -- Cancel runs whose deadline passed.
---   rides on   durable_deadline
---   locks      FOR NO KEY UPDATE SKIP LOCKED, the oldest first
+--   rides on   durable_deadline, durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   locks      FOR NO KEY UPDATE SKIP LOCKED, the oldest first, and the runs that wait for them
 --   returns    the ids and names of the cancelled runs
 WITH late AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
     WHERE w.deadline IS NOT NULL AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
         AND w.deadline <= statement_timestamp() AND w.id <> ALL(%(refused)s::text[])
+        AND {{can_wake_waiters}}
     ORDER BY w.deadline
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
 )
 UPDATE durable_workflow_status AS w
 SET {{cancelled_columns}}, {{dequeued_columns}}
-FROM late
-WHERE w.id = late.id AND w.status IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
+WHERE w.id = ANY(ARRAY(SELECT late.id FROM late)) AND w.status || '' IN ('DELAYED', 'ENQUEUED', 'PENDING', 'WAITING')
 RETURNING w.id, w.name

@@ -3,7 +3,7 @@
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    id, queue, status
 WITH due AS MATERIALIZED (
-    SELECT w.id, w.seq
+    SELECT found.id, found.seq
     FROM durable_queue AS q
     CROSS JOIN LATERAL (
         SELECT s.id, s.seq
@@ -12,10 +12,8 @@ WITH due AS MATERIALIZED (
             AND s.claim_seq IS NULL AND s.id <> ALL(%(refused)s::text[])
         ORDER BY s.wake_at
         LIMIT %(batch)s
+        FOR NO KEY UPDATE SKIP LOCKED
     ) AS found
-    JOIN durable_workflow_status AS w ON w.id = found.id
-    WHERE w.status = 'WAITING' AND w.wake_at <= statement_timestamp()
-    FOR NO KEY UPDATE OF w SKIP LOCKED
 ), place AS MATERIALIZED (
     SELECT due.id, coalesce(due.seq, nextval('durable_line_seq')) AS seq FROM due
 )

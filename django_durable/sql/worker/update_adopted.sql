@@ -8,14 +8,13 @@ WITH stray AS MATERIALIZED (
     FROM durable_workflow_status AS w
     WHERE w.executor_id = %(executor)s
         AND (w.id, coalesce(w.claim_token, w.cancelled_claim)) NOT IN (
-            SELECT * FROM unnest(%(ids)s::text[], %(tokens)s::uuid[])
+            SELECT unnest(ARRAY[known.id, {{stand_in_id known}}]), known.token
+            FROM unnest(%(ids)s::text[], %(tokens)s::uuid[]) AS known (id, token)
         )
     FOR NO KEY UPDATE SKIP LOCKED
-), freed AS (
-    UPDATE durable_workflow_status AS w
-    SET {{freed_columns}}
-    WHERE w.id = ANY(ARRAY(SELECT stray.id FROM stray WHERE stray.status <> 'PENDING'))
-)
+), stopped AS (
+    SELECT stray.id FROM stray WHERE stray.status <> 'PENDING'
+), {{free_places}}
 UPDATE durable_workflow_status AS w
 SET claim_token = gen_random_uuid()
 WHERE w.id = ANY(ARRAY(SELECT stray.id FROM stray WHERE stray.status = 'PENDING'))

@@ -54,6 +54,7 @@ class Heartbeat(Job):
         on_change: Callable[[], None] = lambda: None,
         on_worker_count: Callable[[int], None] = lambda workers: None,
         is_stuck: Callable[[], bool] = lambda: False,
+        can_write: Callable[[], bool] = lambda: True,
         list_steps: Callable[[], Mapping[str, object]] = dict,
     ) -> None:
         self.registration = registration
@@ -61,6 +62,7 @@ class Heartbeat(Job):
         self.on_change = on_change
         self.on_worker_count = on_worker_count
         self.is_stuck = is_stuck
+        self.can_write = can_write
         self.list_steps = list_steps
         self.trusted_until = 0.0
         self._executor: UUID | None = None
@@ -75,6 +77,8 @@ class Heartbeat(Job):
         return self._executor if time.monotonic() < self.trusted_until else None
 
     def tick(self) -> float:
+        if not self.can_write():  # Let the lease expire, so that other workers take over the runs.
+            return self.registration.lease / HEARTBEATS_PER_LEASE
         began, former, trusted_until = time.monotonic(), self._executor, self.trusted_until
         is_worker = self.registration.is_worker
         if is_worker and former is not None and began >= trusted_until and not self._is_lapse_logged:

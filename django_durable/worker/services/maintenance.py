@@ -10,6 +10,7 @@ from typing import NamedTuple
 
 from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database import statements
+from django_durable.database.locks import LONG_LOCK, report_lock
 from django_durable.instrumentation import Span, report
 from django_durable.maintenance.recovery import Recovery
 from django_durable.maintenance.retention import Pruner
@@ -118,6 +119,8 @@ class MaintenanceTimer(Job):
             self._due_backoff.misses = 0
         else:
             self.last_idle_poll = number
+            if min(overdue) < -LONG_LOCK:
+                report_lock("An overdue run or schedule", None, self.using)
         return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
 
     def _until_due(self, seconds: float) -> float:

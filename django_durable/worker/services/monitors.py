@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import linecache
 import logging
+import math
 import os
 import random
 import sysconfig
@@ -28,12 +29,14 @@ from psycopg import Connection
 from django_durable import compat
 from django_durable.core import formats
 from django_durable.database import statements
+from django_durable.database.locks import report_lock
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import Job, JobThread, cut
+from django_durable.worker.signals import log_stacks
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
@@ -64,10 +67,15 @@ REPLAYING = (
     "Use continue_as_new() to keep its history short."
 )
 
+BLOCKED_STEPS_INTERVAL = 5.0  # seconds
 OLD_WORKERS_INTERVAL = 30.0  # seconds
 
 MIN_STUCK_AFTER = 5.0  # seconds; a tick is stuck once it takes longer than both this and a lease
 STUCK = "The %s thread has waited %.0f s for the database; closing its connection"
+HUNG = (
+    "The %s thread has been stuck in application code for %.0f s, such as a signal receiver or its "
+    "on_commit() callback. This worker no longer touches its heartbeat file."
+)
 MOVED = "Database %r now leads to another server. Closing %d connections to the one that stopped answering."
 
 logger = logging.getLogger("django_durable.worker")
@@ -110,7 +118,8 @@ class CheckOwnership(Job):
             logger.warning(SLOT_STUCK, run.name, run.id, seconds, len(stuck), slots, extra=extra)
         self.stuck = stuck
         # A worker that has reached --max-tasks uses no other slots, and would wait for these forever.
-        if not stuck or len(stuck) < (len(self._slots.active) if self._slots.is_spent else slots):
+        needed = len(self._slots.active) if self._slots.is_spent else slots
+        if not stuck or len(stuck) < needed:
             self.stuck_since = None
         elif self.stuck_since is None:
             self.stuck_since = now
@@ -142,6 +151,21 @@ class ReportUnservedQueues(Job):
     def _filter_by_work(self, queues: list[str]) -> set[str]:
         params = {"queues": queues, "version": None, "newest": True, "skipped": None}
         return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}
+
+
+class ReportBlockedSteps(Job):
+    """Names a transaction that long steps may be waiting for in a query, which keeps their slots."""
+
+    name = "blocked steps"
+
+    def __init__(self, slots: Slots, using: str) -> None:
+        self.using = using
+        self._slots = slots
+
+    def tick(self) -> float:
+        if self._slots.list_long_steps():
+            report_lock("A database session", None, self.using, is_certain=False)
+        return BLOCKED_STEPS_INTERVAL
 
 
 class ReportBlockedLoop(Job):
@@ -207,7 +231,11 @@ class ReportOldWorkers(Job):
 
 
 class Watchdog:
-    """Cuts the connections of job threads that are stuck. The worker's main loop calls `check`."""
+    """Finds job threads that are stuck. The worker's main loop calls `check`.
+
+    If a thread waits for the database, its connection is cut. Nothing can interrupt one that is `hung` in the
+    application's code.
+    """
 
     def __init__(
         self,
@@ -221,7 +249,9 @@ class Watchdog:
         self.stuck_after = max(lease, MIN_STUCK_AFTER)
         self.on_cut = on_cut
         self.on_heartbeat_waiting = on_heartbeat_waiting
+        self.hung: frozenset[str] = frozenset()
         self._checked_at = self._responsive_since = time.monotonic()
+        self._queried_at: dict[str, float] = {}  # when each thread was last seen waiting for the database
 
     def check(self) -> None:
         now = time.monotonic()
@@ -230,16 +260,29 @@ class Watchdog:
         if now - self._checked_at > self.stuck_after / 2:
             self._responsive_since = now
         self._checked_at = now
+        hung = set()
         for thread in self.threads.values():
-            if not thread.is_waiting_for_database:
-                continue
             waited = min(thread.stuck_for, now - self._responsive_since)
+            if not thread.is_waiting_for_database:
+                waited = min(waited, now - self._queried_at.get(thread.name, -math.inf))
+                # The listener spends its ticks waiting for notifications.
+                if waited > self.stuck_after and thread.name != "listener":
+                    hung.add(thread.name)
+                    self._report_hung(thread, waited)
+                continue
+            self._queried_at[thread.name] = now
             if thread.name == "heartbeat" and waited > 1:
                 self.on_heartbeat_waiting()
             if waited > self.stuck_after:
                 logger.error(STUCK, thread.name, waited, extra={"event": "stuck"})
                 thread.cut_connection()
                 self.on_cut()
+        self.hung = frozenset(hung)
+
+    def _report_hung(self, thread: JobThread, seconds: float) -> None:
+        if thread.name not in self.hung:
+            logger.error(HUNG, thread.name, seconds, extra={"event": "thread_hung"})
+            log_stacks()
 
 
 class LeaveFrozenServer(Job):

@@ -20,6 +20,7 @@ from django.db import Error, InterfaceError, OperationalError
 
 from django_durable.core.run import Completed, Deferred, Failed, Fence, NoLongerOwned, Outcome, Released
 from django_durable.database.errors import ErrorKind, classify_error, discard_connection
+from django_durable.database.locks import LONG_LOCK, PATIENCE, report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict
 from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
@@ -42,6 +43,7 @@ logger = logging.getLogger("django_durable.worker")
 class Postponed:
     """The writes of one execution that wait for a retry, in order."""
 
+    since: float
     attempts: int = 0
     due: float = 0.0
     receipts: list[Receipt] = field(default_factory=list)  # empty while they are being retried
@@ -149,6 +151,7 @@ class ResultWriter(Writer, Job):
     def _abandon(self) -> None:
         left = [receipt for postponed in self._postponed.values() for receipt in postponed.receipts]
         self._postponed.clear()
+        self.blocked.clear()
         extra = {"event": "left_locked", "writes": len(left)}
         logger.warning("Giving up on %d writes whose rows are locked", len(left), extra=extra)
         for receipt in left:
@@ -180,6 +183,10 @@ class ResultWriter(Writer, Job):
                 raise
             finally:
                 self._batch = []
+        # The oldest comes first.
+        fence = next((each for each in self._postponed if each in self.blocked), None)
+        if fence is not None and now - self._postponed[fence].since > LONG_LOCK:
+            report_lock("Run", fence.workflow_id, self.using)
 
     def _take(self, most: int) -> int:
         """Move the next writes to the batch, and return their number. One is taken, however large it is."""
@@ -217,6 +224,7 @@ class ResultWriter(Writer, Job):
         for receipt in receipts if self._postponed else ():
             if receipt.fence in self._postponed and not self._postponed[receipt.fence].receipts:
                 del self._postponed[receipt.fence]
+                self.blocked.discard(receipt.fence)
 
     def _send_singly(self, receipts: Sequence[Receipt]) -> None:
         for receipt in receipts:
@@ -227,7 +235,7 @@ class ResultWriter(Writer, Job):
         """Return whether a write may be sent, given what has become of its execution's earlier ones."""
         postponed = self._postponed.get(receipt.fence)
         if postponed is not None and postponed.receipts:
-            postponed.receipts.append(receipt)
+            self._postpone(receipt)
             return False
         error = self._failed.get(receipt.fence)
         if error is None:
@@ -241,11 +249,17 @@ class ResultWriter(Writer, Job):
         return True
 
     def _postpone(self, receipt: Receipt) -> None:
-        postponed = self._postponed.setdefault(receipt.fence, Postponed())
+        now = time.monotonic()
+        postponed = self._postponed.setdefault(receipt.fence, Postponed(now))
         if not postponed.receipts:
             postponed.attempts += 1
-            postponed.due = time.monotonic() + LOCK_BACKOFF.delay(postponed.attempts)
+            # The more executions are blocked, the rarer their retries, or the writer would do little else.
+            longest = max(LOCK_BACKOFF.longest, LOCK_BACKOFF.first * len(self.blocked))
+            postponed.due = now + LOCK_BACKOFF._replace(longest=longest).delay(postponed.attempts)
         postponed.receipts.append(receipt)
+        if now - postponed.since > PATIENCE and not receipt.failures:
+            receipt.is_blocked = True
+            self.blocked.add(receipt.fence)
 
     def _count_failure(self, receipt: Receipt, error: Exception) -> bool:
         """Handle the error of a single write. Return whether to send it again at once."""

@@ -1,0 +1,162 @@
+"""Keeps a worker going while the application's transactions hold locks.
+
+No thread of a worker waits long for a locked row. A statement either skips the row, or gives up after
+PATIENCE (`short_lock_waits`), and only the run or schedule that needs the row is tried again later. A run
+*steps aside* meanwhile: its thread closes its connections, and another thread takes over its slot.
+`report_lock` names the transaction in the log.
+
+A run keeps its slot if it can't close its connections, for example inside an atomic step.
+"""
+
+from __future__ import annotations
+
+import logging
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext
+from itertools import count
+from typing import NamedTuple, Protocol, TypeVar
+
+from django.db import Error, connections
+
+from django_durable.core.retry import Backoff
+from django_durable.database import statements
+from django_durable.database.errors import ErrorKind, classify_error, is_own_timeout
+
+R = TypeVar("R")
+
+PATIENCE = 0.1  # seconds. Workers hold their locks for less, so a longer wait is for the application.
+LONG_LOCK = 2.0  # seconds after which a lock is logged
+MOST_BLOCKED = 1000  # How many runs of a worker may wait without a slot. Each may need a thread.
+BACKOFF = Backoff(PATIENCE, 2.0, jitter=0.5)
+TABLES = ("durable_workflow_status", "durable_schedule", "durable_limit", "durable_limit_hold")
+WAITING = "%s is waiting for a row that is locked by an open transaction%s. It will continue when that ends."
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class Pool(Protocol):
+    """The threads that share a number of slots."""
+
+    size: int
+    aside: int
+
+    def step_aside(self) -> AbstractContextManager[None]: ...
+
+
+class Holder(NamedTuple):
+    """An open transaction that has locked rows. The state and age of other roles' sessions are hidden."""
+
+    transaction: str
+    pid: int
+    application: str
+    state: str | None
+    seconds: float | None
+    blocks_a_session: bool
+
+    def __str__(self) -> str:
+        details = "" if self.seconds is None else f", {self.state}, open for {self.seconds:.0f} s"
+        return f"server process {self.pid}, application {self.application!r}{details}"
+
+
+_local = threading.local()
+_reports: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time of the last check, and the holder
+
+
+def join_pool(pool: Pool) -> None:
+    """Let this thread step aside in `pool` when it waits for a lock."""
+    _local.pool = pool
+
+
+def _get_pool() -> Pool | None:
+    return getattr(_local, "pool", None)
+
+
+@contextmanager
+def short_lock_waits(using: str | None) -> Iterator[None]:
+    """In transactions on this database, make the package's statements time out after PATIENCE.
+
+    The project's own queries are not affected. None restores the usual timeouts.
+    """
+    token = statements.impatient_on.set(using)
+    try:
+        yield
+    finally:
+        statements.impatient_on.reset(token)
+
+
+def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
+    """Call `wait(seconds)` until it returns true. Step aside once the write turns out to be blocked."""
+    while not wait(PATIENCE):
+        if is_blocked() and (pool := _get_pool()) is not None:
+            with pool.step_aside():
+                while not wait(LONG_LOCK):
+                    pass
+            return
+
+
+def retry_while_locked(
+    attempt: Callable[[], R], using: str, run_id: str | None, check: Callable[[], None] = lambda: None
+) -> R:
+    """Call `attempt`, which must be a whole transaction, until it gets its locks. Step aside in between.
+
+    `check` is called before each repetition, and may raise an exception to end the wait.
+    """
+    if connections[using].in_atomic_block:
+        return attempt()
+    pool, began = _get_pool(), time.monotonic()
+    for failures in count(1):
+        try:
+            with short_lock_waits(None if pool is None else using):
+                return attempt()
+        except Error as error:
+            if not is_own_timeout(error):
+                raise
+        if time.monotonic() - began > LONG_LOCK:
+            report_lock("Run", run_id, using)
+        # Each attempt takes a slot for PATIENCE. However many runs wait, leave half the time to others.
+        share = 0.0 if pool is None else 2 * PATIENCE * pool.aside / pool.size
+        with nullcontext() if pool is None else pool.step_aside():
+            time.sleep(BACKOFF.delay(failures) + share)
+        check()
+    raise AssertionError("unreachable")
+
+
+def find_holders(using: str, tables: tuple[str, ...] = TABLES) -> list[Holder] | None:
+    """Return the long transactions that have locked rows of these tables, or None if the role may not ask.
+
+    PostgreSQL doesn't tell which rows they have locked, so the likeliest come first.
+    """
+    try:
+        rows = statements.fetch("select_long_locks", {"tables": list(tables), "seconds": LONG_LOCK}, using)
+    except Error as error:
+        if classify_error(error) is not ErrorKind.BAD_STATEMENT:  # such as a missing privilege
+            raise
+        return None
+    return [Holder(*row) for row in rows]
+
+
+def describe_holders(holders: list[Holder] | None) -> str:
+    return f" ({'; or '.join(map(str, holders))})" if holders else ""
+
+
+def report_lock(kind: str, name: str | None, using: str, *, is_certain: bool = True) -> None:
+    """Log that work has been waiting for LONG_LOCK, once for each kind of work and blocking transaction.
+
+    Unless the caller `is_certain` that it waits, log only if PostgreSQL sees a session waiting.
+    """
+    now, (checked_at, logged) = time.monotonic(), _reports.get((using, kind), (-LONG_LOCK, None))
+    if now - checked_at < LONG_LOCK:
+        return
+    _reports[using, kind] = now, logged
+    holders = find_holders(using)
+    if not is_certain:
+        holders = [holder for holder in holders or () if holder.blocks_a_session]
+    # If the role may not see transactions, remind once a minute.
+    culprit = f"minute {now // 60}" if holders is None else holders[0].transaction if holders else None
+    if culprit not in (None, logged):
+        _reports[using, kind] = now, culprit
+        subject = kind if name is None else f"{kind} {name!r}"
+        extra = {"event": "row_locked", "database": using, "pids": [holder.pid for holder in holders or ()]}
+        logger.warning(WAITING, subject, describe_holders(holders), extra=extra)
