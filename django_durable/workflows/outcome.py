@@ -115,11 +115,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
         error = ArgumentMismatch(str(error))
     fault = blame(error, run, context.using, context.stopping)
     if fault is Fault.DEPLOY:
-        # Another program may have enqueued the run with JSON that no code can read.
-        is_new_json = is_in_arguments and not run.has_history and run.serialization == serializer.NATIVE
-        if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json):
-            raise error
-        return Failed(_encode(error, context.get_failure_origin(error)), error)
+        return _handle_deploy_error(context, error, is_in_arguments=is_in_arguments)
     if fault is Fault.INFRASTRUCTURE:
         if context.stopping is not None and context.stopping.is_set():
             return Deferred(0, forgiven=1, keeps_position=True, was_interrupted=True)
@@ -134,6 +130,18 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
         raise mismatch from error
     return outcome
+
+
+def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
+    """Raise the error to leave the run to other code, or fail the run if that may never help."""
+    run, origin = context.run, context.get_failure_origin(error)
+    # Another program may have enqueued the run with JSON that no code can read.
+    is_new_json = is_in_arguments and not run.has_history and run.serialization == serializer.NATIVE
+    # An error from the history, such as that of a child, is raised by every replay until a retry drops it.
+    is_recorded = origin is not None and error is not context.broken_by
+    if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json or is_recorded):
+        raise error
+    return Failed(_encode(error, origin), error)
 
 
 def _find_mismatch(body: Body, error: BaseException) -> Exception | None:

@@ -260,6 +260,13 @@ class TestDeploy:
         with pytest.raises(UnexpectedStep):
             run.result()
 
+    def test_a_run_without_undos_fails_with_a_run_whose_arguments_cannot_be_read(self):
+        other = workflow(name="faults.other")(lambda value: value).enqueue(1)
+        WorkflowStatus.objects.update(input='{"args": [{"$": "unknown", "v": 1}]}')
+        run = workflow(name="faults.waits")(lambda: other.result()).enqueue()
+        drain()
+        assert (other.status, run.status) == (Status.ERROR, Status.ERROR)
+
     def test_a_deferred_run_is_undone_when_it_is_cancelled(self, shop):
         @workflow
         def sell():

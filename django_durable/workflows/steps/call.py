@@ -237,16 +237,15 @@ class RecordedStepCall(StepCall):
         `on_commit()` callback raises an exception.
         """
         context, step = self.context, self.build_context()
-        reached_commit = False
+        value, output = None, None  # The output is set once only the commit remains.
         try:
             with context.writer.joining() as write, step_transaction(step, context.using):
                 with running_step(step):
                     value = self.function()
                 context.check_result_wanted(self.number)
                 output = self.write_result(write, value)
-                reached_commit = True
         except BaseException as error:
-            if not reached_commit or (isinstance(error, ControlFlow) and not isinstance(error, Snooze)):
+            if output is None or (isinstance(error, ControlFlow) and not isinstance(error, Snooze)):
                 raise
             remember_outage(error, context.using)  # The lookup may replace the connection.
             if not self.has_committed(output):
