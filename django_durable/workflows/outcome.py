@@ -27,6 +27,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.core.validators import check_duration
+from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.exceptions import (
@@ -189,7 +190,8 @@ def _handle_error(
     if isinstance(error, Snooze) and context.calls and context.numbering.last in context.history:
         warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
-        retry_on_outage(partial(_drop_steps, context, origin, outcome.seconds), context.using)
+        drop = partial(_drop_steps, context, origin, outcome.seconds)
+        retry_on_outage(partial(retry_while_locked, drop, context.using, context.run.id), context.using)
     return outcome
 
 

@@ -11,7 +11,7 @@ import logging
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from contextlib import suppress
 from functools import partial
 from typing import Any
@@ -31,6 +31,7 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.database import routing
+from django_durable.database.locks import wait_for_write
 from django_durable.database.retry import retry_on_outage, watch_connection
 from django_durable.exceptions import Refused, Superseded, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
@@ -169,6 +170,9 @@ class Runner:
         except BaseException as error:
             outcome = self._defer_or_raise(execution, error)
         if written := self._end(execution, outcome):
+            wait_for_write(
+                lambda seconds: wait([written], seconds).done, lambda: execution.fence in self.writer.blocked
+            )
             self._send_task_finished(execution, written.result())
         return outcome
 

@@ -1,13 +1,14 @@
 -- Requeue the runs of a lost executor at their old positions, and park those that have crashed too often.
 -- Both get an entry in their activity. Runs that were cancelled while it executed them stop counting toward
 -- limits.
---   rides on   durable_owned, durable_executor_pkey
+--   rides on   durable_owned, durable_executor_pkey, durable_waiters, durable_waiters_for_several
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
 --   returns    id, status of each requeued or parked run
 WITH owned AS MATERIALIZED (
     SELECT w.id, w.seq, w.claim_token, w.claims > %(max_claims)s AS worn_out
     FROM durable_workflow_status AS w
     WHERE w.executor_id = %(executor)s AND w.id <> ALL(%(refused)s::text[])
+        AND (w.claims <= %(max_claims)s OR {{can_wake_waiters}})
     ORDER BY w.id
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
