@@ -68,14 +68,26 @@ def _read_type_checker(name: str) -> Any:
     return checker
 
 
+class ResponseBody(BytesIO):
+    """The body of a urllib HTTPError, which stays readable after the error has been closed.
+
+    From Python 3.14, an HTTPError that isn't closed emits a ResourceWarning, even if its body is in memory.
+    """
+
+    def close(self) -> None:
+        pass
+
+
 def _write_response(error: Any) -> tuple[Any, ...]:
     """Store a urllib HTTPError. It is an open response, so read the start of its body and put that back."""
     try:
-        body = error.file.read(TEXT)
+        with error:
+            body = error.file.read(TEXT)
     except Exception:
         body = b""
     parts = (error.filename, error.code, error.msg)
-    error.__init__(*parts, error.hdrs, BytesIO(body))
+    error.__init__(*parts, error.hdrs, ResponseBody(body))
+    error.close()
     return (*parts, dict(error.hdrs or {}), body)
 
 
@@ -84,7 +96,9 @@ def _read_response(parts: tuple[Any, ...]) -> HTTPError:
     headers = HTTPMessage()
     for name, value in _check_type(dict, given).items():
         headers[name] = value
-    return HTTPError(url, code, message, headers, BytesIO(body))
+    error = HTTPError(url, code, message, headers, ResponseBody(body))
+    error.close()
+    return error
 
 
 def _make_botocore_classes() -> None:
