@@ -125,7 +125,8 @@ CLAIM = {
         {**MINE, "rank": 0, "line": "cursor", "most": 40, "slots": 20}, 700, sorts=True
     ),
     "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
-    "lock_unstarted_run": Wanted({"id": IDS[0]}, 50),
+    "lock_unstarted_run": Wanted({"id": IDS[0], "even_if_overdue": True}, 50),
+    "lock_run_if_free": Wanted({"id": IDS[0]}, 50),
     "update_claimed_woken": Wanted({"slots": 20, **MINE}, sorts=True),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
@@ -263,7 +264,7 @@ WAITS = {
     "lock_waits": Wanted(SUSPENDED, 900),
     "update_suspended": Wanted(SUSPENDED, 900),
     "update_woken_by_batch": Wanted({"writers": IDS[:2], **TOPICS}, 400),
-    "select_results": Wanted({"ids": IDS}, 200, sorts=True),
+    "select_results": Wanted({"ids": IDS, "most": 1000}, 200, sorts=True),
     "select_event": Wanted({"workflow": IDS[0], "key": "key"}, 20),
     "update_woken": Wanted({"ended": IDS, **TOPICS}, 400, sorts=True),
     "update_woken_now_due": Wanted({"batch": 100, "refused": []}, 500, sorts=True),
