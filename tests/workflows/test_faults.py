@@ -17,7 +17,7 @@ from django_durable import Status, arecv, in_batches, recv, send, step, workflow
 from django_durable.core.retry import Backoff
 from django_durable.database import retry
 from django_durable.exceptions import UnexpectedStep
-from django_durable.models import Message, StepOutput, WorkflowStatus
+from django_durable.models import Limit, Message, StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import json_serializer
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -98,6 +98,20 @@ class TestInfrastructure:
         settle()
         assert run.status == Status.ERROR
         assert retry.MAX_LOSSES < len(calls) <= 2 * retry.MAX_LOSSES
+
+    def test_those_tries_are_counted_across_suspensions(self):
+        calls = []
+
+        @step(limit_key="reports")
+        def report():
+            calls.append(1)
+            Limit.objects.hold("reports", 600)
+            execute(OUT_OF_MEMORY)
+
+        run = workflow(name="faults.limited")(lambda: report()).enqueue()
+        settle()
+        settle()
+        assert (run.status, len(calls)) == (Status.ERROR, retry.MAX_LOSSES)
 
     def test_a_step_is_not_repeated_while_the_worker_cannot_write_either(self):
         calls = []

@@ -12,7 +12,7 @@ import json
 import logging
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from functools import partial
+from functools import cached_property, partial
 from typing import Any
 
 from django.db.transaction import atomic
@@ -118,7 +118,6 @@ class RecordedStepCall(StepCall):
     """A step that a workflow body calls. Its failed attempts are recorded under its negated number."""
 
     receipt: Receipt | None = None  # An async body waits for the checkpoint with this.
-    _retries: UserCodeRetryState | None = None
     _recorded_errors: tuple[str, ...] = ()
     _snoozed = 0.0  # the total of the delays that the step has asked for in this execution
     has_recorded_attempts = False  # whether this execution has written the record of failed attempts
@@ -203,6 +202,11 @@ class RecordedStepCall(StepCall):
         yield from wait_in_body(self.context, StartRequest(key, cost, name, call, run.id))
         self._store_undo()
 
+    @cached_property
+    def _retries(self) -> UserCodeRetryState:
+        subject = f"{self.step.title} of workflow {self.context.run.id}"
+        return UserCodeRetryState(self.context.using, subject, is_atomic=self.step.atomic)
+
     def recover(self, error: BaseException) -> Operation:
         """Wait out a snooze, an outage or a conflict of an atomic step. None of them counts as an attempt."""
         context = self.context
@@ -215,13 +219,13 @@ class RecordedStepCall(StepCall):
             ending = error if fault is Fault.DEPLOY else WorkerStopping()
             record_loss(ending, context)
             raise ending
-        retries = self._retries = self._retries or UserCodeRetryState(
-            context.using, f"{self.step.title} of workflow {context.run.id}", is_atomic=self.step.atomic
-        )
+        retries = self._retries
         if fault is Fault.INFRASTRUCTURE:
             if delay := retries.after_outage(error):
                 yield Pause(delay)
                 check_writable(context, error)
+                if self.step.limit_key is not None:  # The wait for the next start may suspend the run.
+                    self._record_attempts(until=0.0)
             check_run(context)
             return delay is not None
         if (delay := retries.after_conflict(error)) is None:
@@ -283,15 +287,26 @@ class RecordedStepCall(StepCall):
         except InvalidOption as invalid:
             raise Fail(invalid) from invalid
         self._snoozed += seconds
+        self._retries.outages = 0
         return self._wait(seconds, is_short=seconds > 0 and self._snoozed <= settings().suspend_after)
 
     def _wait(self, seconds: float, *, is_short: bool) -> Operation:
         """Record the attempts so far, and wait for the next one. Only a short wait keeps the slot."""
         context = self.context
         until = 0.0 if is_short else database_time(context) + seconds
+        self._record_attempts(until)
+        if is_short:
+            yield Pause(seconds)
+            check_run(context)
+        else:
+            yield Wait(from_microseconds(int(until * 1_000_000)), purpose=self._purpose)
+            yield from sleep_until(context, until, self._purpose)
+
+    def _record_attempts(self, until: float) -> None:
         state = {
             "until": until,
             "failures": self.failures,
+            "outages": self._retries.outages,
             "step": self.step.name,
             "max_attempts": self.step.retries.max_attempts,
             "errors": self._recorded_errors,
@@ -303,18 +318,13 @@ class RecordedStepCall(StepCall):
             "attempts": self.failures,
             "output": json.dumps(state),
         }
-        context.commit(Change(context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT))
+        self.context.commit(Change(self.context.fence, "insert_failed_attempts", params, Evidence.CHECKPOINT))
         self.has_recorded_attempts = True
-        if is_short:
-            yield Pause(seconds)
-            check_run(context)
-        else:
-            yield Wait(from_microseconds(int(until * 1_000_000)), purpose=self._purpose)
-            yield from sleep_until(context, until, self._purpose)
 
     def _resume(self, state: dict[str, Any]) -> Operation:
-        """Restore what `_wait` recorded, and wait for the rest of the delay."""
+        """Restore the recorded attempts, and wait for the rest of the delay."""
         self.failures = state.get("failures", len(state["errors"]))  # Older releases kept all errors instead.
+        self._retries.outages = state.get("outages", 0)
         self._recorded_errors = tuple(state["errors"][-KEPT_ERRORS:])
         self.errors = [restore(record) for record in self._recorded_errors]
         yield from sleep_until(self.context, state["until"], self._purpose)
