@@ -43,6 +43,13 @@ class SoakServer(devdb.Server):
     def allow_connections(self, allow: bool) -> None:
         self._execute(f"ALTER DATABASE {DBNAME} ALLOW_CONNECTIONS {allow}")
 
+    def dump_and_restore(self) -> None:
+        """Replace the database with a restored dump of itself."""
+        dump = self.data / "dump"
+        self._run("pg_dump", *self._client(), "--format=custom", "--file", dump, DBNAME)
+        self._execute(f"DROP DATABASE {DBNAME} WITH (FORCE)")
+        self._run("pg_restore", *self._client(), "--create", "--exit-on-error", "--dbname=postgres", dump)
+
     def save(self, folder: Path) -> None:
         """Keep the log and the tables, to find the cause of a fault."""
         shutil.copy(self.data / "server.log", folder)

@@ -1,0 +1,72 @@
+"""`python -m tests.combinations EVENT` plays an event, and prints the problems of each feature as JSON.
+
+The workers' log goes to standard error. Without an event, this lists the cells of the table.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import signal
+import sys
+import tempfile
+from pathlib import Path
+
+import django
+
+from tests.stress.soak.server import SoakServer
+
+
+def play(name, server):
+    from django.core.management import call_command
+    from django.db import connection
+
+    from tests.combinations import ledger
+    from tests.combinations.checks import check_cell
+    from tests.combinations.events import EVENTS
+    from tests.combinations.features import FEATURES
+    from tests.combinations.world import World, manage
+
+    event, world = EVENTS[name], World(server)
+    call_command("migrate", verbosity=0)
+    with connection.cursor() as cursor:
+        cursor.execute(ledger.CREATE_TABLE)
+    try:
+        world.start_worker()
+        event.happen(world, world.start_features(event.options))
+        world.settle()
+        health = manage("durable_health", "--deep")
+        return {feature.name: check_cell(world, feature, event, health) for feature in FEATURES}
+    finally:
+        world.stop_workers(signal.SIGKILL, with_children=True)
+
+
+def list_cells():
+    from tests.combinations.events import EVENTS
+    from tests.combinations.features import FEATURES
+
+    return [
+        (name, each.name, event.skips.get(each.name)) for name, event in EVENTS.items() for each in FEATURES
+    ]
+
+
+def main(name=None):
+    server = name and SoakServer()
+    with tempfile.TemporaryDirectory() as folder:
+        os.environ.pop("SERVER_MADE_FOR", None)
+        os.environ |= {
+            "APP_VERSION": "1" if name == "two versions" else "",
+            "DATABASE_URL": server.address if server else "postgresql:///unused",
+            "DJANGO_SETTINGS_MODULE": "tests.combinations.settings",
+            "SCENARIO_FOLDER": folder,
+        }
+        django.setup()
+        try:
+            print(json.dumps(play(name, server) if server else list_cells(), indent=2))
+        finally:
+            if (log := Path(folder) / "log").exists():
+                print(log.read_text(), file=sys.stderr)
+
+
+if __name__ == "__main__":
+    main(*sys.argv[1:])

@@ -1,0 +1,227 @@
+"""The columns of the table. Each event happens while the runs of all features are at work.
+
+To add one, write a function with @event. It gets the world and the ids of those runs.
+"""
+
+from __future__ import annotations
+
+import re
+import signal
+import threading
+from collections.abc import Callable
+from contextlib import suppress
+from dataclasses import dataclass, field
+from html import unescape
+
+from django.contrib.auth.models import User
+from django.db import connection, transaction
+from django.test import Client
+
+from django_durable import Status, control, send
+from django_durable.exceptions import TransitionRefused
+from tests.combinations import ledger, workflows
+from tests.combinations.world import manage
+from tests.meta.tree import ROOT
+
+
+@dataclass
+class Event:
+    happen: Callable
+    repeats: int = 0  # how often the event may repeat an effect that is not atomic
+    options: dict = field(default_factory=dict)  # for the first runs
+    skips: dict = field(default_factory=dict)  # why a cell makes no sense, by the name of its feature
+
+
+EVENTS = {}
+
+
+def event(name, **attributes):
+    def register(function):
+        EVENTS[name] = Event(function, **attributes)
+
+    return register
+
+
+@event("cancel")
+def cancel(world, ids):
+    world.may_fail.update(ids)
+    control.cancel(ids)
+    world.check_bystanders()
+
+
+@event("bulk cancel")
+def bulk_cancel(world, ids):
+    world.may_fail.update(run.id for run in world.get_runs())
+    earlier_undos = [run.id for run in world.refresh() if run.name == "django_durable.undo"]
+    manage("durable_runs", "cancel", "--queue=default")
+    control.resume(earlier_undos)  # The replaced run already had one, so it matched the filter.
+    world.may_fail.update(run.id for run in world.get_runs() if run.schedule_name)
+    world.check_bystanders()
+
+
+@event("timeout", options={"timeout": 8})
+def timeout(world, ids):
+    world.expect(lambda: all(world.seen[id].completed_at for id in ids if world.refresh()), "no timeout")
+    world.check_bystanders()
+    world.may_fail.update(ids, (run.id for run in world.get_runs() if run.schedule_name))
+
+
+@event("delete")
+def delete(world, ids):
+    world.may_fail.update(ids)
+    control.cancel(ids)
+    world.refresh()
+    control.delete(ids)
+    world.check_bystanders()
+
+
+@event("pruning")
+def pruning(world, ids):
+    def prune():
+        world.refresh()
+        manage("durable_prune", "--older-than=0s", "--noinput")
+
+    world.may_fail.update(ids)
+    control.cancel(ids)
+    prune()
+    world.check_bystanders()
+    world.settle(meanwhile=prune)
+
+
+def fail_all(world):
+    """Let the work of all runs fail. Return the failed runs that have no parent."""
+    ledger.FAILING.touch()
+    world.settle()
+    ledger.FAILING.unlink()
+    world.may_fail.update(run.id for run in world.get_runs())
+    return [run for run in world.get_runs() if run.status == Status.ERROR and not run.parent_id]
+
+
+@event("retry")
+def retry(world, ids):
+    failed = fail_all(world)
+    undone = {run for run, what, _ in ledger.read() if what == "undo"}
+    for run in failed:
+        with suppress(TransitionRefused):
+            control.retry(run.id)
+    world.may_fail -= {run.id for run in failed} - undone
+    world.check_bystanders()
+
+
+def start_over(world, action):
+    failed = fail_all(world)
+    for run in failed:
+        action(run.id)
+    started = [run for run in world.get_runs() if run.id not in world.may_fail and not run.parent_id]
+    if len(started) != len(failed):
+        world.problems.append(f"{len(started)} of {len(failed)} runs started over")
+    world.check_bystanders()
+
+
+@event("fork")
+def fork(world, ids):
+    start_over(world, control.fork)
+
+
+@event("run again")
+def run_again(world, ids):
+    def submit_the_form(id):
+        address = f"/admin/durable/workflowstatus/{id}/again/"
+        page = client.get(address).content.decode()
+        name, text = re.search(r'(?s)<textarea name="(\w+)".*?>(.*?)</textarea>', page).groups()
+        client.post(address, {name: unescape(text)})
+
+    client = Client()
+    client.force_login(User.objects.create_superuser("admin"))
+    start_over(world, submit_the_form)
+
+
+@event("lost connection", repeats=1)
+def lost_connection(world, ids):
+    world.server.terminate_backends(1.0)
+    world.reconnect()
+    world.check_bystanders()
+
+
+@event("crash of the server", repeats=1)
+def crash_of_the_server(world, ids):
+    world.server.crash()
+    world.server.bring_up()
+    world.reconnect()
+    world.check_bystanders()
+
+
+@event("TERM to every process", repeats=1)
+def term_to_every_process(world, ids):
+    world.stop_workers(with_children=True)
+    world.start_worker()
+    world.check_bystanders()
+
+
+@event("kill -9", repeats=1)
+def kill(world, ids):
+    world.stop_workers(signal.SIGKILL)
+    world.start_worker()
+    world.check_bystanders()
+
+
+@event("bad deploy and rollback", repeats=1)
+def bad_deploy(world, ids):
+    """No run may be undone. One without undos may fail, and then continues when it is retried."""
+    world.stop_workers()
+    world.start_worker(INCOMPATIBLE="1")
+    world.check_bystanders()
+    world.settle(lambda run: run.completed_at or run.status == Status.DELAYED or run.name == "parent")
+    world.expect(lambda: manage("durable_health", "--deep") != "healthy\n", "stuck runs look healthy")
+    world.stop_workers()
+    world.start_worker()
+    control.retry([run.id for run in world.get_runs() if run.status == Status.ERROR])
+
+
+@event("two versions")
+def two_versions(world, ids):
+    """The runs of version 1 end on version 1, and so do the undos of those that are cancelled."""
+    world.start_worker(APP_VERSION="2", INCOMPATIBLE="1")
+    reserved = {run for run, what, _ in ledger.read() if what == "reserve"}
+    world.may_fail.update(reserved)
+    control.cancel(sorted(reserved))
+    world.check_bystanders()
+
+
+@event("open transaction")
+def open_transaction(world, ids):
+    """The application locks every run, and the runs then try to finish."""
+
+    def lock_everything():
+        with transaction.atomic():
+            for id in ids:
+                send(id, None, "go", idempotency_key="go")
+            control.set_attributes(ids, {"imported": True})
+            workflows.scheduled.using(deduplication_id="schedule False", on_duplicate="follow").enqueue(False)
+            has_locked.set()
+            may_commit.wait()
+        connection.close()
+
+    has_locked, may_commit = threading.Event(), threading.Event()
+    application = threading.Thread(target=lock_everything)
+    application.start()
+    try:
+        world.expect(has_locked.is_set, "the application was held up")
+        ledger.GATE.touch()
+        world.check_bystanders()
+    finally:
+        may_commit.set()
+        application.join()
+
+
+@event("dump and restore", repeats=1)
+def dump_and_restore(world, ids):
+    """Restore the database, and follow the manual's recipe."""
+    world.stop_workers()
+    connection.close()
+    world.server.dump_and_restore()
+    manual = (ROOT / "docs/deploying.md").read_text().partition("## Restoring a database")[2]
+    with connection.cursor() as cursor:
+        cursor.execute(re.search(r"(?s)```sql(.*?)```", manual)[1])
+    world.start_worker()
+    world.check_bystanders()

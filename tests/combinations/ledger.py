@@ -1,0 +1,52 @@
+"""What the code of the runs did, recorded where no rollback or crash can erase it."""
+
+from __future__ import annotations
+
+import fcntl
+import json
+import os
+import time
+from contextlib import contextmanager
+from pathlib import Path
+
+from django.db import connection
+
+FOLDER = Path(os.environ["SCENARIO_FOLDER"])
+GATE = FOLDER / "gate"  # The work of each run waits until this file exists.
+FAILING = FOLDER / "failing"  # The work fails while this file exists.
+CREATE_TABLE = "CREATE TABLE effect (run text, item text)"
+
+
+def note(run, what, item=""):
+    with open(FOLDER / "ledger", "a") as ledger:
+        ledger.write(json.dumps([run, what, item]) + "\n")
+
+
+def note_in_transaction(run, item):
+    with connection.cursor() as cursor:
+        cursor.execute("INSERT INTO effect VALUES (%s, %s)", [run, item])
+
+
+def read():
+    """Return (run, what, item) for each entry of the file in order, and then for the committed effects."""
+    file = FOLDER / "ledger"
+    entries = [tuple(json.loads(line)) for line in file.read_text().splitlines()] if file.exists() else []
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT run, 'effect', item FROM effect")
+        return entries + cursor.fetchall()
+
+
+@contextmanager
+def exclusively(run, key):
+    """Note an overlap if other code is using this key. The lock ends with its process, however that dies."""
+    with open(FOLDER / f"lock {key}", "a") as lock:
+        try:
+            fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except BlockingIOError:
+            note(run, "overlap", key)
+        yield
+
+
+def wait_at_gate():
+    while not GATE.exists():
+        time.sleep(0.05)

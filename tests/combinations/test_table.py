@@ -1,0 +1,38 @@
+"""Each cell is a feature under an event. One scenario plays an event for all features at once."""
+
+from __future__ import annotations
+
+import json
+import subprocess
+import sys
+from functools import cache
+
+import pytest
+
+from tests.meta.tree import ROOT
+
+QUICK_EVENT = "bulk cancel"  # The others belong to the slow stage.
+
+
+@cache
+def run_scenario(*arguments):
+    """A scenario has its own settings and its own server, so it needs a process."""
+    command = [sys.executable, "-m", "tests.combinations", *arguments]
+    return subprocess.run(command, cwd=ROOT, capture_output=True, text=True)
+
+
+def get_cells():
+    listing = run_scenario()
+    assert listing.returncode == 0, listing.stderr
+    for event, feature, reason_to_skip in json.loads(listing.stdout):
+        marks = [] if event == QUICK_EVENT else [pytest.mark.slow]
+        if reason_to_skip:
+            marks.append(pytest.mark.skip(reason=reason_to_skip))
+        yield pytest.param(event, feature, marks=marks, id=f"{event}: {feature}")
+
+
+@pytest.mark.parametrize(("event", "feature"), list(get_cells()))
+def test_the_guarantees_hold(event, feature):
+    scenario = run_scenario(event)
+    assert scenario.returncode == 0, scenario.stderr[-5000:]
+    assert json.loads(scenario.stdout)[feature] == [], scenario.stderr[-5000:]

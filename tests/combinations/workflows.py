@@ -1,0 +1,220 @@
+"""The code of the features. Each run prepares, does some work that waits at a gate, and ends.
+
+With `undoable`, its preparation has an undo. Workers with INCOMPATIBLE in their environment have a later
+version of this code, which adds a step at the start, renames the undo and lacks the task.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import os
+from contextlib import nullcontext
+
+from django.contrib.auth.models import Group
+from django.db import transaction
+
+from django_durable import in_batches, recv, schedule, step, workflow, workflow_id
+from django_durable.tasks import task
+from tests.combinations import ledger
+
+IS_INCOMPATIBLE = "INCOMPATIBLE" in os.environ
+
+
+def work(run, *, key=None, item="", atomic=False):
+    """Have one effect, after waiting at the gate with a transaction open."""
+    with ledger.exclusively(run, run), ledger.exclusively(run, key) if key else nullcontext():
+        with transaction.atomic():
+            Group.objects.exists()
+            ledger.note(run, "begin")
+            ledger.wait_at_gate()
+            Group.objects.exists()
+        if ledger.FAILING.exists():
+            raise ValueError("the work is failing")
+        ledger.note_in_transaction(run, item) if atomic else ledger.note(run, "effect", item)
+
+
+@step(name="return stock" if IS_INCOMPATIBLE else "release stock")
+def give_back(run):
+    with ledger.exclusively(run, run):
+        ledger.note(run, "undo")
+
+
+@step(undo=give_back)
+def reserve(run):
+    ledger.note(run, "reserve")
+
+
+@step
+def look_up(run):
+    ledger.note(run, "look up")
+
+
+@step
+def audit():
+    pass
+
+
+def prepare(undoable):
+    if IS_INCOMPATIBLE:
+        audit()
+    (reserve if undoable else look_up)(workflow_id())
+
+
+@step
+def plain_step(run, key=None):
+    work(run, key=key)
+
+
+@workflow(name="step")
+def with_step(undoable):
+    prepare(undoable)
+    plain_step(workflow_id())
+
+
+@step(atomic=True)
+def atomic_step(run):
+    work(run, atomic=True)
+
+
+@workflow(name="atomic step")
+def with_atomic_step(undoable):
+    prepare(undoable)
+    atomic_step(workflow_id())
+
+
+@step
+async def threaded_step(run):
+    await asyncio.to_thread(work, run)
+
+
+@workflow(name="async step with a thread")
+async def with_threaded_step(undoable):
+    if IS_INCOMPATIBLE:
+        await audit.acall()
+    await (reserve if undoable else look_up).acall(workflow_id())
+    await threaded_step(workflow_id())
+
+
+@step(isolated=True)
+def isolated_step(run):
+    work(run)
+
+
+@workflow(name="isolated step")
+def with_isolated_step(undoable):
+    prepare(undoable)
+    isolated_step(workflow_id())
+
+
+if not IS_INCOMPATIBLE:
+
+    @task
+    def plain_task():
+        work(workflow_id())
+
+
+@step(atomic=True)
+def batch_step(groups):
+    (group,) = groups
+    if group.name == "second":
+        work(workflow_id(), item=group.name, atomic=True)
+    else:
+        ledger.note_in_transaction(workflow_id(), group.name)
+
+
+@workflow(name="batch")
+def with_batches(undoable):
+    prepare(undoable)
+    in_batches(Group.objects.all(), batch_step, size=1)
+
+
+@workflow(name="child")
+def child(undoable):
+    prepare(undoable)
+    plain_step(workflow_id())
+
+
+@workflow(name="parent")
+def parent(undoable):
+    prepare(undoable)
+    child(undoable)
+
+
+@workflow(name="message")
+def with_message(undoable):
+    prepare(undoable)
+    recv("go")
+    plain_step(workflow_id())
+
+
+@step
+def tell_staff(run):
+    with ledger.exclusively(run, run):
+        ledger.note(run, "handler")
+
+
+@workflow(name="handler")
+def handler(run):
+    tell_staff(run.id)
+
+
+@workflow(name="undo with a handler", on_failure=handler)
+def with_handler(undoable):
+    prepare(undoable)
+    plain_step(workflow_id())
+
+
+@workflow(name="ordered run", limit_key="ordered:{undoable}", ordered=True)
+def ordered(undoable):
+    prepare(undoable)
+    plain_step(workflow_id(), f"ordered {undoable}")
+
+
+@workflow(name="follow")
+def following(undoable):
+    prepare(undoable)
+    plain_step(workflow_id(), f"follow {undoable}")
+
+
+@workflow(name="replace")
+def replacing(undoable):
+    prepare(undoable)
+    plain_step(workflow_id(), f"replace {undoable}")
+
+
+@step(limit_key="api:{undoable}")
+def use_up_the_rate(undoable):
+    pass
+
+
+@step(limit_key="api:{undoable}")
+def limited_step(run, undoable):
+    work(run)
+
+
+@workflow(name="step limit")
+def with_step_limit(undoable):
+    prepare(undoable)
+    use_up_the_rate(undoable)
+    limited_step(workflow_id(), undoable)
+
+
+@workflow(name="schedule", schedulable=True)
+def scheduled(undoable):
+    prepare(undoable)
+    plain_step(workflow_id())
+
+
+# These have nothing to do with the features, so nothing may hold them up.
+
+
+@workflow(name="bystander")
+def bystander(waits=False):
+    if waits:
+        recv("never")
+
+
+@schedule(every=1)
+@workflow(name="scheduled bystander")
+def scheduled_bystander():
+    pass
