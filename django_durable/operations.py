@@ -3,6 +3,9 @@
 Both do nothing if no row needs the backfill, so new installations and test databases need no worker.
 Retention keeps the run of a backfill unless it has succeeded. If the run is missing, it has therefore
 succeeded, was never needed, or was deleted on purpose.
+
+Nothing orders a project's migrations after this package's. If its tables aren't current yet, the start is
+postponed: a row in `django_migrations` records it, and the run is enqueued when a `migrate` has finished.
 """
 
 from __future__ import annotations
@@ -10,15 +13,19 @@ from __future__ import annotations
 from contextlib import suppress
 from functools import partial
 from typing import Any
+from weakref import WeakKeyDictionary
 
 from django.core.management.base import CommandError
-from django.db import transaction
+from django.db import connections, transaction
 from django.db.migrations.executor import MigrationExecutor
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.operations.base import Operation, OperationCategory
 from django.db.migrations.recorder import MigrationRecorder
 from django.db.models import Q
+from django.db.models.signals import post_migrate
+from django.dispatch import receiver
 
+from django_durable.core.options import Options
 from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, tenants
@@ -36,6 +43,11 @@ ADVICE = {
     PARKED: "Find out why it crashed, run `manage.py durable_runs resume {id}`, and wait for it to finish.",
 }
 WAIT = "Make sure that a worker is running (`manage.py run_queues`), and wait for the run to finish."
+POSTPONED = (
+    "durable.backfill"  # the `app` of the rows that record postponed starts. No app can have this label.
+)
+
+_started: WeakKeyDictionary[Any, set[str]] = WeakKeyDictionary()  # by the schema editor of each migration
 
 
 class BackfillOperation(Operation):
@@ -62,10 +74,6 @@ class BackfillOperation(Operation):
         rows = model._base_manager.using(using).filter(self.condition or Q())
         return self.allow_migrate_model(using, model) and bool(rows.exists())
 
-    def _get_run_id(self, connection: Any) -> str:
-        schema = f":{connection.schema_name}" if tenants.has_tenants(connection) else ""
-        return f"backfill:{self.workflow}{schema}"
-
 
 class StartBackfill(BackfillOperation):
     """Enqueue a workflow without arguments in the migration's transaction. Reversing deletes the run."""
@@ -73,48 +81,42 @@ class StartBackfill(BackfillOperation):
     def describe(self) -> str:
         return f"Start the backfill {self.workflow}"
 
+    def reduce(self, operation: Operation, app_label: str) -> Any:
+        if isinstance(operation, RequireBackfill) and operation.workflow == self.workflow:
+            raise CommandError(
+                f"The StartBackfill and the RequireBackfill of {self.workflow!r} cannot be squashed into one "
+                "migration, because a worker has to run between them. Squash the migrations before the "
+                "RequireBackfill separately, or remove both operations if every database has applied them."
+            )
+        return super().reduce(operation, app_label)
+
     def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
-        connection, name = schema_editor.connection, self.workflow
-        if not self._has_rows(app_label, from_state, connection.alias):
+        connection, name, using = schema_editor.connection, self.workflow, schema_editor.connection.alias
+        if not self._has_rows(app_label, from_state, using):
             return
-        declaration = workflows.get(name)
-        declaration.check_call((), {})
-        options = declaration.fill_options(declaration.options, (), {})
-        self._check_database(connection, options.queue)
-        if _read_status(run_id := self._get_run_id(connection), connection) is not None:
+        if using not in routing.aliases() or not routing.holds_queue(using, _build_options(name).queue):
+            raise CommandError(
+                f"The rows of the backfill {name!r} are in the database {using!r}, but its queue is not. "
+                "Route the queue to that database, or enqueue the workflow without a migration."
+            )
+        run_id = _get_run_id(name, connection)
+        if _read_status(run_id, connection) is not None:
             raise CommandError(
                 f"The backfill {name!r} has been started before. To start it again, wait for its run to end, "
                 f"and delete it with `manage.py durable_runs delete {run_id}`."
             )
-        enqueue.enqueue_one(
-            name,
-            options.changed(id=run_id, on_conflict="reject"),
-            enqueue.encoded(name, ((), {})),
-            headers=HEADERS,
-            makes_queue=True,
-            using=connection.alias,
-        )
+        if _has_current_tables(connection):
+            _enqueue(name, connection)
+        else:
+            MigrationRecorder(connection).record_applied(POSTPONED, name)
+        _started.setdefault(schema_editor, set()).add(name)
 
     def database_backwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
-        run_id, using = self._get_run_id(schema_editor.connection), schema_editor.connection.alias
-        if _read_status(run_id, schema_editor.connection) is not None:
+        connection = schema_editor.connection
+        MigrationRecorder(connection).record_unapplied(POSTPONED, self.workflow)
+        if _read_status(run_id := _get_run_id(self.workflow, connection), connection) is not None:
             # A batch locks the table and then the run, so locking the run first could cause a deadlock.
-            transaction.on_commit(partial(_remove_run, run_id, using), using)
-
-    def _check_database(self, connection: Any, queue: str | None) -> None:
-        """Raise CommandError unless the database of the rows can store the run."""
-        using = connection.alias
-        if using not in routing.aliases() or not routing.holds_queue(using, queue):
-            raise CommandError(
-                f"The rows of the backfill {self.workflow!r} are in the database {using!r}, but its queue is "
-                "not. Route the queue to that database, or enqueue the workflow without a migration."
-            )
-        executor = MigrationExecutor(connection)
-        if executor.migration_plan(executor.loader.graph.leaf_nodes("durable")):
-            raise CommandError(
-                f"The backfill {self.workflow!r} needs the current tables of django_durable. Run "
-                f"`manage.py migrate durable --database {using}` first."
-            )
+            transaction.on_commit(partial(_remove_run, run_id, connection.alias), connection.alias)
 
 
 class RequireBackfill(BackfillOperation):
@@ -126,10 +128,21 @@ class RequireBackfill(BackfillOperation):
         return f"Require the backfill {self.workflow} to be finished"
 
     def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
-        connection, run_id = schema_editor.connection, self._get_run_id(schema_editor.connection)
+        connection, run_id = schema_editor.connection, _get_run_id(self.workflow, schema_editor.connection)
         if not self._has_rows(app_label, from_state, connection.alias):
             return
-        self._check_start()
+        start = self._find_start()
+        if self.workflow in _started.get(schema_editor, ()):
+            raise CommandError(
+                f"A squashed migration both starts and requires the backfill {self.workflow!r}, but a worker "
+                f"has to run in between. Move its file away, run `manage.py migrate {start}`, and put the "
+                f"file back. {WAIT} Then run migrate again."
+            )
+        if self.workflow in _list_postponed(connection):
+            raise CommandError(
+                f"The backfill {self.workflow!r} has not started yet. Run `manage.py migrate durable "
+                f"--database {connection.alias}` to start it. {WAIT} Then run migrate again."
+            )
         if (status := _read_status(run_id, connection)) not in (None, Status.SUCCESS):
             raise CommandError(
                 f"The backfill {self.workflow!r} is incomplete (run {run_id}: {LABELS[status].lower()}). "
@@ -142,16 +155,58 @@ class RequireBackfill(BackfillOperation):
                 "to finish. Then run migrate again."
             )
 
-    def _check_start(self) -> None:
-        """Raise CommandError if no other migration starts the backfill, as with a misspelled name."""
+    def _find_start(self) -> str:
+        """Return the app and name of the migration that starts the backfill, or raise CommandError."""
         for migration in MigrationLoader(None).disk_migrations.values():
             own = [each for each in migration.operations if getattr(each, "workflow", None) == self.workflow]
             if own and all(isinstance(each, StartBackfill) for each in own):
-                return
+                return f"{migration.app_label} {migration.name}"
         raise CommandError(
             f"RequireBackfill needs a StartBackfill for {self.workflow!r} in an earlier migration, "
             "because a worker sees the run only after that migration has committed."
         )
+
+
+@receiver(post_migrate)  # This module is loaded with the migrations that use it.
+def _start_postponed(app_config: Any, using: str, **_: Any) -> None:
+    connection = connections[using]
+    names = _list_postponed(connection) if app_config.label == "durable" else []
+    if names and _has_current_tables(connection):
+        with transaction.atomic(using):
+            for name in names:
+                MigrationRecorder(connection).record_unapplied(POSTPONED, name)
+                _enqueue(name, connection)
+
+
+def _list_postponed(connection: Any) -> list[str]:
+    return [name for app, name in MigrationRecorder(connection).applied_migrations() if app == POSTPONED]
+
+
+def _has_current_tables(connection: Any) -> bool:
+    executor = MigrationExecutor(connection)
+    return not executor.migration_plan(executor.loader.graph.leaf_nodes("durable"))
+
+
+def _get_run_id(name: str, connection: Any) -> str:
+    schema = f":{connection.schema_name}" if tenants.has_tenants(connection) else ""
+    return f"backfill:{name}{schema}"
+
+
+def _build_options(name: str) -> Options:
+    declaration = workflows.get(name)
+    declaration.check_call((), {})
+    return declaration.fill_options(declaration.options, (), {})
+
+
+def _enqueue(name: str, connection: Any) -> None:
+    enqueue.enqueue_one(
+        name,
+        _build_options(name).changed(id=_get_run_id(name, connection), on_conflict="reject"),
+        enqueue.encoded(name, ((), {})),
+        headers=HEADERS,
+        makes_queue=True,
+        using=connection.alias,
+    )
 
 
 def _remove_run(run_id: str, using: str) -> None:

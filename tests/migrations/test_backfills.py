@@ -7,6 +7,7 @@ from io import StringIO
 
 import pytest
 from django.core.management import CommandError, call_command
+from django.core.management.sql import emit_post_migrate_signal
 from django.db.migrations.recorder import MigrationRecorder
 from django.db.models import F
 
@@ -57,7 +58,7 @@ def write_migrations(tmp_path, monkeypatch):
     )
     write()
     yield write
-    for name in ("0002_start", "0003_require"):
+    for name in ("0002_start", "0002_both", "0003_require"):
         sys.modules.pop(f"{migrations.__name__}.{name}", None)
 
 
@@ -167,10 +168,54 @@ def test_an_unknown_workflow_is_not_started(row, write_migrations):
         migrate()
 
 
-def test_the_tables_of_the_package_must_be_current(row):
-    MigrationRecorder.Migration.objects.filter(app="durable").latest("name").delete()
-    with pytest.raises(CommandError, match="migrate durable"):
+@pytest.fixture
+def migrate_package():
+    """Make the last migration of the package look unapplied, until the returned function is called."""
+    last = MigrationRecorder.Migration.objects.filter(app="durable").latest("name")
+    last.delete()
+
+    def migrate_package():
+        last.save()
+        emit_post_migrate_signal(0, False, "default")
+
+    return migrate_package
+
+
+def test_the_start_waits_for_the_tables_of_the_package_and_cannot_be_skipped(row, migrate_package):
+    for _ in range(2):
+        with pytest.raises(CommandError, match="migrate durable"):
+            migrate()
+    assert not WorkflowStatus.objects.exists()
+    migrate_package()
+    migrate_package()
+    assert drain() == 1
+    migrate()
+    assert Ledger.objects.get().amount == 1
+
+
+def test_reversing_forgets_a_start_that_was_postponed(row, migrate_package):
+    migrate("0002")
+    migrate("0001")
+    migrate_package()
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_the_start_and_the_requirement_are_not_squashed_together():
+    with pytest.raises(CommandError, match="cannot be squashed"):
+        call_command("squashmigrations", "testapp", "0002", "0003", interactive=False, verbosity=0)
+
+
+def test_a_migration_that_has_squashed_both_names_the_one_to_apply_first(row, tmp_path):
+    replaces = '    replaces = [("testapp", "0002_start"), ("testapp", "0003_require")]'
+    (tmp_path / "0002_both.py").write_text(SOURCE.format("0001_initial", f"{START}, {REQUIRE}") + replaces)
+    with pytest.raises(CommandError, match="migrate testapp 0002_start"):
         migrate()
+    (tmp_path / "0002_both.py").rename(tmp_path / "away")
+    migrate("0002_start")
+    (tmp_path / "away").rename(tmp_path / "0002_both.py")
+    drain()
+    migrate()
+    assert Ledger.objects.get().amount == 1
 
 
 def test_sqlmigrate_starts_nothing(row):
