@@ -23,16 +23,19 @@ from django_durable.admin.display import Links
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.decorators import Enqueuer
-from django_durable.exceptions import DurableError
+from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models import StreamEntry, WorkflowStatus
 from django_durable.payloads.model_references import SELECTION, Selection
 from django_durable.runs.ids import uuid7
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.context import check_outside_workflow
-from django_durable.workflows.steps.batches import FORMAT_HEADER, KEYS_PER_ENTRY, sort_by_key
+from django_durable.workflows.steps.batches import FORMAT_HEADER
+from django_durable.workflows.steps.rows import KEYS_PER_ENTRY, find_class, get_class_name, select_keys
 
 P = ParamSpec("P")
 R = TypeVar("R")
+
+CUSTOM_CLASS_HEADER = {"min_format": 4}  # Older workers would bypass the methods of the queryset's class.
 
 
 def enqueue_selection(
@@ -47,10 +50,12 @@ def enqueue_selection(
     Raise WorkflowIDInUse or Deduplicated if the run exists, because that run has other rows.
     """
     check_outside_workflow("enqueue_selection()")
-    rows, run_id = sort_by_key(queryset), workflow.options.id or uuid7()
+    rows, run_id = select_keys(queryset), workflow.options.id or uuid7()
+    if find_class(rows.model, name := get_class_name(queryset)) is None:
+        raise InvalidOption(f"A worker could not find the queryset class {name}. Define it at module level.")
     using, stream = routing.for_enqueue(workflow.options.queue), SELECTION + uuid7()
     with transaction.atomic(using):
-        keys, count = rows.values_list("pk", flat=True).iterator(10 * KEYS_PER_ENTRY), 0
+        keys, count = rows.iterator(10 * KEYS_PER_ENTRY), 0
         while part := list(islice(keys, KEYS_PER_ENTRY)):
             StreamEntry.objects.using(using).create(
                 workflow_id=run_id,
@@ -61,11 +66,16 @@ def enqueue_selection(
                 written_at=ClockTimestamp(),
             )
             count += len(part)
-        selection = Selection(model=rows.model._meta.label, count=count, using=rows.db, stream=stream)
+        selection = Selection(
+            model=rows.model._meta.label, count=count, using=rows.db, stream=stream, queryset_class=name
+        )
         own = workflow.using(id=run_id, on_conflict="reject", on_duplicate="reject")
         handle: Handle[R] = own.enqueue(selection, *args, **kwargs)
         run = WorkflowStatus.objects.using(using).filter(pk=run_id)
-        run.update(headers=FORMAT_HEADER | run.values_list("headers", flat=True).get())
+        headers = run.values_list("headers", flat=True).get()
+        run.update(
+            headers=FORMAT_HEADER | headers if type(queryset) is QuerySet else headers | CUSTOM_CLASS_HEADER
+        )
     return handle
 
 

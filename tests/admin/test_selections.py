@@ -2,20 +2,22 @@
 
 from __future__ import annotations
 
+import re
+
 import pytest
 from django.contrib import admin
 from django.contrib.admin.models import LogEntry
 from django.contrib.auth.models import Permission, User
 from django.contrib.messages import get_messages
 from django.db import transaction
-from django.db.models import F
+from django.db.models import F, QuerySet, Window
+from django.db.models.functions import RowNumber
 
 from django_durable import in_batches, step, workflow
-from django_durable.admin import batch_action, enqueue_selection, selections
-from django_durable.exceptions import WorkflowIDInUse
+from django_durable.admin import batch_action, enqueue_selection
+from django_durable.exceptions import InvalidOption, WorkflowIDInUse
 from django_durable.models import Event, StreamEntry, WorkflowStatus
 from django_durable.testing import drain, eager, fail_step, shift
-from django_durable.workflows.steps import batches
 from tests.testapp.models import Ledger
 
 pytestmark = pytest.mark.django_db
@@ -28,8 +30,8 @@ def increment(rows):
 
 @pytest.fixture
 def change(db, monkeypatch):
-    for module in (batches, selections):
-        monkeypatch.setattr(module, "KEYS_PER_ENTRY", 3)
+    for module in ("admin.selections", "workflows.steps.rows"):
+        monkeypatch.setattr(f"django_durable.{module}.KEYS_PER_ENTRY", 3)
     Ledger.objects.bulk_create(Ledger(amount=0, step="chosen" if number < 8 else "") for number in range(10))
 
     @workflow(name="test.change_rows")
@@ -93,7 +95,12 @@ def test_eager_mode_finds_the_selection(change):
         assert enqueue_selection(change, CHOSEN).result(timeout=0) == 8
 
 
-def test_rows_with_a_composite_key_can_be_selected():
+@pytest.mark.parametrize(
+    "events",
+    [Event.objects.all(), Event.objects.distinct(), Event.objects.annotate(number=Window(RowNumber()))],
+    ids=["plain", "distinct", "window"],
+)
+def test_rows_with_a_composite_key_can_be_selected(events):
     @step(atomic=True)
     def clear(events):
         events.update(value="null")
@@ -105,9 +112,86 @@ def test_rows_with_a_composite_key_can_be_selected():
     Event.objects.bulk_create(
         Event(workflow_id="a", key=key, value="1", updated_at="2030-01-01T00:00Z") for key in "xy"
     )
-    enqueue_selection(clear_all, Event.objects.all())
+    enqueue_selection(clear_all, events)
     drain()
     assert Event.objects.filter(workflow_id="a", value="null").count() == 2
+
+
+class MarkingQuerySet(QuerySet):
+    def delete(self):
+        return self.update(amount=1)
+
+
+@pytest.fixture
+def remove(change):
+    @step(atomic=True)
+    def delete(rows):
+        rows.delete()
+
+    @workflow(name="test.remove")
+    def remove(selection):
+        return in_batches(selection, delete, size=3)
+
+    return remove
+
+
+def test_a_batch_has_the_class_of_the_selected_queryset_but_not_its_filters(remove):
+    run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
+    assert run.record.headers["min_format"] == 4
+    Ledger.objects.update(step="")
+    drain()
+    assert (amounts(), WorkflowStatus.objects.get().headers["min_format"]) == (ONCE, 4)
+
+
+def test_a_selection_without_a_class_gets_that_of_the_default_manager(remove, monkeypatch):
+    run = enqueue_selection(remove, CHOSEN)
+    stored = WorkflowStatus.objects.filter(pk=run.id)
+    as_in_0_3, count = re.subn(r', ?"queryset_class": ?"[^"]*"', "", stored.get().input)
+    assert count == stored.update(input=as_in_0_3) == 1
+    with monkeypatch.context() as patch:
+        patch.setattr(Ledger._default_manager, "get_queryset", MarkingQuerySet(Ledger).none)
+        drain()
+    assert amounts() == ONCE
+
+
+def test_a_run_waits_while_the_class_of_its_selection_is_missing(remove, monkeypatch):
+    run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
+    with monkeypatch.context() as deploy:
+        deploy.delitem(globals(), "MarkingQuerySet")
+        drain()
+    assert (run.status, amounts()) == ("DELAYED", [0] * 10)
+    shift(600)
+    drain()
+    assert amounts() == ONCE
+
+
+def test_a_local_queryset_class_needs_a_manager_that_uses_it(remove, monkeypatch):
+    class Local(MarkingQuerySet):
+        pass
+
+    with pytest.raises(InvalidOption, match="module level"):
+        enqueue_selection(remove, Local(Ledger))
+    monkeypatch.setattr(Ledger._default_manager, "get_queryset", lambda: Local(Ledger))
+    enqueue_selection(remove, Local(Ledger).filter(step="chosen"))
+    drain()
+    assert amounts() == ONCE
+
+
+NUMBERED = Ledger.objects.annotate(number=Window(RowNumber(), order_by="pk"))
+DEPENDENT = {
+    "window": NUMBERED.filter(step="chosen").order_by("-number"),
+    "filtered window": NUMBERED.filter(number__lte=8),
+    "distinct": CHOSEN.order_by("id").distinct("id"),
+    "slice": Ledger.objects.order_by("pk")[:8],
+    "union": CHOSEN.union(CHOSEN, all=True),
+}
+
+
+@pytest.mark.parametrize("queryset", DEPENDENT.values(), ids=DEPENDENT)
+def test_rows_that_depend_on_each_other_can_be_selected(change, queryset):
+    enqueue_selection(change, queryset)
+    drain()
+    assert amounts() == ONCE
 
 
 def test_an_action_takes_all_rows_of_a_filtered_list_and_links_to_its_run(admin_client, monkeypatch):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 import uuid
 from contextlib import suppress
 from datetime import UTC, datetime, timedelta
@@ -12,8 +13,9 @@ import pytest
 from django.contrib.auth.models import Group, User
 from django.db import connection, models, transaction
 from django.db.models import Count, F, Window
+from django.db.models.expressions import RawSQL
 from django.db.models.functions import RowNumber
-from django.test.utils import isolate_apps
+from django.test.utils import CaptureQueriesContext, isolate_apps
 
 from django_durable import (
     Snooze,
@@ -28,6 +30,7 @@ from django_durable import (
     workflow,
     workflow_id,
 )
+from django_durable.database import querysets
 from django_durable.exceptions import InvalidOption, OutsideWorkflow, UnexpectedStep
 from django_durable.models import Limit, StepOutput, WorkflowStatus
 from django_durable.testing import assert_survives, crash_at, drain, eager, fail_step, shift
@@ -169,6 +172,92 @@ def test_the_cursor_of_each_kind_of_key_survives_a_crash(kinds, keys):
     assert list(model.objects.values_list("amount", flat=True)) == [1] * 5
 
 
+@pytest.fixture
+def line_model():
+    with isolate_apps("tests.testapp"):
+
+        class Order(models.Model):  # noqa: DJ008
+            class Meta:
+                app_label, ordering = "testapp", ("-id",)
+
+        class Line(models.Model):  # noqa: DJ008
+            pk = models.CompositePrimaryKey("order", "number")
+            order = models.ForeignKey(Order, models.CASCADE)
+            number = models.IntegerField()
+            amount = models.IntegerField(default=0)
+
+            class Meta:
+                app_label = "testapp"
+
+        with connection.schema_editor() as editor:
+            editor.create_model(Order)
+            editor.create_model(Line)
+        orders = Order.objects.bulk_create(Order() for _ in range(3))
+        Line.objects.bulk_create(Line(order=order, number=number) for order in orders for number in range(3))
+        yield Line
+
+
+@pytest.mark.parametrize(
+    "narrow",
+    [
+        lambda lines: lines.filter(order__line__number__gte=0),
+        lambda lines: lines.distinct(),
+        lambda lines: lines.annotate(siblings=Count("order__line__number")).filter(siblings=3),
+    ],
+    ids=["join", "distinct", "aggregate"],
+)
+def test_a_composite_key_works_with_a_query_that_repeats_rows(line_model, narrow):
+    faults[2] = die
+    assert finish(enqueue(narrow(line_model.objects.all()), size=4)) == 9
+    assert list(line_model.objects.values_list("amount", flat=True)) == [1] * 9
+
+
+def test_a_batch_may_have_thousands_of_composite_keys(line_model):
+    order_id = line_model.objects.first().order_id
+    line_model.objects.bulk_create(line_model(order_id=order_id, number=each) for each in range(3, 10_003))
+    assert finish(enqueue(line_model.objects.all(), size=10_000)) == 10_009
+    assert line_model.objects.filter(amount=1).count() == 10_009
+
+
+def test_rows_that_take_too_long_to_count_are_estimated(monkeypatch):
+    monkeypatch.setattr(querysets, "COUNT_TIMEOUT", 20)
+    slow = RawSQL("pg_sleep(0.005) IS NOT NULL", [], output_field=models.BooleanField())
+    with CaptureQueriesContext(connection) as queries:
+        assert finish(enqueue(Ledger.objects.filter(slow), size=5)) == 10
+    assert any(query["sql"].startswith("EXPLAIN") for query in queries)
+    assert amounts() == [1] * 10
+
+
+def test_the_timeout_of_the_count_does_not_apply_to_the_batches():
+    @step(atomic=True)
+    def read_timeout(batch):
+        with connection.cursor() as cursor:
+            cursor.execute("SHOW statement_timeout")
+            seen.extend(cursor.fetchone())
+
+    finish(enqueue(function=read_timeout, size=10))
+    assert seen == ["0"]
+
+
+@both_bodies
+@pytest.mark.parametrize("function", [increment, increment_plainly], ids=["atomic", "plain"])
+def test_the_progress_agrees_with_the_rows_that_are_done_after_a_failure(function, is_async):
+    faults[3] = fail
+    run = enqueue(function=function, is_async=is_async)
+    drain()
+    assert (run.status, get_event(run.id, "progress")) == (Status.ERROR, 0.6)
+
+
+def test_the_duration_of_the_batches_leaves_out_their_pauses():
+    faults.update(dict.fromkeys([1, 2], partial(time.sleep, 0.05)))
+    run = enqueue(size=5, pause=600)
+    drain()
+    shift(600)
+    finish(run)
+    cursor = StepOutput.objects.get(workflow_id=run.id, step=1)
+    assert 0.1 <= (cursor.completed_at - cursor.started_at).total_seconds() < 600
+
+
 @both_bodies
 def test_a_crash_repeats_only_the_batch_of_a_plain_step(is_async):
     faults[2] = die
@@ -260,7 +349,7 @@ def test_a_step_may_snooze():
     faults[2] = snooze
     run = enqueue()
     drain()
-    assert (run.status, sum(amounts())) == (Status.DELAYED, 3)
+    assert (run.status, sum(amounts())) == (Status.WAITING, 3)
     shift(60)
     assert (finish(run), amounts()) == (10, [1] * 10)
 

@@ -1,4 +1,5 @@
 -- Save the cursor of in_batches(), and forget the failed attempts of the batch that it has passed.
+-- The row lasts as long as the work so far, so `started_at` moves forward with each pause.
 -- The last batch also deletes the run's selection, if it has one.
 --   rides on   durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
 --   locks      the rows it writes
@@ -7,10 +8,12 @@ WITH {{own_run}}, saved AS (
     INSERT INTO durable_step_output AS s (
         workflow_id, step, name, output, serialization, key, attempts, started_at, completed_at
     )
-    SELECT owned.id, %(step)s::int, %(name)s::text, %(output)s::text, 'json', %(key)s::text, 1, clock_timestamp(),
-        clock_timestamp()
+    SELECT owned.id, %(step)s::int, %(name)s::text, %(output)s::text, 'json', %(key)s::text, 1,
+        clock_timestamp() - make_interval(secs => %(seconds)s::float8), clock_timestamp()
     FROM owned
-    ON CONFLICT (workflow_id, step) DO UPDATE SET output = excluded.output, completed_at = excluded.completed_at
+    ON CONFLICT (workflow_id, step) DO UPDATE
+        SET output = excluded.output, completed_at = excluded.completed_at,
+            started_at = excluded.started_at - make_interval(secs => extract(epoch FROM s.completed_at - s.started_at))
 ), attempts AS (
     DELETE FROM durable_step_output AS s
     WHERE s.workflow_id = (SELECT owned.id FROM owned) AND s.step = %(attempts_step)s::int

@@ -10,31 +10,31 @@ writes are witnessed by the server instead (see `runs.ownership`).
 
 from __future__ import annotations
 
+import asyncio
 import json
 import time
 from collections.abc import Callable
 from datetime import timedelta
 from functools import partial
 from hashlib import sha256
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, TypeVar
 
-from asgiref.sync import iscoroutinefunction
-from django.apps import apps
-from django.db.models import BinaryField, QuerySet
+from asgiref.sync import iscoroutinefunction, sync_to_async
+from django.db.models import QuerySet
 
-from django_durable import compat
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.core.validators import check_integer
-from django_durable.database.retry import retry_on_outage
-from django_durable.exceptions import DeadlinePassed, Fail, InvalidOption
+from django_durable.database.querysets import filter_by_keys
+from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.exceptions import DeadlinePassed, InvalidOption
 from django_durable.exceptions.messages import quoted
-from django_durable.models import Queue, StreamEntry
+from django_durable.models import Queue
 from django_durable.payloads.model_references import Selection
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import CURSOR, Cursor, StepNumber
-from django_durable.runs.writes import Change, Evidence
+from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import outside_body, record_value
-from django_durable.workflows.calls.events import progress
+from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
 from django_durable.workflows.replay.records import (
     Operation,
@@ -44,11 +44,14 @@ from django_durable.workflows.replay.records import (
     idempotency_key,
     replayed,
 )
-from django_durable.workflows.runtime.context import WorkflowContext, required, running_step
-from django_durable.workflows.steps.call import RecordedStepCall, step_transaction
+from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
+from django_durable.workflows.steps.attempts import Result
+from django_durable.workflows.steps.call import RecordedStepCall
+from django_durable.workflows.steps.rows import MatchingRows, SelectedRows
+
+R = TypeVar("R")
 
 FORMAT_HEADER = {"min_format": 3}  # Older workers can't read a cursor or a selection.
-KEYS_PER_ENTRY = 1000  # A selection is stored as a stream of lists with this many keys.
 LONGEST_TURN = 30.0  # seconds after which the run gives its slot back
 BREAK = 1.0  # seconds for which it then stays away, because a run that is due goes ahead of queued runs
 RECHECK_AFTER = 10.0  # seconds between calls of `pause_while`, as long as it returns True
@@ -57,74 +60,6 @@ OTHER_DATABASE = (
     "together with its cursor. Use a queue in the database of the rows, or a step without atomic=True that "
     "is safe to repeat."
 )
-SELECTION_IS_GONE = (
-    "This run does not have the selection of {} rows. A selection belongs to the run that was enqueued with "
-    "it, and is deleted once in_batches() has gone through it. Select the rows again."
-)
-
-
-def sort_by_key(queryset: QuerySet[Any]) -> QuerySet[Any]:
-    """Return each row of a queryset once, by primary key. Raise InvalidOption if it can't be split up.
-
-    The result reads from the database that takes the writes, because a replica may lack rows.
-    """
-    if not isinstance(queryset, QuerySet):
-        raise InvalidOption(f"expected a queryset, such as Model.objects.all(), got {quoted(queryset)}")
-    query = compat.inspect_query(queryset)
-    has_binary_key = any(isinstance(field, BinaryField) for field in queryset.model._meta.pk_fields)
-    for is_used, feature, advice in (
-        (query.is_sliced, "a slice", "Use a filter instead."),
-        (query.has_values, "values() or values_list()", "Call that in the step."),
-        (query.locks_rows, "select_for_update()", "Call that in the step."),
-        (query.is_combined, "union(), intersection() or difference()", "Combine the filters with Q objects."),
-        (query.compares_rows, "distinct(*fields) or a window function", "Move that into a pk__in subquery."),
-        (has_binary_key, "a binary primary key", "Keys must be numbers, strings, UUIDs or dates."),
-    ):
-        if is_used:
-            raise InvalidOption(f"A queryset with {feature} cannot be split into batches. {advice}")
-    rows = queryset.using(queryset.select_for_update().db).order_by("pk")
-    rows = rows.reverse() if query.is_reversed else rows
-    return rows.distinct() if query.may_repeat_rows else rows
-
-
-class MatchingRows:
-    """The rows that match a queryset when their batch begins, up to the highest key at the start."""
-
-    stream = None
-
-    def __init__(self, queryset: QuerySet[Any]) -> None:
-        self.queryset = sort_by_key(queryset)
-        self._keys = self.queryset.values_list("pk", flat=True)
-
-    def start(self) -> Cursor:
-        last = self._keys.last()
-        total = 0 if last is None else self._keys.filter(pk__lte=last).count()
-        return Cursor(total=total, last=last, is_done=last is None)
-
-    def read_keys(self, cursor: Cursor, count: int) -> list[Any]:
-        after = {"pk__gt": cursor.after} if cursor.rows else {}
-        return list(self._keys.filter(pk__lte=cursor.last, **after)[:count])
-
-
-class SelectedRows:
-    """The rows whose keys `enqueue_selection()` has stored with the run."""
-
-    def __init__(self, selection: Selection, context: WorkflowContext) -> None:
-        self.selection, self.stream = selection, selection.stream
-        self.queryset = apps.get_model(selection.model)._base_manager.using(selection.using).order_by("pk")
-        entries = StreamEntry.objects.using(context.using).filter(workflow_id=context.run.id, key=self.stream)
-        self._entries = entries.order_by("position").values_list("value", flat=True)
-
-    def start(self) -> Cursor:
-        return Cursor(total=self.selection.count)
-
-    def read_keys(self, cursor: Cursor, count: int) -> list[Any]:
-        first, skipped = divmod(cursor.rows, KEYS_PER_ENTRY)
-        entries = self._entries.filter(position__range=(first, (cursor.rows + count - 1) // KEYS_PER_ENTRY))
-        keys = [key for entry in entries for key in json.loads(entry or "[]")][skipped : skipped + count]
-        if len(keys) < min(count, cursor.total - cursor.rows):
-            raise Fail(SELECTION_IS_GONE.format(self.selection.model))
-        return keys
 
 
 class BoundArguments(NamedTuple):
@@ -162,8 +97,8 @@ def in_batches(
     if not (pause_while is None or (callable(pause_while) and not iscoroutinefunction(pause_while))):
         raise InvalidOption(f"pause_while must be a sync function, got {quoted(pause_while)}")
     rows = SelectedRows(given, context) if isinstance(given, Selection) else MatchingRows(given)
-    if bound.step.atomic and rows.queryset.db != context.using:
-        raise InvalidOption(OTHER_DATABASE.format(bound.step.title, rows.queryset.db, context.using))
+    if bound.step.atomic and rows.using != context.using:
+        raise InvalidOption(OTHER_DATABASE.format(bound.step.title, rows.using, context.using))
 
     context.check_no_transaction("in_batches()")
     cursor_number = context.take_number()
@@ -194,6 +129,7 @@ class BatchLoop:
         self.cursor_number, self.number = cursor_number, number
         self.is_queue_paused = False
         self._turn_ends = context.began + LONGEST_TURN
+        self.began = time.monotonic()  # when the work since the last pause began
 
     def run(self, size: int, pause: float, pause_while: Callable[[], object] | None) -> Operation:
         context = self.context
@@ -204,14 +140,15 @@ class BatchLoop:
         else:
             params = {"headers": json.dumps(FORMAT_HEADER)}
             context.commit(Change(context.fence, "update_added_headers", params))
-            cursor = retry_on_outage(self.rows.start, context.using)
+            cursor = self._query(self.rows.start)
             self.save(cursor, context.commit)
         while not cursor.is_done:
             while pause_while is not None and self._ask(pause_while):
                 yield from sleep_until(context, database_time(context) + RECHECK_AFTER)
             self._check_run()
+            self.began = time.monotonic()
             # The extra key shows whether another batch follows.
-            found = retry_on_outage(partial(self.rows.read_keys, cursor, size + 1), context.using)
+            found = self._query(partial(self.rows.read_keys, cursor, size + 1))
             keys = found[:size]
             cursor = cursor.advance(keys, is_done=len(found) <= size)
             if not keys:
@@ -220,18 +157,19 @@ class BatchLoop:
                 return result
             context.history.pop(-self.number, None)  # Each batch has all of the step's attempts.
             if not cursor.is_done:
-                yield from progress(cursor.rows / max(cursor.total, cursor.rows + 1))
                 yield from self._wait_between_batches(pause)
-        yield from progress(1)
         context.check_result_wanted(self.number)
         return record_value(context, self.number, self.bound.step.name, cursor.rows)
 
     def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
+        """Write the cursor, and the progress with it, so that the two agree however the run stops."""
+        set_from_step(PROGRESS, 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1))
         params = {
             "step": self.cursor_number,
             "key": self.cursor_number.key,
             "name": CURSOR + self.bound.step.name,
             "output": cursor.dumps(),
+            "seconds": time.monotonic() - self.began,
             "attempts_step": -self.number,
             "used_selection": self.rows.stream if cursor.is_done else None,
             "queue": self.context.run.queue,
@@ -240,9 +178,12 @@ class BatchLoop:
         evidence = Evidence.DELETION if had_failures else Evidence.SERVER
         ((self.is_queue_paused,),) = write(Change(self.context.fence, "insert_cursor", params, evidence))
 
+    def _query(self, query: Callable[[], R]) -> R:
+        return retry_on_outage(query, self.context.using, subject="in_batches()")
+
     def _ask(self, pause_while: Callable[[], object]) -> object:
         with outside_body(self.context):  # A replay doesn't repeat it, so its calls must not be recorded.
-            return retry_on_outage(pause_while, self.context.using)
+            return self._query(pause_while)
 
     def _check_run(self) -> None:
         if self.context.broken_by is not None:
@@ -271,45 +212,54 @@ class BatchLoop:
 class BatchCall(RecordedStepCall):
     """The attempts of a step at one batch. A success saves `cursor` instead of a checkpoint."""
 
-    _reached_commit = False
-
     def __init__(self, loop: BatchLoop, keys: list[Any], cursor: Cursor) -> None:
         step, args, kwargs = loop.bound
         if step.lacks_idempotency_key((*args, None), kwargs):
             # After a crash, the batch at this position may have other rows, so the key depends on the rows.
             digest = sha256(json.dumps(keys, default=str).encode()).hexdigest()[:16]
             kwargs = {**kwargs, KEY: f"{idempotency_key(loop.context.run, loop.number, step.name)}-{digest}"}
-        batch = loop.rows.queryset.filter(pk__in=keys)
+        batch = filter_by_keys(loop.rows.queryset, keys)
         super().__init__(loop.context, loop.number, step, (*args, batch), kwargs)
         # Each attempt gets a copy, because the one before may have cached and changed instances.
         self.function = partial(lambda: step.function(*args, batch.all(), **kwargs))
         self.loop, self.cursor = loop, cursor
+        self._reading_time = time.monotonic() - loop.began
+
+    def build_context(self, limit: asyncio.Timeout | None = None) -> StepContext:
+        self.loop.began = time.monotonic() - self._reading_time  # The wait for this attempt was not work.
+        return super().build_context(limit)
 
     def invoke(self) -> Any:
-        if not self.step.atomic:
-            return super().invoke()
-        if self.has_committed():
-            return None
-        context, step = self.context, self.build_context()
-        with context.writer.joining() as write, step_transaction(step, context.using):
-            with running_step(step):
-                self.function()
-            self._save(write)
-            self._reached_commit = True
-        return None
+        if self.step.atomic:
+            return self.call_atomically()
+        super().invoke()
+        return self._save_after_step()
 
-    def has_committed(self) -> bool:
-        # The write locks the run's row first, and so waits for a commit that is still in progress.
-        lookup = Change(self.context.fence, "select_step", {"step": self.loop.cursor_number})
-        return self._reached_commit and self.context.commit(lookup)[0][2] == self.cursor.dumps()
+    async def attempt_async(self) -> Result:
+        value, error = await super().attempt_async()
+        if error is None:
+            try:
+                await sync_to_async(self._save_after_step)()
+            except Exception as unsaved:
+                return None, unsaved
+        return value, error
+
+    def _save_after_step(self) -> None:
+        """Save the cursor on the connection that the step has used, as part of the attempt.
+
+        Without `synchronous_commit`, a crash of the server may lose the step's commits. It also breaks this
+        connection, so the batch is repeated.
+        """
+        self.context.check_result_wanted(self.number)
+        with self.context.writer.joining() as write, transaction(self.context.using):
+            self.write_result(write, None)
+
+    def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
+        self.loop.save(self.cursor, write, had_failures=self.has_recorded_attempts)
+        return self.cursor.dumps()
+
+    def build_lookup(self) -> Change:
+        return Change(self.context.fence, "select_step", {"step": self.loop.cursor_number})
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        if error is not None:
-            return super().finish(None, error)
-        if not self.step.atomic:
-            self._save(self.context.commit)
-        return None
-
-    def _save(self, write: Callable[[Change], Any]) -> None:
-        self.context.check_result_wanted(self.number)
-        self.loop.save(self.cursor, write, had_failures=self.failures > 0)
+        return None if error is None else super().finish(None, error)

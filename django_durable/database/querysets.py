@@ -1,0 +1,58 @@
+"""Counts and filters the application's querysets in ways that scale to large tables."""
+
+from __future__ import annotations
+
+import json
+from typing import Any
+
+from django.db import OperationalError, connections, transaction
+from django.db.models import BooleanField, Func, Model, QuerySet
+
+from django_durable import sql
+from django_durable.database.errors import ErrorKind, classify_error
+
+COUNT_TIMEOUT = 2000  # milliseconds after which the number of rows is estimated instead
+
+
+def count_or_estimate(rows: QuerySet[Any, Any]) -> int:
+    """Count the rows, or return the planner's estimate if that takes long."""
+    connection = connections[rows.db]
+    if connection.vendor != "postgresql":
+        return rows.count()
+    try:
+        with transaction.atomic(rows.db), connection.cursor() as cursor:
+            cursor.execute(sql.load("set_count_timeout"), {"milliseconds": str(COUNT_TIMEOUT)})
+            count = rows.count()
+            transaction.set_rollback(True, rows.db)  # Otherwise the timeout would outlast a savepoint.
+            return count
+    except OperationalError as error:
+        if classify_error(error) is not ErrorKind.TIME_LIMIT:
+            raise
+    return int(json.loads(rows.explain(format="json"))[0]["Plan"]["Plan Rows"])
+
+
+def filter_by_keys(queryset: QuerySet[Any], keys: list[Any]) -> QuerySet[Any]:
+    """Return the rows of a queryset that have one of these primary keys."""
+    if queryset.model._meta.is_composite_pk and connections[queryset.db].vendor == "postgresql":
+        return queryset.filter(CompositeKeyIn(queryset.model, keys))
+    return queryset.filter(pk__in=keys)
+
+
+class CompositeKeyIn(Func):
+    """Like `pk__in`, but with an array for each column. Thousands of tuples exhaust PostgreSQL's stack."""
+
+    output_field = BooleanField()
+    template = "((%(expressions)s) IN (SELECT * FROM unnest(%(arrays)s)))"
+
+    def __init__(self, model: type[Model], keys: list[Any]) -> None:
+        fields = model._meta.pk_fields
+        super().__init__(*[field.attname for field in fields])
+        self.columns = list(zip(fields, zip(*keys, strict=True), strict=True))
+
+    def as_postgresql(self, compiler: Any, connection: Any) -> tuple[str, Any]:
+        arrays = ", ".join(f"%s::{field.cast_db_type(connection)}[]" for field, _ in self.columns)
+        text, params = self.as_sql(compiler, connection, arrays=arrays)
+        values = [
+            [field.get_db_prep_value(each, connection) for each in part] for field, part in self.columns
+        ]
+        return text, (*params, *values)
