@@ -7,20 +7,18 @@ from __future__ import annotations
 
 import logging
 import math
-import os
 import signal
+import socket
 import threading
 import traceback
-from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, suppress
 from types import FrameType
 from typing import Any, NamedTuple
 
 from django_durable import compat
+from django_durable.core.os_signals import SIGNALS, STACKS
+from django_durable.core.os_signals import fork_signals as fork_signals
 
-STOPS = ("SIGTERM", "SIGINT", "SIGHUP")
-STACKS = "SIGQUIT"
-SIGNALS = [signal.Signals[name] for name in (*STOPS, STACKS) if hasattr(signal, name)]
 EXIT_CODES = {"SIGINT": 130, "SIGTERM": 143, "SIGHUP": 129}
 
 logger = logging.getLogger("django_durable.worker")
@@ -65,6 +63,7 @@ class StopRequests:
         self.last = ""
         self._stops = 0
         self._former: dict[int, Any] = {}
+        self._installed = ExitStack()
 
     def install(self) -> None:
         if threading.current_thread() is not threading.main_thread() or self._former:
@@ -73,8 +72,25 @@ class StopRequests:
             is_under_nohup = number.name == "SIGHUP" and signal.getsignal(number) == signal.SIG_IGN
             if not is_under_nohup:
                 self._former[number] = signal.signal(number, self._received)
+        arrivals, doorbell = socket.socketpair()
+        self._installed.enter_context(doorbell).setblocking(False)
+        self._installed.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(doorbell.fileno()))
+        threading.Thread(
+            target=self._wake_main_thread, args=[arrivals], name="durable-signals", daemon=True
+        ).start()
+
+    def _wake_main_thread(self, arrivals: socket.socket) -> None:
+        """Make the main thread run its handlers at once, whichever thread the OS has given a signal to.
+
+        Otherwise it would sleep on, and two signals that arrive in that time would count as one.
+        """
+        with arrivals:
+            arrivals.setblocking(True)  # The project may have set a default timeout.
+            while arrivals.recv(1):
+                self.wakeup.set()
 
     def restore(self) -> None:
+        self._installed.close()
         for number, former in self._former.items():
             signal.signal(number, signal.SIG_DFL if former is None else former)
         self._former.clear()
@@ -102,55 +118,6 @@ class StopRequests:
             self.wants_stop = True
             self.wants_force = self.wants_force or self._stops > 1
         self.wakeup.set()
-
-
-class ForkSignals:
-    """Gives default signal handlers to the processes that are forked while a worker runs.
-
-    The handlers of a worker or a web server only set a flag, so a child that inherited them would survive
-    `Pool.terminate()`. Signals are blocked during the fork, since one may arrive before the child is ready.
-    """
-
-    def __init__(self) -> None:
-        # One item per running worker. A list is used because append() and pop() are atomic.
-        self._workers: list[None] = []
-        self._is_registered = False
-        self._masks: dict[int, set[int | signal.Signals]] = {}  # signal masks of the forking threads
-
-    @contextmanager
-    def enabled(self) -> Iterator[None]:
-        if not self._is_registered and hasattr(os, "register_at_fork"):
-            self._is_registered = True
-            os.register_at_fork(before=self._block, after_in_parent=self._unblock, after_in_child=self._reset)
-        workers = self._workers
-        workers.append(None)
-        try:
-            yield
-        finally:
-            workers.pop()
-
-    def _block(self) -> None:
-        if self._workers:
-            self._masks[threading.get_ident()] = signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
-
-    def _unblock(self) -> None:
-        if (mask := self._masks.pop(threading.get_ident(), None)) is not None:
-            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
-
-    def _reset(self) -> None:
-        if threading.get_ident() in self._masks:
-            # Otherwise, an asyncio server would mistake the child's signals for its own.
-            signal.set_wakeup_fd(-1)
-            for number in SIGNALS:
-                if callable(signal.getsignal(number)):
-                    signal.signal(
-                        number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL
-                    )
-            self._unblock()
-        self._workers, self._masks = [], {}
-
-
-fork_signals = ForkSignals()
 
 
 def log_stacks() -> None:

@@ -35,13 +35,32 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class CodeChanges:
-    """Watches loaded modules and all Python files of the project's own apps, including new files."""
+    """Watches loaded modules and the project's own files, including those that are new or not imported.
+
+    The project's files are in its apps, beside `manage.py`, and in the packages beside it.
+    """
 
     def __init__(self) -> None:
-        paths = [app.path for app in apps.get_app_configs()]
-        self.snapshot = compat.watch_code(path for path in paths if INSTALLED not in Path(path).parts)
+        entry_point = _find_entry_point()[0]
+        self._root = Path.cwd() if entry_point == "-m" else Path(entry_point).resolve().parent
         self._seen = self.snapshot()
         self._next_check_at = time.monotonic() + INTERVAL
+
+    def list_folders(self) -> set[Path]:
+        folders = {Path(app.path).resolve() for app in apps.get_app_configs()}
+        folders.update(file.parent for file in self._root.glob("*/__init__.py"))
+        return {folder for folder in folders if INSTALLED not in folder.parts}
+
+    def is_in_project(self, path: Path) -> bool:
+        return path.parent == self._root or not self.list_folders().isdisjoint(path.parents)
+
+    def snapshot(self) -> dict[Path, float]:
+        """Return the modification time of each watched file."""
+        times = compat.watch_code(map(str, self.list_folders()))()
+        for file in self._root.glob("*.py"):
+            with suppress(OSError):  # It has just been deleted.
+                times[file] = file.stat().st_mtime
+        return times
 
     def next(self) -> Path | None:
         """Return a file that changed since the last poll, or None."""
@@ -52,17 +71,16 @@ class CodeChanges:
         return next((path for path, at in self._seen.items() if before.get(path) != at), None)
 
 
-def watch_late_imports(requests: StopRequests) -> None:
-    """Stop this child process when a module that only it has imported changes.
+def watch_other_modules(requests: StopRequests) -> None:
+    """Stop this child process when a module changes that it has loaded from outside the project.
 
-    The body of a run may import such a module. The parent watches the files that both processes know from the
-    start, and replaces a child that stops.
+    The parent watches the project's files, and replaces a child that stops. It doesn't know the modules that
+    a run imports, or those that the code has begun to import since the parent started.
     """
     changes = CodeChanges()
-    watched_by_parent = changes.snapshot().keys()
+    seen = changes.snapshot()
 
     def watch() -> None:
-        seen: dict[Path, float] = {}
         while not requests.wants_stop:
             last_poll = time.time()
             time.sleep(INTERVAL)
@@ -71,7 +89,7 @@ def watch_late_imports(requests: StopRequests) -> None:
                 has_changed = (
                     seen.setdefault(path, modified) != modified or last_poll < modified < time.time()
                 )
-                if has_changed and path not in watched_by_parent:
+                if has_changed and not changes.is_in_project(path):
                     log_change(path)
                     requests.stop()
                     return

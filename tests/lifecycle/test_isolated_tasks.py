@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import os
+import signal
+
 import pytest
 from django.db import connection
 from django.utils import translation
@@ -93,3 +96,18 @@ def test_a_cancel_kills_the_task_its_programs_and_its_query(start, jobs):
     until(lambda: not (is_running(probe.pid) or is_running(probe.step) or count_sleeping_queries()))
     assert (get_errors(result), get_writes(result)) == (["WorkflowCancelled"], [])
     assert wait_for(jobs.get_pid.enqueue()).status == "SUCCESSFUL"
+
+
+def test_a_task_whose_program_dies_in_a_restart_of_the_service_is_left_to_the_next_worker(
+    start, jobs, tmp_path
+):
+    result = jobs.convert.enqueue(str(tmp_path / "done"))
+    worker, probes = start(DURABLE_LEASE="30"), Probe.objects.filter(run_id=result.id)
+    until(probes.exists, 90)
+    for pid in (worker.pid, probes.get().pid, *probes.get().step.split()):
+        os.kill(int(pid), signal.SIGTERM)
+    until(lambda: not is_running(worker.pid))
+    assert (retrieve(result.id).record.attempt, probes.count()) == (0, 1)
+    (tmp_path / "done").touch()
+    start(DURABLE_LEASE="30")
+    assert (get_errors(result), result.status) == ([], "SUCCESSFUL")

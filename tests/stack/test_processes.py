@@ -151,6 +151,45 @@ def test_isolated_steps_share_no_connection_that_an_app_opened_at_startup(projec
     assert postgres.value("SELECT status FROM durable_workflow_status") == "SUCCESS"
 
 
+def test_isolated_steps_get_the_setup_of_manage_py_and_their_own_random_numbers(project, postgres):
+    project.write(
+        "manage.py",
+        """
+        import builtins, sys
+
+        if __name__ == "__main__":
+            builtins.SET_UP = "by manage.py"
+            from django.core.management import execute_from_command_line
+
+            execute_from_command_line(sys.argv)
+        """,
+    )
+    project.write(
+        "app/workflows.py",
+        """
+        import random, sys, threading, time
+
+        from django_durable import step, workflow
+
+        generator = sys.modules["numpy.random"] = random.Random()  # Like NumPy's, a fork copies its state.
+        threading.Thread(target=time.sleep, args=[600], name="mail-sender", daemon=True).start()
+
+        @step(isolated=True)
+        def draw():
+            return SET_UP, generator.random()
+
+        @workflow
+        def draws():
+            assert draw() != draw()
+        """,
+    )
+    enqueue(project, "draws.enqueue()")
+    worker = project.start("manage.py", "run_queues", "--burst")
+    assert worker.wait() == 0
+    assert "while it loads: mail-sender." in worker.output
+    assert postgres.value("SELECT status FROM durable_workflow_status") == "SUCCESS"
+
+
 def test_a_script_with_its_own_settings_and_preload_list_can_use_isolated_steps(project):
     project.write("heavy.py", "")
     project.write(

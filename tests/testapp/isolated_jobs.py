@@ -141,3 +141,12 @@ def call_steps():
 @task
 def get_pid():
     return os.getpid()
+
+
+@task(isolated=True)
+def convert(path):
+    """Run a program that waits until the file exists."""
+    program = subprocess.Popen(["sh", "-c", f"until test -e {path}; do sleep 0.05; done"])
+    Probe.note(workflow_id(), f"{os.getppid()} {program.pid}")
+    if program.wait():
+        raise OSError("the program failed")

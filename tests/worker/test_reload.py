@@ -5,9 +5,12 @@ from __future__ import annotations
 import os
 import sys
 import threading
+from importlib import import_module
+
+import pytest
 
 from django_durable.worker.signals import StopRequests
-from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor
+from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, watch_other_modules
 from tests.testapp import workflows as known
 
 CHILD = """
@@ -68,3 +71,33 @@ def test_changed_and_new_files_of_the_projects_apps_are_noticed(tmp_path, monkey
         assert str(changes.next()) == known.__file__
     finally:
         os.utime(known.__file__, ns=(stat.st_atime_ns, stat.st_mtime_ns))
+
+
+@pytest.mark.parametrize("name", ["prices.py", "billing/rates/euro.py"])
+def test_files_beside_manage_py_are_watched_although_the_parent_has_not_imported_them(
+    tmp_path, monkeypatch, name
+):
+    monkeypatch.setattr("django_durable.worker.supervisor.INTERVAL", 0)
+    monkeypatch.chdir(tmp_path)
+    (tmp_path / "billing/rates").mkdir(parents=True)
+    for each in (name, "billing/__init__.py"):
+        (tmp_path / each).touch()
+    changes = CodeChanges()
+    assert changes.next() is None
+    os.utime(tmp_path / name, (0, 0))
+    assert changes.next() == tmp_path / name
+
+
+def test_a_child_stops_when_a_module_changes_that_it_imported_at_its_start(tmp_path, monkeypatch):
+    monkeypatch.setattr("django_durable.worker.supervisor.INTERVAL", 0.01)
+    monkeypatch.syspath_prepend(tmp_path)
+    (tmp_path / "outside_the_project.py").touch()
+    import_module("outside_the_project")
+    requests = StopRequests()
+    try:
+        watch_other_modules(requests)
+        os.utime(tmp_path / "outside_the_project.py", (0, 0))
+        assert requests.wakeup.wait(LONGEST)
+    finally:
+        requests.stop()
+        del sys.modules["outside_the_project"]

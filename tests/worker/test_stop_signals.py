@@ -34,6 +34,13 @@ class TestStopRequests:
         assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_force, requests.exit_code) == (True, code)
 
+    def test_a_signal_that_another_thread_receives_wakes_the_main_thread(self, requests):
+        sender = threading.Timer(0.05, lambda: signal.pthread_kill(threading.get_ident(), signal.SIGTERM))
+        sender.start()
+        assert requests.wakeup.wait(SECONDS)
+        sender.join()
+        assert (requests.wants_stop, requests.wants_force) == (True, False)
+
     def test_a_call_of_stop_does_not_count_as_the_first_signal(self, requests):
         requests.stop()
         os.kill(os.getpid(), signal.SIGTERM)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import mmap
 import multiprocessing
 import os
 import re
@@ -12,6 +13,7 @@ import subprocess
 import sys
 import threading
 import time
+from concurrent.futures import ThreadPoolExecutor
 from datetime import date
 from pathlib import Path
 
@@ -166,7 +168,7 @@ def test_it_can_snooze_its_run(run):
     def body():
         snoozes()
 
-    assert run(body).status == Status.DELAYED
+    assert run(body).status == Status.WAITING
 
 
 def test_it_is_ended_when_it_needs_more_memory_than_it_may():
@@ -354,18 +356,23 @@ def test_it_ends_with_a_killed_worker_even_if_it_holds_the_gil(tmp_path):
     until(lambda: not is_running(pid.read_text()))
 
 
+def get_parents():
+    """Return the process ids of the fork server and of the supervisor."""
+    supervisor = os.getppid()
+    return int(Path(f"/proc/{supervisor}/stat").read_text().rpartition(")")[2].split()[1]), supervisor
+
+
 @step(isolated=True)
 def outlives_its_supervisor():
-    supervisor = os.getppid()
-    fork_server = int(Path(f"/proc/{supervisor}/stat").read_text().rpartition(")")[2].split()[1])
+    fork_server, supervisor = get_parents()
     for pid in (fork_server, supervisor):
-        os.kill(pid, signal.SIGTERM)
+        os.kill(pid, signal.SIGKILL)
     until(lambda: not is_running(fork_server) and not is_running(supervisor))
     time.sleep(0.1)
     return "done"
 
 
-def test_it_continues_when_the_fork_server_and_its_supervisor_are_terminated():
+def test_it_continues_when_the_fork_server_and_its_supervisor_are_killed():
     assert outlives_its_supervisor() == "done"
     assert day_after(date(2026, 2, 28))[1] == date(2026, 3, 1)
 
@@ -466,3 +473,115 @@ def test_a_slow_log_handler_of_the_worker_does_not_make_it_time_out(monkeypatch)
     handler.emit = lambda record: time.sleep(1.1)
     monkeypatch.setattr(logging.getLogger("tests.isolated"), "handlers", [handler])
     assert logs_and_returns() == "done"
+
+
+@step(isolated=True)
+def is_signalled_with_its_parents(number):
+    parents = get_parents()
+    for pid in (*parents, os.getpid()):
+        os.kill(pid, number)
+    time.sleep(0.05)
+    return all(map(is_running, parents))
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
+def test_it_finishes_when_a_stop_signal_reaches_every_process(number):
+    assert is_signalled_with_its_parents(number) is True
+
+
+@step(isolated=True)
+def loses_its_program(path, times, *, to_every_process=True):
+    with open(path, "a") as calls:
+        calls.write(".")
+    if len(Path(path).read_text()) <= times:
+        if to_every_process:
+            os.kill(os.getppid(), signal.SIGTERM)
+        subprocess.run("kill -TERM $$", shell=True, check=True)
+    return step_context().attempt
+
+
+def test_a_program_that_dies_of_a_signal_to_every_process_uses_no_attempt(tmp_path, monkeypatch):
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.LOSS_BACKOFF", Backoff(0, 0))
+    assert loses_its_program(str(tmp_path / "calls"), 2) == 1
+
+
+@pytest.mark.parametrize(("to_every_process", "calls"), [(True, "....."), (False, ".")])
+def test_a_step_that_keeps_sending_the_signal_itself_fails(tmp_path, monkeypatch, to_every_process, calls):
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.LOSS_BACKOFF", Backoff(0, 0))
+    with pytest.raises(subprocess.CalledProcessError):
+        loses_its_program(str(tmp_path / "calls"), 100, to_every_process=to_every_process)
+    assert (tmp_path / "calls").read_text() == calls
+
+
+@step(isolated=True, timeout=60)
+def terminates_a_busy_pool():
+    with multiprocessing.get_context("fork").Pool(1) as pool:
+        pool.apply_async(time.sleep, [600])
+    return "terminated"
+
+
+def test_the_processes_that_it_forks_still_die_of_term():
+    assert terminates_a_busy_pool() == "terminated"
+
+
+@step(isolated=True, timeout=60)
+def leaves_work_to_threads(folder):
+    def touch_later(name):
+        time.sleep(0.3)
+        Path(folder, name).touch()
+
+    threading.Thread(target=touch_later, args=["thread"]).start()
+    executors.append(ThreadPoolExecutor())
+    executors[-1].submit(touch_later, "executor")
+    threading.Thread(target=time.sleep, args=[600], daemon=True).start()
+
+
+executors = []
+
+
+def test_its_process_waits_for_threads_that_are_not_daemons(tmp_path, monkeypatch):
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.EXIT_TIMEOUT", 0.2)
+    leaves_work_to_threads(str(tmp_path))
+    assert sorted(file.name for file in tmp_path.iterdir()) == ["executor", "thread"]
+
+
+@step(isolated=True, timeout=1)
+def leaves_an_endless_thread():
+    threading.Thread(target=time.sleep, args=[600]).start()
+    return "done"
+
+
+def test_a_thread_that_outlasts_the_timeout_is_killed_but_the_result_stands(monkeypatch, caplog):
+    monkeypatch.setattr("django_durable.workflows.steps.isolated.EXIT_TIMEOUT", 0.5)
+    assert leaves_an_endless_thread() == "done"
+    assert "threads were killed" in caplog.text
+
+
+@step(isolated=True, max_memory=300)
+def reserves_memory():
+    with mmap.mmap(-1, 1 << 30, mmap.MAP_PRIVATE), ThreadPoolExecutor(64) as pool:
+        return len(list(pool.map(time.sleep, [0.2] * 64)))
+
+
+def test_memory_that_is_only_reserved_does_not_count():
+    assert reserves_memory() == 64
+
+
+def hold_memory(megabytes):
+    held = bytearray(megabytes << 20)
+    sum(range(3_000_000))
+    time.sleep(60 if held else 0.3)
+    return len(held)
+
+
+@step(isolated=True, max_memory=300, timeout=60)
+def forks(shared, each):
+    held = bytearray(shared << 20)
+    with multiprocessing.get_context("fork").Pool(3) as pool:
+        return len(held) + sum(pool.map(hold_memory, [each] * 3, chunksize=1))
+
+
+def test_the_memory_of_its_children_counts_but_what_they_share_counts_once():
+    assert forks(shared=120, each=0) == 120 << 20
+    with pytest.raises(StepOutOfMemory):
+        forks(shared=0, each=120)

@@ -32,6 +32,7 @@ from django_durable.management.base import NOT_MIGRATED, missing_migrations, req
 from django_durable.worker import supervisor
 from django_durable.worker.options import WorkerOptions, add_arguments, build_child_arguments, build_options
 from django_durable.worker.signals import ExitStatus, StopRequests
+from django_durable.workflows.steps import fork_server
 
 UNSEEN = (
     "A transaction is open on {!r}, as in a TestCase. Workers cannot see uncommitted runs, so nothing "
@@ -64,7 +65,8 @@ class Command(BaseCommand):
         self._may_reload = False  # This stays False under call_command().
 
     def run_from_argv(self, argv: list[str]) -> None:
-        self.requests.install()  # Do this first, so that a stop signal during startup is not lost.
+        fork_server.take_over(argv)
+        self.requests.install()  # Do this early, so that a stop signal during startup is not lost.
         self._may_reload = True
         newest, *older = gc.get_threshold()
         if 0 < newest < NEW_OBJECTS:
@@ -124,7 +126,7 @@ class Command(BaseCommand):
         if options["child"]:
             supervisor.watch_parent(self.requests, supervisor.detach_stdin())
             if options["reload"]:
-                supervisor.watch_late_imports(self.requests)
+                supervisor.watch_other_modules(self.requests)
         if options["metrics_port"] is not None:
             _serve_metrics(options["metrics_port"])
         gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.

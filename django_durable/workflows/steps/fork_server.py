@@ -5,15 +5,15 @@ Forking the worker itself would copy its threads' locks and its connections. The
 
     worker -> fork server -> supervisor (one for each call) -> isolated process -> programs that it starts
 
-The supervisor shares a socket with the worker, the lifeline. When the isolated process exits, or when the
-worker's end of the lifeline closes, the supervisor kills the remaining processes and replies with the exit
-code.
+A platform may send TERM to all of these processes at once. They survive it, so that a call can finish while
+the worker drains, and they end when the worker does.
 """
 
 from __future__ import annotations
 
 import atexit
 import gc
+import logging
 import os
 import pickle
 import signal
@@ -21,13 +21,10 @@ import socket
 import subprocess
 import sys
 import threading
-import traceback
-from collections.abc import Callable
-from contextlib import suppress
+from collections.abc import Sequence
 from functools import partial
 from importlib import import_module
-from pathlib import Path
-from typing import Any
+from typing import Any, NoReturn
 
 import django
 from django.conf import settings
@@ -35,21 +32,32 @@ from django.core.cache import caches
 from django.db import connections
 from django.utils import translation
 
-from django_durable import compat
-from django_durable.workflows.steps.process import main
+from django_durable import compat, discovery
+from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.workflows.steps.process import NUMBER_SIZE
+from django_durable.workflows.steps.supervision import fork, supervise
 
 PROGRAM = (
     "import pickle, sys; parent = pickle.load(sys.stdin.buffer); sys.path[:] = parent['sys_path']; "
-    f"from {__name__} import serve; serve(int(sys.argv[1]), parent)"
+    f"from {__name__} import serve; serve(parent)"
 )
+SERVES = "DURABLE_FORK_SERVER"  # This environment variable makes `run_queues` the fork server of its parent.
 UNGUARDED = (
     "The main module called isolated code while the fork server was importing it. "
     'Move its code under `if __name__ == "__main__":`.'
 )
 PRELOADED = ("django_durable.runs.", "django_durable.tasks.", "django_durable.workflows.")
-PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
+FORK_SAFE_THREADS = ("sentry", "otel")  # These SDKs start their threads again after a fork.
+LOST_THREADS = (
+    "The project starts these threads while it loads: %s. Isolated steps and tasks are forked afterwards and "
+    "don't have them, so work that they hand to these threads is lost. Start the threads in a receiver of "
+    "django_durable.signals.process_started instead."
+)
+
+logger = logging.getLogger("django_durable.worker")
 
 _is_loading = threading.Event()
+_is_run_queues = threading.Event()  # whether running the command line again would reach `take_over()`
 
 
 def is_supported() -> bool:
@@ -64,12 +72,13 @@ class ForkServer:
         self._process: subprocess.Popen[bytes] | None = None
         self._requests: socket.socket
 
-    def fork(self, lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
-        """Request a process that uses these sockets, without waiting for it."""
+    def fork(self, max_memory: int | None, sockets: Sequence[socket.socket]) -> None:
+        """Request a process with this lifeline, channel and log socket, without waiting for it."""
+        request = min(max_memory or 0, sys.maxsize).to_bytes(NUMBER_SIZE)
         with self._lock:
             if self._process is None or self._process.poll() is not None:
                 self._start()
-            socket.send_fds(self._requests, [b"."], [lifeline.fileno(), channel.fileno(), logs.fileno()])
+            socket.send_fds(self._requests, [request], [each.fileno() for each in sockets])
 
     def _start(self) -> None:
         if _is_loading.is_set():
@@ -78,42 +87,90 @@ class ForkServer:
             self._requests.close()
         self._requests, theirs = socket.socketpair()
         atexit.register(self._requests.close)
-        flags = compat.get_interpreter_flags()
-        with theirs:
+        parent = _describe_this_process() | {"requests": theirs.fileno()}
+        main = _find_main_module() if _is_run_queues.is_set() else None
+        arguments = ["-c", PROGRAM] if main is None else [*main, *sys.argv[1:]]
+        mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)  # The new process inherits this.
+        try:
             self._process = subprocess.Popen(
-                [sys.executable, *flags, "-c", PROGRAM, str(theirs.fileno())],
+                [sys.executable, *compat.get_interpreter_flags(), *arguments],
                 stdin=subprocess.PIPE,
+                env=None if main is None else os.environ | {SERVES: "1"},
                 pass_fds=[theirs.fileno()],
                 start_new_session=True,  # Ctrl-C drains the worker, and must not reach isolated code.
             )
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+            theirs.close()
         assert self._process.stdin is not None
         with self._process.stdin as stdin:
-            pickle.dump(_describe_this_process(), stdin)
+            pickle.dump(parent, stdin)
+
+
+def _find_main_module() -> list[str] | None:
+    """Return the arguments with which Python runs this process's main module, if it has one."""
+    module = sys.modules["__main__"]
+    if spec := getattr(module, "__spec__", None):
+        return ["-m", spec.name]
+    path = getattr(module, "__file__", "")
+    return [os.path.abspath(path)] if os.path.isfile(path) else None
 
 
 def _describe_this_process() -> dict[str, Any]:
     """Return what the fork server has to load. The main module may configure settings or declare steps."""
     description: dict[str, Any] = {"sys_path": sys.path, "sys_argv": sys.argv}
     description["modules"] = [name for name in sys.modules.copy() if name.startswith(PRELOADED)]
-    module = sys.modules["__main__"]
-    if spec := getattr(module, "__spec__", None):
-        description["init_main_from_name"] = spec.name
-    elif os.path.isfile(path := getattr(module, "__file__", "")):
-        description["init_main_from_path"] = os.path.abspath(path)
+    description["has_configurations"] = getattr(
+        sys.modules.get("configurations.importer"), "installed", False
+    )
+    match _find_main_module():
+        case ["-m", name]:
+            description["init_main_from_name"] = name
+        case [path]:
+            description["init_main_from_path"] = path
     return description
 
 
-def serve(descriptor: int, parent: dict[str, Any]) -> None:
-    """Load the project, then fork a supervisor for each request until the worker is gone."""
-    _load_project(parent)
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
-    with _open_socket(descriptor) as requests:
-        while descriptors := socket.recv_fds(requests, 1, 3)[1]:
+def take_over(argv: list[str]) -> None:
+    """Become the fork server if a worker has started this process for that. Otherwise return.
+
+    `run_queues` calls this with its arguments. If they are the process's command line, the fork server starts
+    with the same one, and so gets whatever `manage.py` sets up under its `__main__` guard.
+    """
+    if os.environ.pop(SERVES, None):
+        parent = pickle.load(sys.stdin.buffer)
+        sys.path[:] = parent["sys_path"]
+        _fork_on_request(parent)
+    # A launcher or a profiler may have made up the arguments, and its main module must not run again.
+    is_main = os.path.abspath(argv[0]) == os.path.abspath(getattr(sys.modules["__main__"], "__file__", ""))
+    if is_main and argv == sys.argv and sys.orig_argv[1 - len(argv) :] == argv[1:]:
+        _is_run_queues.set()
+
+
+def serve(parent: dict[str, Any]) -> NoReturn:
+    """Be the fork server of a web server, a test or a script, whose main module must not run again."""
+    _is_loading.set()
+    if parent["has_configurations"]:  # django-configurations can't load the settings without its importer.
+        import_module("configurations.importer").install()
+    compat.imitate_parent(parent)
+    django.setup()
+    _is_loading.clear()
+    _fork_on_request(parent)
+
+
+def _fork_on_request(parent: dict[str, Any]) -> NoReturn:
+    """Fork a supervisor for each request until the worker is gone."""
+    _warm_up(parent["modules"])
+    _prepare_for_forks()
+    with _open_socket(parent["requests"]) as requests:
+        while True:
+            request, descriptors, *_ = socket.recv_fds(requests, NUMBER_SIZE, 3)
+            if not descriptors:
+                os._exit(0)  # A thread that an app has started must not keep this process alive.
             sockets = [_open_socket(each) for each in descriptors]
-            _fork(partial(_supervise, *sockets), closing=requests)
+            fork(partial(supervise, int.from_bytes(request), *sockets), closing=requests)
             for each in sockets:
                 each.close()
-    os._exit(0)  # A thread that an app has started must not keep this process alive.
 
 
 def _open_socket(descriptor: int) -> socket.socket:
@@ -123,12 +180,8 @@ def _open_socket(descriptor: int) -> socket.socket:
     return opened
 
 
-def _load_project(parent: dict[str, Any]) -> None:
-    _is_loading.set()
-    compat.imitate_parent(parent)
-    django.setup()
-    _is_loading.clear()
-    _warm_up(parent["modules"])
+def _prepare_for_forks() -> None:
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
     # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
     for connection in connections.all(initialized_only=True):
@@ -138,86 +191,16 @@ def _load_project(parent: dict[str, Any]) -> None:
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(line_buffering=True)  # A process may be killed at any moment.
+    others = [each.name for each in threading.enumerate() if each is not threading.current_thread()]
+    if lost := [name for name in others if not name.lower().startswith(FORK_SAFE_THREADS)]:
+        logger.warning(LOST_THREADS, ", ".join(lost), extra={"event": "threads_not_forked"})
 
 
 def _warm_up(modules: list[str]) -> None:
     """Load once what every process would otherwise load before it can call the code."""
+    discovery.import_postponed()
     for name in modules:
         import_module(name)
     with translation.override(settings.LANGUAGE_CODE):  # This reads the catalogs of all apps.
         pass
     gc.freeze()  # A collection in a forked process would copy the pages of all the objects that it visits.
-
-
-def _fork(function: Callable[[], None], *, closing: socket.socket) -> int:
-    """Call `function` in a new process that leads its own session, and return the process id."""
-    if pid := os.fork():
-        return pid
-    try:
-        closing.close()
-        os.setsid()
-        function()
-    except BaseException:
-        traceback.print_exc()
-        os._exit(1)
-    os._exit(0)
-
-
-def _supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
-    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
-    _adopt_orphans()
-    child = _fork(partial(main, channel, logs), closing=lifeline)
-    channel.close()
-    logs.close()
-    threading.Thread(target=_kill_when_closed, args=(lifeline, child), daemon=True).start()
-    pid, status = os.wait()
-    while pid != child:
-        pid, status = os.wait()
-    _kill_descendants(child, spare_daemons=status == 0)
-    with suppress(ConnectionError):  # The worker is gone.
-        lifeline.sendall(b"%d" % os.waitstatus_to_exitcode(status))
-
-
-def _adopt_orphans() -> None:
-    """On Linux, become the parent of every descendant whose own parent exits."""
-    if sys.platform == "linux":
-        import ctypes
-
-        ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
-
-
-def _kill_when_closed(lifeline: socket.socket, child: int) -> None:
-    with suppress(ConnectionError):
-        lifeline.recv(1)  # The worker never writes.
-    with suppress(ProcessLookupError):
-        os.kill(child, signal.SIGKILL)
-
-
-def _kill_descendants(child: int, *, spare_daemons: bool) -> None:
-    """Kill and reap the descendants of `child`. A daemon is a process that has left its session."""
-    with suppress(ProcessLookupError, PermissionError):
-        os.killpg(child, signal.SIGKILL)
-    has_killed = True
-    while has_killed:  # Killing a child makes its children ours.
-        has_killed = False
-        for pid, session in _find_children():
-            if session == child or not spare_daemons:
-                with suppress(PermissionError):  # It runs as another user.
-                    os.kill(pid, signal.SIGKILL)
-                    os.waitpid(pid, 0)
-                    has_killed = True
-
-
-def _find_children() -> list[tuple[int, int]]:
-    """Return the process id and the session of each child of this process."""
-    try:
-        os.waitpid(-1, os.WNOHANG)
-    except ChildProcessError:
-        return []  # The usual case needs no scan.
-    children = []
-    for file in Path("/proc").glob("[0-9]*/stat"):
-        with suppress(OSError):  # The process has just exited.
-            _state, parent, _group, session, *_ = file.read_bytes().rpartition(b")")[2].split()
-            if int(parent) == os.getpid():
-                children.append((int(file.parent.name), int(session)))
-    return children

@@ -16,7 +16,7 @@ from collections.abc import Callable
 from contextlib import AbstractAsyncContextManager, ExitStack, nullcontext, suppress
 from contextvars import copy_context
 from functools import partial
-from typing import Any
+from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from asgiref.sync import sync_to_async
@@ -24,12 +24,18 @@ from django.db import connections
 
 from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
-from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
+from django_durable.exceptions import (
+    InvalidOption,
+    StepOutOfMemory,
+    StepProcessDied,
+    StepTimeout,
+    WorkerStopping,
+)
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.registry import Limits, StepDeclaration
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
-from django_durable.workflows.runtime.driver import is_eager
+from django_durable.workflows.runtime.driver import is_eager, record_loss
 from django_durable.workflows.steps import fork_server
 from django_durable.workflows.steps.process import (
     NUMBER_SIZE,
@@ -41,12 +47,19 @@ from django_durable.workflows.steps.process import (
     get_levels,
     handle_logs,
 )
+from django_durable.workflows.steps.supervision import Exit
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
 EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
 CHUNK_SIZE = 1 << 18
-NO_CONNECTION = "%s could not connect to the database, or lost its connection; retrying in %.1f s"
+NO_CONNECTION = "could not connect to the database, or lost its connection"
+SIGNALLED = "failed after a stop signal had reached all of its processes"
+NO_FORK_SERVER = (
+    "has no process, because the fork server could not load the project or was killed (its error is in the "
+    "worker's standard error output)"
+)
+LATE_THREADS = "%s has returned, but its threads were killed before they had finished"
 
 logger = logging.getLogger("django_durable.outages")
 
@@ -74,13 +87,19 @@ async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[st
         )
     pickled = _pickle_call(target, args, kwargs)
     async with _wait_for_turn():
-        result = await _retry_on_outage(target, pickled)
+        ending = await _repeat_if_interrupted(target, pickled)
+    result = ending.result
+    if result is None:
+        died = StepProcessDied(target.name, ending.exit_code, target.kind)
+        if ending.interruption:
+            died.add_note(f"The {target.kind} {ending.interruption}.")
+        raise died
     if result.is_out_of_memory:
         if target.limits.max_memory is None:
             raise MemoryError(f"{target.title} ran out of memory")
         raise StepOutOfMemory(target.name, target.limits.max_memory, target.kind)
-    if result.control_flow is not None:
-        exception_class, arguments, attributes = result.control_flow
+    if result.raised is not None:
+        exception_class, arguments, attributes = result.raised
         exception = exception_class.__new__(exception_class, *arguments)
         vars(exception).update(attributes)
         raise exception
@@ -89,23 +108,34 @@ async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[st
     return result.value
 
 
-async def _retry_on_outage(target: Target, pickled: bytes) -> IsolatedResult:
-    """Make the call, and repeat it after an outage without counting an attempt.
+class ProcessEnding(NamedTuple):
+    """What became of one process. It has no result if it died."""
 
-    If the database is reachable right after the failure, the code itself may be the cause. It gets at most
-    MAX_LOSSES such calls.
+    result: IsolatedResult | None
+    exit_code: int
+    interruption: str = ""  # what happened, if the call failed through the infrastructure's fault
+
+
+async def _repeat_if_interrupted(target: Target, pickled: bytes) -> ProcessEnding:
+    """Make the call, and repeat it after an interruption without counting an attempt.
+
+    The code itself may be the cause, unless the database is unreachable. It gets at most MAX_LOSSES such
+    calls. A worker that is stopping leaves the run to another one instead.
     """
-    calls = lost = 0
+    context, calls, lost = enclosing_workflow(), 0, 0
     while True:
-        result = await _run_process(target, pickled)
-        lost += not result.is_database_away
-        if not result.is_outage or lost >= MAX_LOSSES:
-            return result
+        ending = await _run_process(target, pickled)
+        lost += ending.result is None or not ending.result.is_database_away
+        if not ending.interruption or lost >= MAX_LOSSES:
+            return ending
         calls += 1
         pause = LOSS_BACKOFF.delay(calls)
-        logger.warning(NO_CONNECTION, target.title, pause)
+        logger.warning("%s %s; retrying in %.1f s", target.title, ending.interruption, pause)
         with requesting_connection():
             await asyncio.sleep(pause)
+        if context is not None and context.stopping is not None and context.stopping.is_set():
+            record_loss(stopping := WorkerStopping(), context)
+            raise stopping
 
 
 def _wait_for_turn() -> AbstractAsyncContextManager[None]:
@@ -116,30 +146,42 @@ def _wait_for_turn() -> AbstractAsyncContextManager[None]:
     return _turns.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(ASYNC_PROCESSES))
 
 
-async def _run_process(target: Target, pickled: bytes) -> IsolatedResult:
-    """Start a process and return its result. It is killed when this coroutine ends or is cancelled.
+async def _run_process(target: Target, pickled: bytes) -> ProcessEnding:
+    """Start a process and wait for its end. It is killed when this coroutine ends or is cancelled.
 
     Nothing here waits for the database threads, because other steps may occupy them for a long time.
     """
     with ExitStack() as sockets:
         process, is_late = IsolatedProcess(sockets), False
         try:
-            await process.start(pickled)
-            async with asyncio.timeout(target.limits.timeout):
+            await process.start(pickled, target.limits.max_memory)
+            async with asyncio.timeout(target.limits.timeout) as limit:
                 await process.wait_for(process.has_returned)
             await process.wait_for(process.has_result)
             await process.wait_for_exit()
+            if process.waits_for_threads():
+                async with asyncio.timeout_at(limit.when()):
+                    await process.wait_for(lambda: False)
         except TimeoutError:
             # The code may still have finished in time, with its result waiting behind log records that the
             # worker was slow to handle.
             is_late = True
         finally:
             await process.kill()
+    ended, result = process.exit, None
     if process.has_result():
-        return await asyncio.to_thread(process.load_result)
-    if is_late:
+        result = await asyncio.to_thread(process.load_result)
+        if process.waits_for_threads() and ended.code:
+            logger.warning(LATE_THREADS, target.title, extra={"event": "threads_killed"})
+    elif is_late:
         raise StepTimeout(target.name, target.limits.timeout or 0, target.kind)
-    raise StepProcessDied(target.name, process.exit_code, target.kind)
+    elif ended.is_out_of_memory:
+        result = IsolatedResult(is_out_of_memory=True)
+    if result is not None and result.is_outage:
+        return ProcessEnding(result, ended.code, NO_CONNECTION)
+    if ended.was_signalled and (result is None or result.error is not None):
+        return ProcessEnding(result, ended.code, SIGNALLED)  # Its programs have probably died of the signal.
+    return ProcessEnding(result, ended.code, "" if process.was_forked() else NO_FORK_SERVER)
 
 
 def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> bytes:
@@ -177,15 +219,18 @@ class IsolatedProcess:
         for end in ours:
             end.setblocking(False)
 
-    async def start(self, pickled: bytes) -> None:
+    async def start(self, pickled: bytes, max_memory: int | None) -> None:
         """Start the process, and wait until it calls the code."""
-        _fork_server.fork(*self._theirs)
+        _fork_server.fork(max_memory, self._theirs)
         for end in self._theirs:
             end.close()
         request = pickle.dumps((os.getcwd(), sys.path, pickled))
         with suppress(ConnectionError):  # The process has died, which the wait will notice.
             await asyncio.get_running_loop().sock_sendall(self._channel, request)
         await self.wait_for(self.has_started)
+
+    def was_forked(self) -> bool:
+        return self.has_started() or bool(self._received[self._lifeline])
 
     def has_started(self) -> bool:
         return len(self._received[self._channel]) >= NUMBER_SIZE
@@ -194,17 +239,24 @@ class IsolatedProcess:
         return len(self._received[self._channel]) >= 2 * NUMBER_SIZE
 
     def has_result(self) -> bool:
+        return self._count_bytes_after_result() >= 0
+
+    def waits_for_threads(self) -> bool:
+        return self._count_bytes_after_result() > 0
+
+    def _count_bytes_after_result(self) -> int:
         reply = self._received[self._channel]
-        return len(reply) >= 2 * NUMBER_SIZE + int.from_bytes(reply[NUMBER_SIZE : 2 * NUMBER_SIZE])
+        return len(reply) - 2 * NUMBER_SIZE - int.from_bytes(reply[NUMBER_SIZE : 2 * NUMBER_SIZE])
 
     def load_result(self) -> IsolatedResult:
         result: IsolatedResult = pickle.loads(memoryview(self._received[self._channel])[2 * NUMBER_SIZE :])
         return result
 
     @property
-    def exit_code(self) -> int:
-        """The code that the supervisor has reported, or 1 if there was no supervisor."""
-        return int(self._received[self._lifeline] or 1)
+    def exit(self) -> Exit:
+        """What the supervisor has reported, or the exit code 1 if there was no supervisor."""
+        reply = self._received[self._lifeline]
+        return pickle.loads(reply) if reply else Exit(1)
 
     async def wait_for(self, condition: Callable[[], bool]) -> None:
         """Receive replies and log records until the condition holds or the process has exited."""

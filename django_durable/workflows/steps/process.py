@@ -10,6 +10,7 @@ import pickle
 import signal
 import socket
 import sys
+import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import ExitStack, contextmanager
@@ -25,16 +26,18 @@ from django.db import connections, transaction
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
+from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.run import Run
 from django_durable.database import routing, sessions, tenants
 from django_durable.database.errors import discard_connection
-from django_durable.database.retry import is_outage, is_reachable
+from django_durable.database.retry import is_reachable
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepTimeout
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
 from django_durable.registry import Limits
 from django_durable.signals import process_started, process_stopping
+from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, running_workflow, step_here
 
 NUMBER_SIZE = 8  # bytes of a number on the channel
@@ -156,8 +159,8 @@ class IsolatedResult(NamedTuple):
 
     value: Any = None
     error: str | None = None
-    # The class, args and attributes of an exception such as Snooze, which the serializer doesn't rebuild.
-    control_flow: tuple[type[ControlFlow], tuple[Any, ...], dict[str, Any]] | None = None
+    # The class, args and attributes of an exception that must arrive as itself, such as Snooze.
+    raised: tuple[type[BaseException], tuple[Any, ...], dict[str, Any]] | None = None
     is_out_of_memory: bool = False
     is_outage: bool = False
     is_database_away: bool = False  # whether the process also failed to reconnect after the outage
@@ -167,11 +170,16 @@ class IsolatedResult(NamedTuple):
 OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))
 
 
+@fork_signals.enabled()
 def main(channel: socket.socket, logs: socket.socket) -> None:
     """Read a call from the channel and execute it.
 
     The replies are the process id, which starts the timeout, then the size of the result, then the result.
+    One more byte follows if the process then waits for threads.
     """
+    for number in STOP_SIGNALS:
+        signal.signal(number, lambda *_: None)  # Programs that the code starts would inherit SIG_IGN.
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
     with channel.makefile("rb") as request:
         directory, sys.path[:], pickled = pickle.load(request)
     os.chdir(directory)
@@ -186,13 +194,21 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     channel.sendall(result)
     process_stopping.send_robust(None, isolated=True)
     connections.close_all()
+    _flush()
+    if any(not each.daemon for each in threading.enumerate() if each is not threading.current_thread()):
+        channel.sendall(b".")
+        compat.join_threads()
+        _flush()
+
+
+def _flush() -> None:
     sys.stdout.flush()
     sys.stderr.flush()
     flush_telemetry()
 
 
 def _prepare(call: IsolatedCall) -> None:
-    """Set up the databases, import the code, and set the memory limit."""
+    """Set up the databases, import the code, and give it random numbers of its own."""
     for alias, name in call.databases.items():
         database = connections[alias].settings_dict
         database["NAME"] = name
@@ -200,10 +216,8 @@ def _prepare(call: IsolatedCall) -> None:
         database.get("OPTIONS", {}).pop("pool", None)
     connection_created.connect(sessions.abort_queries_on_disconnect)
     import_module(call.target.module)
-    if (megabytes := call.target.limits.max_memory) is not None:
-        import resource
-
-        resource.setrlimit(resource.RLIMIT_DATA, (megabytes << 20, megabytes << 20))
+    if numpy_random := sys.modules.get("numpy.random"):
+        numpy_random.seed()  # Python does this for its own `random` after a fork.
 
 
 def _execute(call: IsolatedCall, started: float) -> bytes:
@@ -212,8 +226,6 @@ def _execute(call: IsolatedCall, started: float) -> bytes:
         return pickle.dumps(IsolatedResult(_call_in_context(call, started)))
     except MemoryError:
         return OUT_OF_MEMORY
-    except ControlFlow as error:
-        return pickle.dumps(IsolatedResult(control_flow=(type(error), error.args, vars(error))))
     except BaseException as error:
         return pickle.dumps(_describe_failure(call, error))
     finally:
@@ -221,8 +233,11 @@ def _execute(call: IsolatedCall, started: float) -> bytes:
 
 
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
+    fault = Fault.CODE if call.run is None else blame(error, call.run, call.using)
+    if isinstance(error, ControlFlow) or fault is Fault.DEPLOY:
+        return IsolatedResult(raised=(type(error), error.args, vars(error)))
     result = IsolatedResult(error=serializer.encode_error(error))
-    if call.run is None or not is_outage(error, call.using):
+    if fault is Fault.CODE:
         return result
     discard_connection(call.using)
     return result._replace(is_outage=True, is_database_away=not is_reachable(call.using))

@@ -1,0 +1,62 @@
+"""The OS signals that the package's processes handle, and what their forks inherit."""
+
+from __future__ import annotations
+
+import os
+import signal
+import threading
+from collections.abc import Iterator
+from contextlib import contextmanager
+
+STOP_SIGNALS = [signal.Signals[name] for name in ("SIGTERM", "SIGINT", "SIGHUP") if hasattr(signal, name)]
+STACKS = "SIGQUIT"
+SIGNALS = [*STOP_SIGNALS, signal.Signals[STACKS]] if hasattr(signal, STACKS) else STOP_SIGNALS
+
+
+class ForkSignals:
+    """Gives default signal handlers to processes forked while a worker or an isolated call runs.
+
+    Their handlers and a web server's don't end the process, so a child that inherited them would survive
+    `Pool.terminate()`. Signals are blocked during the fork, since one may arrive before the child is ready.
+    """
+
+    def __init__(self) -> None:
+        # One item per running worker. A list is used because append() and pop() are atomic.
+        self._workers: list[None] = []
+        self._is_registered = False
+        self._masks: dict[int, set[int | signal.Signals]] = {}  # signal masks of the forking threads
+
+    @contextmanager
+    def enabled(self) -> Iterator[None]:
+        if not self._is_registered and hasattr(os, "register_at_fork"):
+            self._is_registered = True
+            os.register_at_fork(before=self._block, after_in_parent=self._unblock, after_in_child=self._reset)
+        workers = self._workers
+        workers.append(None)
+        try:
+            yield
+        finally:
+            workers.pop()
+
+    def _block(self) -> None:
+        if self._workers:
+            self._masks[threading.get_ident()] = signal.pthread_sigmask(signal.SIG_BLOCK, SIGNALS)
+
+    def _unblock(self) -> None:
+        if (mask := self._masks.pop(threading.get_ident(), None)) is not None:
+            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
+
+    def _reset(self) -> None:
+        if threading.get_ident() in self._masks:
+            # Otherwise, an asyncio server would mistake the child's signals for its own.
+            signal.set_wakeup_fd(-1)
+            for number in SIGNALS:
+                if callable(signal.getsignal(number)):
+                    signal.signal(
+                        number, signal.default_int_handler if number == signal.SIGINT else signal.SIG_DFL
+                    )
+            self._unblock()
+        self._workers, self._masks = [], {}
+
+
+fork_signals = ForkSignals()

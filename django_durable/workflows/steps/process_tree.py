@@ -1,0 +1,61 @@
+"""Finds the descendants of a process, and measures their memory. Only Linux has the files for this."""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from pathlib import Path
+from typing import NamedTuple
+
+# Memory that is in use and that the kernel can't drop. Neither reserved addresses nor mapped files count.
+RESIDENT = (b"RssAnon:", b"RssShmem:")
+PROPORTIONAL = (b"Pss_Anon:", b"Pss_Shmem:")  # the same, with each shared page divided among its processes
+
+
+class Process(NamedTuple):
+    pid: int
+    session: int
+    has_run: bool  # whether it has used a clock tick of CPU time
+
+
+def list_children(parent: int) -> Iterator[Process]:
+    for file in _list_threads(parent):
+        for pid in map(int, _read(file / "children").split()):
+            if fields := _read(f"/proc/{pid}/stat").rpartition(b")")[2].split():
+                session, user_time, system_time = (int(fields[index]) for index in (3, 11, 12))
+                yield Process(pid, session, user_time + system_time > 0)
+
+
+def list_descendants(parent: int) -> list[Process]:
+    found = list(list_children(parent))
+    for process in found:
+        found.extend(list_children(process.pid))
+    return found
+
+
+def measure_memory(pids: list[int], limit: int) -> int:
+    """Return the bytes that these processes use together. A result within the limit may be too high."""
+    sizes = [_sum_fields(f"/proc/{pid}/status", RESIDENT) for pid in pids]
+    if sum(sizes) <= limit:
+        return sum(sizes)
+    # Forked processes share pages, which must count once. Dividing them up is slow, and is done twice because
+    # the shares grow if a process exits in the meantime.
+    totals = [sum(_sum_fields(f"/proc/{pid}/smaps_rollup", PROPORTIONAL) for pid in pids) for _ in range(2)]
+    return max(min(totals), *sizes)
+
+
+def _list_threads(pid: int) -> list[Path]:
+    try:
+        return list(Path(f"/proc/{pid}/task").iterdir())
+    except OSError:
+        return []
+
+
+def _sum_fields(file: str, names: tuple[bytes, ...]) -> int:
+    return sum(int(line.split()[1]) << 10 for line in _read(file).splitlines() if line.startswith(names))
+
+
+def _read(file: Path | str) -> bytes:
+    try:
+        return Path(file).read_bytes()
+    except OSError:  # The process has just exited, or belongs to another user.
+        return b""

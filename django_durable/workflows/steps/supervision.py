@@ -1,0 +1,116 @@
+"""The supervisor of an isolated process, which enforces its memory limit and cleans up after it.
+
+The supervisor shares a socket with the worker, the lifeline. When the isolated process exits, or when the
+worker's end of the lifeline closes, it kills the remaining processes and replies with an `Exit`.
+"""
+
+from __future__ import annotations
+
+import os
+import pickle
+import signal
+import socket
+import sys
+import threading
+import time
+import traceback
+from collections.abc import Callable
+from contextlib import suppress
+from functools import partial
+from typing import NamedTuple
+
+from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.workflows.steps.process import main
+from django_durable.workflows.steps.process_tree import list_children, list_descendants, measure_memory
+
+PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
+FASTEST_GROWTH = 4 << 30  # bytes per second. The closer the memory is to its limit, the sooner it's measured.
+MEASURING_SHARE = 0.05  # the most of a core that measuring may take
+
+
+class Exit(NamedTuple):
+    """How an isolated process ended."""
+
+    code: int
+    is_out_of_memory: bool = False
+    # Whether a stop signal reached the supervisor, which means that it was sent to every process.
+    was_signalled: bool = False
+
+
+def fork(function: Callable[[], None], *, closing: socket.socket) -> int:
+    """Call `function` in a new process that leads its own session, and return the process id."""
+    if pid := os.fork():
+        return pid
+    try:
+        closing.close()
+        os.setsid()
+        function()
+    except BaseException:
+        traceback.print_exc()
+        os._exit(1)
+    os._exit(0)
+
+
+def supervise(max_memory: int, lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
+    """Run one isolated process. `max_memory` is in MB, and 0 means no limit."""
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
+    _adopt_orphans()
+    child = fork(partial(main, channel, logs), closing=lifeline)
+    channel.close()
+    logs.close()
+    out_of_memory = threading.Event()
+    threading.Thread(target=_kill_when_closed, args=(lifeline, child), daemon=True).start()
+    if max_memory and sys.platform == "linux":
+        arguments = (child, max_memory << 20, out_of_memory)
+        threading.Thread(target=_kill_when_too_large, args=arguments, daemon=True).start()
+    pid, status = os.wait()
+    while pid != child:
+        pid, status = os.wait()
+    _kill_descendants(child, spare_daemons=status == 0)
+    was_signalled = not signal.sigpending().isdisjoint(STOP_SIGNALS)  # The fork server has blocked them.
+    ended = Exit(os.waitstatus_to_exitcode(status), out_of_memory.is_set(), was_signalled)
+    with suppress(ConnectionError):  # The worker is gone.
+        lifeline.sendall(pickle.dumps(ended))
+
+
+def _adopt_orphans() -> None:
+    """On Linux, become the parent of every descendant whose own parent exits."""
+    if sys.platform == "linux":
+        import ctypes
+
+        ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
+
+
+def _kill_when_closed(lifeline: socket.socket, child: int) -> None:
+    with suppress(ConnectionError):
+        lifeline.recv(1)  # The worker never writes.
+    with suppress(ProcessLookupError):
+        os.kill(child, signal.SIGKILL)
+
+
+def _kill_when_too_large(child: int, limit: int, out_of_memory: threading.Event) -> None:
+    while True:
+        began = time.thread_time()
+        # A process that hasn't run has no memory of its own. After vfork(), it even shows its parent's.
+        pids = {child, *(each.pid for each in list_descendants(os.getpid()) if each.has_run)}
+        if (left := limit - measure_memory(list(pids), limit)) < 0:
+            break
+        time.sleep(max(left / FASTEST_GROWTH, (time.thread_time() - began) / MEASURING_SHARE))
+    out_of_memory.set()
+    with suppress(ProcessLookupError):
+        os.kill(child, signal.SIGKILL)
+
+
+def _kill_descendants(child: int, *, spare_daemons: bool) -> None:
+    """Kill and reap the descendants of `child`. A daemon is a process that has left its session."""
+    with suppress(ProcessLookupError, PermissionError):
+        os.killpg(child, signal.SIGKILL)
+    has_killed = True
+    while has_killed:  # Killing a child makes its children ours.
+        has_killed = False
+        for process in list(list_children(os.getpid())):
+            if process.session == child or not spare_daemons:
+                with suppress(PermissionError):  # It runs as another user.
+                    os.kill(process.pid, signal.SIGKILL)
+                    os.waitpid(process.pid, 0)
+                    has_killed = True
