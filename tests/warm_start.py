@@ -24,8 +24,6 @@ from itertools import count
 from pathlib import Path
 from typing import Any
 
-from tests.dispositions import as_from_a_terminal
-
 PRELOADED = (
     "django.core.management.commands.migrate",
     "django.test.utils",
@@ -79,7 +77,6 @@ def _parent() -> Any:
         cwd=Path(__file__).resolve().parents[1],
         env={**os.environ, "DJANGO_SETTINGS_MODULE": "tests.lifecycle.settings", "PYTHONUNBUFFERED": "1"},
         start_new_session=True,  # it outlives a Ctrl-C, to end the processes that are left
-        preexec_fn=as_from_a_terminal,
     )
     atexit.register(parent.communicate)
     return parent

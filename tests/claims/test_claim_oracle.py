@@ -12,10 +12,11 @@ from django.db import connection
 
 from django_durable import Status
 from django_durable.claims import readers, usage
-from django_durable.claims.claimer import Claimer, ClaimResult
+from django_durable.claims.claimer import ClaimResult
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.planner import plan
 from django_durable.planner.limits import limit_bucket
+from tests.claims.claimers import claimer_of
 from tests.queue_world import ELSEWHERE, HERE, PEER, PERIOD, QueueWorld, Row, random_world
 from tests.sizes import size
 
@@ -125,12 +126,6 @@ def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(readers, "GROUPS_PER_STEP", rng.choice([1, 2, 5, 128]))
     monkeypatch.setattr(readers, "MOST_GROUPS_AT_FIRST", rng.choice([0, 3, 1000]))
     monkeypatch.setattr(readers, "GROWTH", rng.choice([1, 2, 4]))
-
-
-def claimer_of(world: QueueWorld) -> Claimer:
-    claimer = Claimer(world.identity.executor, "default")
-    claimer.identity = world.identity
-    return claimer
 
 
 def assert_written(world: QueueWorld, claims: ClaimResult) -> None:

@@ -26,7 +26,7 @@ from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
-from tests.claims.test_cursors import ALWAYS, History, closing_peers, differences
+from tests.claims.histories import ALWAYS, History, closing_peers, differences
 from tests.sizes import size
 from tests.testapp.workflows import echo
 

@@ -14,7 +14,7 @@ from django_durable.claims import usage
 from django_durable.claims.usage import OldestInFlight, build_count_params
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.planner.limits import QueueLimits, limit_bucket
-from tests.claims.test_claim_oracle import claimer_of
+from tests.claims.claimers import claimer_of
 from tests.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWorld, Row, load_rows
 from tests.sent import texts
 

@@ -19,7 +19,7 @@ from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, RateStart
 from django_durable.planner.limits import QueueLimits
 from django_durable.testing import drain, shift
-from tests.claims.test_claim_oracle import claimer_of
+from tests.claims.claimers import claimer_of
 from tests.management.test_durable_limits import durable_limits
 from tests.queue_world import HERE, PEER, QueueWorld, Row, load_rows
 from tests.testapp.workflows import echo

@@ -17,7 +17,6 @@ import psycopg
 import pytest
 from psycopg import sql
 
-from tests.dispositions import as_from_a_terminal
 from tests.sizes import IS_THOROUGH, size
 
 MANAGE = Path(__file__).parents[2] / "example_project" / "manage.py"
@@ -43,7 +42,6 @@ class Shop(NamedTuple):
             stderr=subprocess.STDOUT,
             text=True,
             env=self.environ(changes),
-            preexec_fn=as_from_a_terminal,
         )
 
     def run(self, *command: str, **changes: str) -> tuple[int, str]:

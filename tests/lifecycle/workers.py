@@ -17,7 +17,6 @@ from urllib.parse import urlsplit, urlunsplit
 from django.db import connection
 
 from django_durable.models import Executor, WorkflowStatus
-from tests.dispositions import as_from_a_terminal
 from tests.sizes import IS_THOROUGH
 from tests.testapp.models import Probe
 from tests.warm_start import WarmProcess
@@ -121,7 +120,6 @@ def _start_cold(arguments: list[str], environment: dict[str, str], log: Path) ->
             stderr=subprocess.STDOUT,
             env=environment,
             start_new_session=True,
-            preexec_fn=as_from_a_terminal,
         )
 
 

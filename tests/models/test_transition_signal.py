@@ -23,7 +23,7 @@ from django_durable.signals import transition
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.testapp.workflows import echo
-from tests.worker.test_result_writer import claimed, desk
+from tests.worker.results import claimed, desk
 from tests.worker_jobs import (
     claim_ready,
     end_delays,

@@ -12,7 +12,7 @@ from django_durable.planner.capacity import Candidate, FreeCapacity
 from django_durable.planner.ordering import RankedLine, Ranking
 from django_durable.planner.plan import MAX_PASSES, Planner
 from tests import oracle
-from tests.planner.test_random_worlds import Claim, Reader, World, random_world
+from tests.planner.worlds import Claim, Reader, World, random_world
 from tests.sizes import size
 
 WORLDS = size(3_000, thorough=12_000)

@@ -8,7 +8,7 @@ from dataclasses import replace
 import pytest
 
 from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity
-from tests.planner.test_random_worlds import Claim, World
+from tests.planner.worlds import Claim, World
 
 ROWS = 3000
 SLOTS = 20

@@ -16,8 +16,8 @@ from django_durable.database import statements
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
 from tests.queue_world import HERE
 from tests.race import Side
+from tests.races.lines import LOCK_LIMIT, LOCK_ROWS, ids, line
 from tests.races.stage import empty_tables, held
-from tests.races.test_claim_meetings import LOCK_LIMIT, LOCK_ROWS, ids, line
 from tests.still_clock import StillClock
 
 MEETINGS = {"a limit": (LOCK_LIMIT, "k"), "rows": (LOCK_ROWS, ["w1"])}

@@ -14,7 +14,7 @@ from django_durable.workflows.steps import limits
 from tests.factories import QueueFactory
 from tests.queue_world import HERE
 from tests.race import LONGEST, Side
-from tests.races.test_claim_meetings import claim, ids, line
+from tests.races.lines import claim, ids, line
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -14,8 +14,6 @@ from contextlib import suppress
 from pathlib import Path
 from textwrap import dedent
 
-from tests.dispositions import as_from_a_terminal
-
 TIMEOUT = 120  # seconds; only a failing test waits that long
 REPOSITORY = Path(__file__).parents[2]
 SETTINGS = """
@@ -80,7 +78,6 @@ class Process:
                 stdout=output,
                 stderr=subprocess.STDOUT,
                 start_new_session=True,
-                preexec_fn=as_from_a_terminal,
                 **options,
             )
         self.pid = self.popen.pid

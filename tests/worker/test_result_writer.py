@@ -4,8 +4,7 @@ from __future__ import annotations
 
 import threading
 from collections.abc import Iterator
-from concurrent.futures import Future, ThreadPoolExecutor
-from typing import Any
+from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 from django.db import connection
@@ -16,53 +15,17 @@ from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
-from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.faults import ENDS, fault
-from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, submit
+from tests.worker.results import checkpoint, claimed, desk, statuses, write
+from tests.worker_jobs import submit
 
 pytestmark = pytest.mark.django_db(transaction=True)
+__all__ = ["desk"]
 LONGEST = 30
-
-
-class Desk:
-    """A writer that writes only when it is told to, so that what waits together is known."""
-
-    def __init__(self) -> None:
-        self.writer = ResultWriter("default")
-        self.told: list[tuple[str, bool]] = []
-        self.threads = ThreadPoolExecutor(50)
-
-    def checkpoint(self, run: Run, step: int = 1, output: str = '"x"') -> Future[None]:
-        """From a slot's thread; returns once it waits there."""
-        before = self.writer.backlog
-        future = self.threads.submit(write, self.writer, checkpoint(run, step, output))
-        while self.writer.backlog == before and not future.done():
-            pass
-        return future
-
-    def end(self, run: Run, outcome: Any = None) -> None:
-        ending = Ending(run.fence, outcome or Completed("1"))
-        self.writer.end(ending, lambda held: self.told.append((run.id, held)))
-
-
-def write(writer: ResultWriter, checkpoint: Checkpoint) -> None:
-    submit(writer, checkpoint).wait()
-
-
-def checkpoint(run: Run, step: int = 1, output: str = '"x"') -> Checkpoint:
-    return Checkpoint(run.id, run.token, step, "step", output, None, "json")
-
-
-@pytest.fixture
-def desk() -> Iterator[Desk]:
-    desk = Desk()
-    yield desk
-    desk.threads.shutdown()
 
 
 @pytest.fixture
@@ -75,19 +38,10 @@ def job_thread() -> Iterator[ResultWriter]:
     assert job_thread.stop(LONGEST)
 
 
-def claimed(count: int) -> list[Run]:
-    echo.enqueue_many([((number,), {}) for number in range(count)])
-    return claim_ready(count)
-
-
 def steps() -> list[tuple[str, int, str]]:
     return list(
         StepOutput.objects.order_by("workflow_id", "step").values_list("workflow_id", "step", "output")
     )
-
-
-def statuses() -> dict[str, str]:
-    return dict(WorkflowStatus.objects.values_list("id", "status"))
 
 
 def cut() -> None:

@@ -17,7 +17,7 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
-from tests.worker.test_result_writer import claimed, desk, statuses
+from tests.worker.results import claimed, desk, statuses
 from tests.worker_jobs import claim_ready
 
 __all__ = ["desk"]

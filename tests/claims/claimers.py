@@ -1,0 +1,12 @@
+"""A claimer for the tests that compare claims with the oracle."""
+
+from __future__ import annotations
+
+from django_durable.claims.claimer import Claimer
+from tests.queue_world import QueueWorld
+
+
+def claimer_of(world: QueueWorld) -> Claimer:
+    claimer = Claimer(world.identity.executor, "default")
+    claimer.identity = world.identity
+    return claimer
