@@ -8,6 +8,7 @@ builds, such as `SimpleLazyObject` and `TaskResult`, and the private names of op
 from __future__ import annotations
 
 import asyncio
+import gc
 import logging
 import subprocess
 import sys
@@ -16,10 +17,10 @@ from collections.abc import Callable, Coroutine, Iterable, Iterator
 from concurrent.futures import Executor
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import Context, Token
-from itertools import dropwhile, islice
+from itertools import dropwhile, islice, pairwise
 from multiprocessing import spawn
 from pathlib import Path
-from types import FrameType
+from types import CellType, FrameType, MethodType
 from typing import Any, NamedTuple
 
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
@@ -90,12 +91,59 @@ def get_coroutine_name(work: Any) -> str:
     """
     for _ in range(MAX_DEPTH):
         frame = getattr(work, "cr_frame", None)
-        arguments = [] if frame is None else map(frame.f_locals.get, frame.f_code.co_varnames)
-        inner = next((each for each in arguments if isinstance(each, Coroutine)), None)
+        arguments = [] if frame is None else _get_arguments(frame)
+        inner = next((each for each in arguments if issubclass(type(each), Coroutine)), None)
         if inner is None:
             break
         work = inner
     return str(getattr(work, "__qualname__", type(work).__name__)).rpartition("<locals>.")[2]
+
+
+def _get_arguments(frame: FrameType) -> Iterable[object]:
+    code = frame.f_code
+    return map(frame.f_locals.get, code.co_varnames[: code.co_argcount + code.co_kwonlyargcount])
+
+
+def is_called_by_wait_for() -> bool:
+    """Return whether `asyncio.wait_for()` is starting a task, as it does in Python 3.11."""
+    return any(
+        callee.f_code is asyncio.ensure_future.__code__ and caller.f_code is asyncio.wait_for.__code__
+        for callee, caller in pairwise(islice(walk_stack(sys._getframe(1)), MAX_DEPTH))
+    )
+
+
+def find_taskless_wait_fors() -> dict[FrameType, Any]:
+    """Return the calls of `asyncio.wait_for()` around the caller that would have started a task in 3.11.
+
+    Each frame is mapped to the coroutine that it awaits. The outermost comes first.
+    """
+    if sys.version_info < (3, 12):
+        return {}
+    frames = [frame for frame in walk_stack(sys._getframe(1)) if frame.f_code is asyncio.wait_for.__code__]
+    return {frame: frame.f_locals["fut"] for frame in reversed(frames) if frame.f_locals["timeout"]}
+
+
+def walk_awaits(task: asyncio.Task[Any]) -> Iterator[tuple[Any, FrameType]]:
+    """Yield the coroutine of a suspended task and those that it awaits in turn, each with its frame."""
+    coroutine: Any = task.get_coro()
+    while (frame := getattr(coroutine, "cr_frame", None)) is not None:
+        yield coroutine, frame
+        coroutine = coroutine.cr_await
+
+
+def get_awaited_future(task: asyncio.Task[Any]) -> object:
+    return getattr(task, "_fut_waiter", None)
+
+
+def holds_timer(coroutine: Any, now: float) -> bool:
+    """Return whether a suspended coroutine has a timer, or a `timeout()` block, that is due after `now`."""
+    variables = gc.get_referents(coroutine)  # They include the exits of its with blocks.
+    for held in variables + gc.get_referents(*(each for each in variables if type(each) is CellType)):
+        owner = held.__self__ if type(held) is MethodType else held
+        timer = owner._timeout_handler if type(owner) is asyncio.Timeout else owner  # type: ignore[attr-defined]
+        if type(timer) is asyncio.TimerHandle and not timer.cancelled() and timer.when() > now:
+            return True
+    return False
 
 
 def is_called_by_as_completed() -> bool:

@@ -16,14 +16,14 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
-from django_durable.exceptions import ControlFlow, DeadlinePassed, Suspended
+from django_durable.exceptions import ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
-from django_durable.workflows.runtime.guards import check_skipped_calls, sync_bodies, watch_connections
+from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
 from django_durable.workflows.runtime.threads import (
     in_thread,
@@ -102,9 +102,14 @@ class Body:
         context = self.context
         for hook in after_bodies:
             hook(context, error)
+        if context.unawaited:
+            if error is None or isinstance(error, ContinuedAsNew) or not context.is_async:
+                warn_about_unawaited_calls(context, has_ended=True)
+            context.unawaited.clear()
         if error is None:
             context.await_children()
-            check_skipped_calls(context)
+            if context.history:
+                context.fit.check_end()
             if context.broken_by is not None:
                 raise context.broken_by
             return

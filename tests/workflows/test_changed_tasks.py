@@ -7,7 +7,7 @@ from datetime import timedelta
 
 import pytest
 
-from django_durable import Status, arecv, control, keyed, recv, send, sleep, step, workflow
+from django_durable import Status, apatch, arecv, control, keyed, recv, send, sleep, step, workflow
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep
 from django_durable.testing import freeze
 
@@ -18,6 +18,11 @@ hits: list[str] = []
 @pytest.fixture(autouse=True)
 def _nothing_was_called():
     hits.clear()
+
+
+@pytest.fixture(autouse=True)
+def _stalls_are_short(monkeypatch):
+    monkeypatch.setattr("django_durable.workflows.replay.fit.STALL_POLLS", 10)
 
 
 @step
@@ -117,6 +122,82 @@ def test_a_record_that_no_task_asks_for_any_more_ends_the_run_with_what_to_do(de
     with pytest.raises(CallLeftBehind, match="keep it behind patch") as raised:
         run.result()
     assert isinstance(raised.value, UnexpectedStep)
+
+
+async def after_a_cancelled_task(work):
+    task = asyncio.create_task(beat())
+    task.cancel()
+    await asyncio.wait([task])
+    await only_these(work)
+
+
+async def beside_a_queue(work):
+    answers, task = asyncio.Queue(), asyncio.create_task(work)
+    task.add_done_callback(lambda _: task.cancelled() or task.exception() or answers.put_nowait(None))
+    await answers.get()
+
+
+async def beside_a_heartbeat(work):
+    heartbeat = asyncio.create_task(asyncio.sleep(60))
+    try:
+        await only_these(work)
+    finally:
+        heartbeat.cancel()
+
+
+CHANGES = {
+    "renamed": (lambda: only_these(one("a")), lambda: only_these(other("a"))),
+    "moved into a task": (lambda: one("a"), lambda: only_these(one("a"))),
+    "moved out of a task": (lambda: only_these(one("a")), lambda: one("a")),
+    "replaced": (lambda: only_these(one("a")), lambda: ask("b")),
+    "beside a queue": (lambda: beside_a_queue(one("a")), lambda: beside_a_queue(other("a"))),
+    "beside a heartbeat": (lambda: only_these(one("a")), lambda: beside_a_heartbeat(other("a"))),
+    "after a cancelled task": (lambda: only_these(one("a")), lambda: after_a_cancelled_task(other("a"))),
+}
+
+
+@pytest.mark.parametrize("change", CHANGES)
+def test_a_mismatch_stops_the_run_before_any_step_executes(deployed, drain, change):
+    run = deployed(*CHANGES[change])
+    assert not control.replay(run).fits
+    send(run, "wake", "a")
+    drain()
+    with pytest.raises(CallLeftBehind):
+        run.result()
+    assert hits == ["a"]
+
+
+def test_a_task_that_starts_late_is_not_a_mismatch(die_once):
+    recorded = asyncio.Event()
+
+    @step
+    async def slow():
+        if die_once.alive:
+            await recorded.wait()
+            die_once()
+
+    async def late():
+        await ask("late")
+        recorded.set()
+
+    @workflow
+    async def staggered():
+        first = asyncio.create_task(slow())
+        await asyncio.sleep(0.15)
+        await asyncio.gather(first, late())
+
+    assert die_once.then_run(staggered.enqueue()).status == Status.SUCCESS
+    assert hits == ["late"]
+
+
+def test_a_patch_before_recorded_tasks_keeps_the_old_code(deployed, drain):
+    async def patched():
+        return await only_these((other if await apatch("renamed") else one)("a"))
+
+    run = deployed(lambda: only_these(one("a")), patched)
+    send(run, "wake", "a")
+    drain()
+    assert (run.result(), hits) == (["go", [["a!", "wake"]]], ["a"])
 
 
 def test_a_task_that_was_cancelled_may_have_come_further_the_first_time(die_once):

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import time
 
 import pytest
 
@@ -11,6 +12,7 @@ from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
+from django_durable.workflows.replay.records import replayed
 
 pytestmark = pytest.mark.django_db
 ORDER = [2, 0, 3, 1]
@@ -118,6 +120,30 @@ def test_a_replay_sees_the_branches_end_in_the_order_of_the_first_time(die_once,
     assert seen[0] == seen[1]
     assert [number for each in seen[0] for number in (each if isinstance(each, list) else [each])] == ORDER
     assert control.replay(run.id).fits
+
+
+def test_a_result_that_is_slow_to_load_still_wins_its_race(die_once, monkeypatch):
+    def load_slowly(recorded):
+        time.sleep(0.05)
+        return replayed(recorded)
+
+    monkeypatch.setattr("django_durable.workflows.replay.branches.SKIP_AFTER", 0.001)
+    monkeypatch.setattr("django_durable.workflows.steps.call.is_light", lambda row: row.step != 1)
+    monkeypatch.setattr("django_durable.workflows.steps.call.replayed", load_slowly)
+
+    @workflow
+    async def racing():
+        tasks = [asyncio.create_task(one(number)) for number in (0, 1)]
+        let_the_next_end()
+        ended, waiting = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
+        seen.append([task.result() for task in ended])
+        let_the_next_end()
+        await asyncio.gather(*waiting)
+        die_once()
+
+    left[:] = [0, 1]
+    die_once.then_run(racing.enqueue())
+    assert seen == [[0], [0]]
 
 
 def test_a_call_without_a_record_ends_after_all_that_have_one(die_once):

@@ -26,7 +26,7 @@ async def turns_of(deliveries: ResultOrder, calls: int) -> list[int]:
 
 def test_branches_have_time_to_act_on_one_result_before_the_next_arrives():
     numbering = Numbering("branching")
-    numbering.body.started()
+    numbering.is_concurrent = True
     first, second, third = asyncio.run(turns_of(ResultOrder({}, numbering), 3))
     assert first == 0
     assert second - first >= TURNS
@@ -35,7 +35,7 @@ def test_branches_have_time_to_act_on_one_result_before_the_next_arrives():
 
 def test_a_result_that_arrives_alone_is_delivered_at_once():
     numbering = Numbering("branching")
-    numbering.body.started()
+    numbering.is_concurrent = True
     deliveries = ResultOrder({}, numbering)
 
     async def alone_each_time() -> list[list[int]]:

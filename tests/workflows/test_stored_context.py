@@ -1,9 +1,14 @@
 from __future__ import annotations
 
+import re
+from typing import ClassVar
+
 import pytest
+from django.contrib.auth.models import Group, User
+from django.db import connection
 from django.utils import translation
 
-from django_durable import workflow
+from django_durable import recv, step, workflow
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 
@@ -22,3 +27,37 @@ def test_a_stored_language_is_used_only_if_it_is_a_language_code(stored, active)
     drain()
 
     assert run.result() == active
+
+
+class WatchQueries:
+    seen: ClassVar[list[str]] = []
+
+    def capture(self):
+        return True
+
+    def restored(self, value):
+        User.objects.exists()
+        return connection.execute_wrapper(self.watch)
+
+    def watch(self, execute, sql, *rest):
+        self.seen.append(sql)
+        return execute(sql, *rest)
+
+
+@pytest.mark.django_db
+def test_the_execute_wrapper_of_a_hook_sees_only_the_queries_of_the_job(settings, caplog):
+    settings.DURABLE = {"CONTEXT": [f"{__name__}.WatchQueries"]}
+
+    @step(atomic=True)
+    def greet(user):
+        return user.username, Group.objects.count()
+
+    @workflow
+    def welcome(user):
+        return greet(user), recv(timeout=0)
+
+    run = welcome.enqueue(User.objects.create(username="ada"))
+    drain()
+    assert run.status == "SUCCESS"
+    assert [re.findall(r'FROM "(\w+)"', sql) for sql in WatchQueries.seen] == [["auth_user"], ["auth_group"]]
+    assert "outside of a step" not in caplog.text

@@ -128,7 +128,7 @@ def _sleep(context: WorkflowContext, number: int, seconds: float) -> Operation:
     if seconds <= settings().suspend_after:
         context.await_writes()
     yield from sleep_until(context, until)
-    if context.numbering.body.tasks and not context.deliveries.has(number) and not context.is_dry_run:
+    if context.numbering.is_concurrent and not context.deliveries.has(number) and not context.is_dry_run:
         yield Pause(0)  # A replay begins on the event loop. Yielding moves the write below to a thread.
         # Record when the sleep ended, so that a replay can order it among the calls of other branches.
         context.commit(Change(context.fence, "update_sleep_ended", {"step": number, "until": until}))

@@ -27,6 +27,8 @@ def patch(name: str) -> Operation:
     if recorded is None and context.numbering.next <= context.numbering.highest_recorded:
         # The old code began a call here, and recorded its timer or its failed attempts.
         return at_once(False)
+    if recorded is None and context.numbering.has_task_ahead:
+        return at_once(False)
     number = context.take_number()
     if recorded is not None:
         return at_once(True)
@@ -57,6 +59,7 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     if context.broken_by is None:
         text = serializer.encode_call(args, kwargs)
         context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag)
+    context.branches.check_end()
     raise context.broken_by
 
 

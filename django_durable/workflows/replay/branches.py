@@ -17,12 +17,14 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field
 from heapq import heappop, heappush
 from itertools import count
+from types import FrameType
 from typing import Any, NamedTuple
 
+from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
 from django_durable.runs.checkpoints import CURSOR, StoredCheckpoint
-from django_durable.workflows.replay.numbering import Numbering, TaskScope
+from django_durable.workflows.replay.numbering import Branch, Numbering, TaskScope, current_task
 
 WHY = "several concurrent tasks make durable calls"
 INSTEAD = "make the body async, so that a replay can tell their calls apart"
@@ -35,6 +37,13 @@ LEAVING = UNRECORDED + 1  # the index of a branch that may suspend once all resu
 STARTS = "durable.enqueue"
 TIMERS = ("durable.recv.timer", "durable.get_event.timer", "durable.result.timer")
 SLEEP = "durable.sleep"
+DRIVER = "django_durable.workflows.runtime.driver"
+THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
+OUTSIDE_WAITS = THREAD_WAITS | {
+    "sleep",
+    "Lock.acquire",
+    "Semaphore.acquire",
+}  # They need no durable call to end.
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 
@@ -48,6 +57,8 @@ class Branches:
     leaves: asyncio.Event = field(default_factory=asyncio.Event)
     left_for: Wait | None = None
     has_cancelled_task: bool = False
+    main: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # the body's task, while it runs
+    check_end: Callable[[], None] = lambda: None  # ends the body if the execution is broken
 
     def joined(self) -> Wait:
         return Wait.joined(self.waits)
@@ -66,9 +77,37 @@ class Branches:
         """Return the unfinished tasks that have made or awaited a durable call."""
         return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
+    def get_unfinished(self) -> dict[asyncio.Task[Any], TaskScope]:
+        """Return the body's own task, and the unfinished ones that it has started."""
+        return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
+
+    def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
+        """Return the branches that wait in one of these functions, outside any durable call."""
+        return {
+            branch
+            for task, scope in self.get_unfinished().items()
+            for _, frame in list_awaits(task)[-1:]
+            if frame.f_code.co_qualname in functions
+            for branch in scope.branches
+        }
+
     def _on_task_done(self, task: asyncio.Task[Any]) -> None:
-        self.has_cancelled_task = self.has_cancelled_task or task.cancelled()
-        self.tasks.pop(task, None)
+        scope = self.tasks.pop(task)
+        scope.runs_in = None
+        if task.cancelled() and not scope.is_borrowed:
+            self.has_cancelled_task = True
+            for branch in scope.branches:
+                branch.was_cancelled = True
+
+
+def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
+    """Return the coroutines that a task is suspended in, from the outermost to a durable call at most."""
+    awaits = []
+    for coroutine, frame in compat.walk_awaits(task):
+        awaits.append((coroutine, frame))
+        if compat.get_module_name(frame) == DRIVER:
+            break
+    return awaits
 
 
 @contextmanager
@@ -162,7 +201,9 @@ class ResultOrder:
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []
-        self._awaiting_cancel: set[int] = set()
+        self._replaying: dict[
+            asyncio.Task[Any] | None, int
+        ] = {}  # the index of the call that each task is in
         self._arrivals = count()
         self._is_delivery_scheduled = False
         self._skip_timer: asyncio.TimerHandle | None = None
@@ -185,20 +226,30 @@ class ResultOrder:
     def delivered(self, index: int) -> None:
         self._undelivered.pop(index, None)
 
+    @property
+    def is_replaying(self) -> bool:
+        """Whether a recorded call has been made, and its result hasn't been delivered yet."""
+        return bool(self._replaying) or (bool(self._waiters) and self._waiters[0].order < UNRECORDED)
+
     @contextmanager
-    def until_given_up(self, index: int) -> Iterator[None]:
-        """Hold back later results, without a timeout, while a call waits to be cancelled again."""
-        self._awaiting_cancel.add(index)
+    def replaying(self, index: int) -> Iterator[None]:
+        """Hold back later results, without a timeout, until the call in the block asks for its turn.
+
+        It may have to load its result first, or wait to be cancelled again.
+        """
+        task = current_task()
+        self._replaying[task] = index
         try:
             yield
         finally:
-            self._awaiting_cancel.discard(index)
-            self.delivered(index)
-            self._schedule_delivery()
+            if self._replaying.pop(task, None) is not None:
+                self.delivered(index)
+                self._schedule_delivery()
 
     async def turn(self, index: int = UNRECORDED) -> None:
         """Wait until all earlier results are delivered to the body."""
-        if not self._numbering.body.tasks:  # Without tasks, calls are sequential.
+        self._replaying.pop(current_task(), None)
+        if not self._numbering.is_concurrent:
             self.delivered(index)
             return
         if (
@@ -240,7 +291,7 @@ class ResultOrder:
         if not self._waiters:
             return
         if self._first_undelivered < self._waiters[0].order:
-            if self._first_undelivered not in self._awaiting_cancel:
+            if self._first_undelivered not in self._replaying.values():
                 self._skip_timer = loop.call_later(SKIP_AFTER, self._skip_missing_calls)
             return
         first = heappop(self._waiters)
@@ -255,10 +306,9 @@ class ResultOrder:
     def _skip_missing_calls(self) -> None:
         """Skip recorded calls that the body does not repeat, for example after a code change."""
         self._skip_timer = None
-        first = self._waiters[0].order
-        self._undelivered = dict.fromkeys(
-            index for index in self._undelivered if index >= first or index in self._awaiting_cancel
-        )
+        # The calls after one that is being replayed may be waiting for its result.
+        end = min([self._waiters[0].order, *self._replaying.values()])
+        self._undelivered = dict.fromkeys(index for index in self._undelivered if index >= end)
         self._schedule_delivery()
 
 

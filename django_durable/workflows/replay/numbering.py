@@ -6,6 +6,10 @@ their checkpoints also have a key. It consists of the task's function, the task'
 tasks with that function, and the call's index within the task. Other tasks don't affect the key. A project
 can choose its own key with `keyed()`.
 
+`asyncio.wait_for()` starts a task in Python 3.11, but not in later versions. New calls are recorded as they
+happen, and a replay follows its history: it treats the awaited coroutine as a branch if that is how its calls
+were recorded, whether or not it has a task now.
+
 Runs that began under older releases keep their scheme, which gives each task its own numbers (`OldNumbers`).
 """
 
@@ -13,12 +17,16 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
+from collections import defaultdict, deque
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from typing import Any
+from functools import cached_property
+from types import FrameType
+from typing import Any, NamedTuple
 
+from django_durable import compat
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 
@@ -29,7 +37,16 @@ LAST = (1 << 31) - 1  # the maximum of an integer column; no call has this numbe
 LONGEST_NAME = 200  # characters; a longer branch name is hashed
 
 
-@dataclass(slots=True)
+def get_branch_name(key: str | None) -> str:
+    return (key or "").rpartition(":")[0]
+
+
+def is_keyed(branch_name: str) -> bool:
+    """Return whether the branch is a `keyed()` block, or a task that was started in one."""
+    return branch_name.startswith("=")
+
+
+@dataclass(slots=True, eq=False)
 class Branch:
     """A sequence of calls: those of the body (with an empty name), of one task, or under one key."""
 
@@ -38,6 +55,7 @@ class Branch:
     tasks: int = 0  # the number of tasks that it has started
     kinds: dict[str, int] = field(default_factory=dict)  # the number of those tasks for each function
     is_ordered: bool = True
+    was_cancelled: bool = False
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
@@ -72,9 +90,6 @@ class OldNumbers:
 
     def take(self, branch: Branch, call: int) -> StepNumber:
         return self.peek(branch, call)
-
-    def left_behind(self, started: Mapping[str, Branch]) -> StoredCheckpoint | None:
-        return None
 
 
 class NumbersInOrder:
@@ -119,19 +134,44 @@ class NumbersInOrder:
         )
         return timer - 1 if timer is not None and has_timer else None
 
-    def left_behind(self, started: Mapping[str, Branch]) -> StoredCheckpoint | None:
-        """Return a checkpoint of a branch that this execution did not start, though its parent ran."""
-        for key, number in self._recorded.items():
-            name = key.rpartition(":")[0]
-            is_known = name.startswith(("/", "="))  # A hashed name doesn't reveal its parent.
-            if (
-                is_known
-                and name not in started
-                and name.rpartition("/")[0] in started
-                and number in self._history
-            ):
-                return self._history[number]
-        return None
+
+class RecordedBranches:
+    """Tells from the history what each branch did next."""
+
+    def __init__(self, history: Mapping[int, StoredCheckpoint], started: Mapping[str, Branch]) -> None:
+        self._started = started
+        self._numbers: dict[str, int] = {}  # by key
+        self._first: dict[str, int] = {}  # the lowest number of each branch, including its tasks
+        self._tasks: dict[str, deque[str]] = defaultdict(deque)  # the tasks of each branch, in that order
+        for row in sorted(history.values(), key=lambda row: abs(row.step)):
+            number, name = abs(row.step), get_branch_name(row.key)
+            self._numbers[row.key or f":{number}"] = number
+            while name and name not in self._first:
+                self._first[name] = number
+                parent, is_task, _ = name.rpartition("/")
+                if is_task:
+                    self._tasks[parent].append(name)
+                name = parent
+
+    def find_next_task(self, branch: Branch) -> str | None:
+        """Return the name of the earliest recorded task that the branch hasn't started yet."""
+        tasks = self._tasks[branch.name]
+        while tasks and tasks[0] in self._started:
+            tasks.popleft()
+        return tasks[0] if tasks else None
+
+    def comes_next(self, name: str, caller: Branch) -> bool:
+        """Return whether no record that the caller has yet to reach is older than those of this task."""
+        # The first record of a wait may be its timer, which has the second number.
+        numbers = [self._numbers.get(caller.build_key(caller.calls + ahead), LAST) for ahead in (1, 2)]
+        numbers.append(self._first.get(self.find_next_task(caller) or "", LAST))
+        return self._first.get(name, LAST) <= min(numbers)
+
+    def has_task(self, name: str, kind: str) -> bool:
+        """Return whether this branch has yet to start a recorded task of this kind."""
+        return any(
+            task.startswith(f"{name}/{kind}.") and task not in self._started for task in self._tasks[name]
+        )
 
 
 class Numbering:
@@ -143,7 +183,10 @@ class Numbering:
         self.last = 0
         self.branches = {"": self.body}
         self.has_tasks = False
+        self.is_concurrent = False  # whether calls may end in another order than that in which they were made
+        self._history = history or {}
         in_order = NumbersInOrder(history or {})
+        self._has_keys = not in_order.has_only_body_calls
         # The highest recorded number, apart from those that older releases gave to calls in tasks.
         self.highest_recorded = max((abs(step) for step in history or () if abs(step) < FIRST), default=0)
         self._numbers = OldNumbers() if in_order.highest >= FIRST else in_order
@@ -156,11 +199,21 @@ class Numbering:
     def branch(self) -> Branch:
         """The branch of the calling code."""
         scope = self._scope
-        return self.body if scope is None else scope.branch
+        return self.body if scope is None else self._find_branch(scope)
 
     @property
     def next(self) -> int:
-        return self._numbers.peek(self.branch, self.branch.calls + 1)
+        branch = self._find_calling_branch(self._scope)
+        return self._numbers.peek(branch, branch.calls + 1)
+
+    @property
+    def has_task_ahead(self) -> bool:
+        """Whether the history has calls of a task that the calling code hasn't started yet."""
+        return self._recorded.find_next_task(self._find_calling_branch(self._scope)) is not None
+
+    @cached_property
+    def _recorded(self) -> RecordedBranches:
+        return RecordedBranches(self._history, self.branches)
 
     @property
     def _scope(self) -> TaskScope | None:
@@ -168,12 +221,70 @@ class Numbering:
         scope = scope_here.get()
         return scope if scope is not None and scope.numbering is self else None
 
-    def started(self, starter: Branch, kind: str, *, in_order: bool) -> Branch:
-        """Create and return the branch of a task that `starter` is starting."""
-        branch = starter.started(kind, in_order=in_order)
-        self.branches[branch.name] = branch
+    def start_task(self, starter: TaskScope, kind: str) -> TaskScope:
+        """Create and return the scope of a task that the calling code is starting."""
+        self._settle(starter, kind)
+        parent = self._find_branch(starter, kind)
+        branch = parent.started(kind, in_order=not compat.is_called_by_as_completed())
         self.has_tasks = True
+        if compat.is_called_by_wait_for():
+            return TaskScope(self, branch, wait_for=WaitFor(starter, parent, kind))
+        self.branches[branch.name] = branch
+        self.is_concurrent = self.is_concurrent or not is_keyed(parent.name)
+        return TaskScope(self, branch)
+
+    def _find_calling_branch(self, scope: TaskScope | None) -> Branch:
+        if scope is None:
+            return self.body
+        self._settle(scope)
+        return self._find_branch(scope)
+
+    def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
+        """Decide whether the task of a `wait_for()` is a branch, or continues that of its caller.
+
+        It is about to make a call, or to start a task of this kind. If that task has no records either way,
+        the decision is put off.
+        """
+        if (wait := scope.wait_for) is None:
+            return
+        self._settle(wait.caller, kind)
+        caller, name, recorded = wait.caller.branch, scope.branch.name, self._recorded
+        if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
+            wait.parent.kinds[wait.kind] -= 1
+            scope.branch, scope.wait_for, scope.is_borrowed = caller, None, True
+        elif kind is None or recorded.has_task(name, kind):
+            self.branches[name], scope.wait_for = scope.branch, None
+
+    def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
+        """Return the scope's branch, or that of a `wait_for()` around the caller which once had a task."""
+        branch = scope.branch
+        if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
+            return branch
+        known, scope.wait_fors = scope.wait_fors, {}
+        for frame, work in compat.find_taskless_wait_fors().items():
+            found = known.get(frame) or self._resume_task(branch, compat.get_coroutine_name(work), kind)
+            if found is not None or kind is None:
+                branch = scope.wait_fors[frame] = found or branch
         return branch
+
+    def _resume_task(self, caller: Branch, kind: str, starting: str | None) -> Branch | None:
+        """Return the branch of the caller's next recorded task, if that is of this kind and comes next."""
+        recorded = self._recorded
+        name = recorded.find_next_task(caller) or ""
+        stem, _, index = name.rpartition(".")
+        if stem != f"{caller.name}/{kind}" or not recorded.comes_next(name, caller):
+            return None
+        if starting is not None and not recorded.has_task(name, starting):
+            return None
+        caller.kinds[kind] = int(index) - 1  # Those that made no calls were counted too.
+        self.branches[name] = caller.started(kind)
+        return self.branches[name]
+
+    def find_nearest(self, name: str) -> Branch | None:
+        """Return the branch with this name, or else the innermost started one that it descends from."""
+        while name not in self.branches and "/" in name:
+            name = name.rpartition("/")[0]
+        return self.branches.get(name)
 
     def keyed(self, key: str) -> Branch:
         """Return the branch of the calls under this key."""
@@ -185,7 +296,7 @@ class Numbering:
         scope = self._scope
         if scope is not None and scope.belongs_to_another_task():
             raise UncountedTask(self.workflow_id)
-        branch = self.body if scope is None else scope.branch
+        branch = self._find_calling_branch(scope)
         if not branch.is_ordered:
             raise UnorderedTask(self.workflow_id)
         branch.calls += 1
@@ -200,10 +311,6 @@ class Numbering:
                 raise TooManyBranches(self.workflow_id, number)
             self._order[number] = len(self._order) + 1
         return number
-
-    def left_behind(self) -> StoredCheckpoint | None:
-        """Return a checkpoint of a branch that this execution has skipped, or None."""
-        return self._numbers.left_behind(self.branches)
 
     def has_taken(self, number: int) -> bool:
         return number <= self.body.calls if self._order is None else number in self._order
@@ -225,6 +332,14 @@ class Numbering:
         return [taken[ordinal - 1] for ordinal in ordinals]
 
 
+class WaitFor(NamedTuple):
+    """A call of `asyncio.wait_for()` that has started a task of this kind, counted in the branch `parent`."""
+
+    caller: TaskScope
+    parent: Branch
+    kind: str
+
+
 @dataclass(slots=True, eq=False)
 class TaskScope:
     """Ties a branch to one task: the first that makes a durable call in this scope."""
@@ -233,6 +348,15 @@ class TaskScope:
     branch: Branch
     task: asyncio.Task[Any] | None = None
     has_called: bool = False
+    line: str = ""  # the project's source line that started the task, unless its coroutine is the project's
+    runs_in: asyncio.Task[Any] | None = None  # the task that it was created for, even before any call
+    wait_for: WaitFor | None = None  # set until it is decided whether the task of a wait_for() is a branch
+    is_borrowed: bool = False  # whether `branch` belongs to the caller of that wait_for()
+    wait_fors: dict[FrameType, Branch] = field(default_factory=dict)  # those without a task, by frame
+
+    @property
+    def branches(self) -> set[Branch]:
+        return {self.branch, *self.wait_fors.values()}
 
     def belongs_to_another_task(self) -> bool:
         """Return whether the caller is an untracked task that inherited this scope from another task."""
@@ -258,7 +382,7 @@ def calls_under(numbering: Numbering, key: str) -> Iterator[None]:
     outer = scope_here.get()
     if outer is not None:
         outer.has_called = True
-    token = scope_here.set(TaskScope(numbering, numbering.keyed(key)))
+    token = scope_here.set(TaskScope(numbering, numbering.keyed(key), runs_in=current_task()))
     try:
         yield
     finally:

@@ -14,7 +14,7 @@ from hashlib import sha256
 from typing import Any, NamedTuple
 
 from django_durable.core.run import Run
-from django_durable.exceptions import ControlFlow, UnexpectedStep, UnknownPatch
+from django_durable.exceptions import ControlFlow
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import as_recorded
 from django_durable.payloads.model_references import may_hold
@@ -94,15 +94,6 @@ class EndOfHistory(ControlFlow):
     def __init__(self, number: int, name: str) -> None:
         super().__init__(f"call {number}, {name}")
         self.name = name
-
-
-def mismatch(workflow_id: str, recorded: StoredCheckpoint, name: str) -> BaseException | None:
-    """Return the error to raise if the body calls `name` where its history holds another call."""
-    if recorded.name == name:
-        return None
-    if recorded.name.startswith(PATCH):
-        return UnknownPatch(workflow_id, recorded.step, recorded.name, f"calls {name!r} there")
-    return UnexpectedStep(workflow_id, recorded.step, recorded.name, name)
 
 
 def replayed(recorded: StoredCheckpoint) -> Any:

@@ -10,7 +10,7 @@ import logging
 import math
 import threading
 import time
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable, Coroutine, Iterator
 from concurrent.futures import Future
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import ContextVar
@@ -44,8 +44,9 @@ from django_durable.runs.checkpoints import (
 )
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt, Write
 from django_durable.workflows.replay.branches import Branches, ResultOrder, SyncBodyTasks
+from django_durable.workflows.replay.fit import Fit
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
-from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light, mismatch
+from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
 
 if TYPE_CHECKING:
     from django_durable.runs.writer import Writer
@@ -64,6 +65,14 @@ StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]],
 GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
 
 logger = logging.getLogger("django_durable.bodies")
+
+
+class AwaitableCall(NamedTuple):
+    """The coroutine of a durable call, and the project's source line that made the call."""
+
+    coroutine: Coroutine[Any, Any, Any]
+    title: str
+    line: str
 
 
 class StepContext(NamedTuple):
@@ -208,6 +217,7 @@ class WorkflowContext:
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
     running_steps: dict[int, tuple[str, float]] = field(default_factory=dict)  # number -> name and start
     thread_calls: set[Future[Any]] = field(default_factory=set)  # unfinished calls that it gave to threads
+    unawaited: list[AwaitableCall] = field(default_factory=list)  # It may include calls that have begun.
     began: float = field(default_factory=time.monotonic)
     is_over: bool = False  # whether the body has returned or raised
     reported_at: float = -math.inf  # monotonic time of the last progress report
@@ -225,6 +235,10 @@ class WorkflowContext:
     @cached_property
     def numbering(self) -> Numbering:
         return Numbering(self.run.id, self.history)
+
+    @cached_property
+    def fit(self) -> Fit:
+        return Fit(self)
 
     @cached_property
     def deliveries(self) -> ResultOrder:
@@ -306,9 +320,8 @@ class WorkflowContext:
         recorded = self.history.get(number)
         if recorded is not None and recorded.name == GIVEN_UP and self.is_async:
             return None  # `give_up_again()` waits for the cancellation first.
-        if recorded is not None and (error := mismatch(self.run.id, recorded, name)) is not None:
-            self.broken_by = error
-            raise error
+        if recorded is not None and recorded.name != name:
+            self.fit.reject_call(recorded.step, recorded.name, name)
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:

@@ -41,7 +41,7 @@ from django_durable.workflows.replay.records import (
     replayed,
 )
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
-from django_durable.workflows.runtime.guards import warn_if_thread_of_body
+from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
 from django_durable.workflows.runtime.tasks import (
     AsyncCall,
     discard_result,
@@ -92,9 +92,10 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     if context is not None and context.is_async:
         if not is_awaited:
             raise AwaitNeeded(call, instead or f"a{call}")
-        return _begin_async(context, call, begin)
+        return expect_await(context, call, _begin_async(context, call, begin))
     if is_awaited and (not is_async or (context is not None and is_on_loop())):
-        return _adrive_freely(begin, context)
+        coroutine = _adrive_freely(begin, context)
+        return coroutine if context is None else expect_await(context, call, coroutine)
     try:
         return drive(context, begin())
     except SynchronousOnlyOperation:
@@ -118,12 +119,17 @@ def call_hooks(call: str, value: R) -> R:
     return value
 
 
-def _begin_async(context: WorkflowContext, call: str, begin: Callable[[], DurableCall]) -> Awaitable[Any]:
+def _begin_async(
+    context: WorkflowContext, call: str, begin: Callable[[], DurableCall]
+) -> Coroutine[Any, Any, Any]:
     numbers = context.numbering.noted = []
     try:
         begun = begin()
     except EndOfHistory as end:
         begun = _raising(end)
+    except BaseException:
+        context.branches.check_end()
+        raise
     finally:
         context.numbering.noted = None
     index = context.deliveries.get_index(numbers) if context.history else UNRECORDED
@@ -238,6 +244,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
             await suspend_or_linger(context, Wait())
     except BaseException as error:
         record_loss(error, context)
+        branches.check_end()
         raise
     else:
         return context.unwrap(result)
@@ -249,15 +256,21 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     try:
-        index = call.order
+        index, on_cancel = call.order, partial(discard_result, context, call)
         if context.history and context.was_given_up(call.number):
-            with context.deliveries.until_given_up(index):
+            with context.deliveries.replaying(index):
                 await give_up_again(context, call)
             index = UNRECORDED
-        result = await adrive(context, begun, partial(discard_result, context, call))
-        # Ordering matters only during a replay or with concurrent tasks.
-        if context.history or context.numbering.has_tasks:
-            await context.deliveries.turn(index)
+        if index != UNRECORDED:
+            with context.deliveries.replaying(index):
+                result = await adrive(context, begun, on_cancel)
+                await context.deliveries.turn(index)
+            return result
+        if context.history and call.number not in context.history:
+            await context.fit.catch_up(call.number)
+        result = await adrive(context, begun, on_cancel)
+        if context.numbering.has_tasks:
+            await context.deliveries.turn()
         return result
     except asyncio.CancelledError as cancel:
         await give_up(context, call, cancel)

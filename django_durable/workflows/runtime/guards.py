@@ -1,6 +1,7 @@
 """Detects things that a body does that would not survive a replay.
 
-These are durable calls from other threads, database writes outside steps, and skipping recorded calls.
+These are durable calls from other threads, queries outside steps, asyncio timers in a run that is suspended,
+and calls that are never awaited.
 
 A thread that was given the body's context variables gets an error when it takes a step number. Any other
 thread looks like code outside a run, because Python doesn't record who started it. The only evidence is that
@@ -9,13 +10,17 @@ a body is waiting for a thread at the moment of the call. That is not proof, so 
 
 from __future__ import annotations
 
+import asyncio
 import inspect
 import logging
+import re
 import threading
-from collections.abc import Callable
-from functools import lru_cache
+from collections.abc import Callable, Coroutine, Iterable
+from contextlib import suppress
+from functools import lru_cache, partial
 from types import FrameType
-from typing import Any
+from typing import Any, TypeVar
+from weakref import ref
 
 from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
@@ -23,11 +28,19 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.run import Run
-from django_durable.exceptions import CallLeftBehind, UnknownPatch
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StoredCheckpoint
-from django_durable.workflows.replay.records import ENQUEUES, PATCH
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
+from django_durable.workflows.replay.branches import list_awaits
+from django_durable.workflows.replay.numbering import scope_here
+from django_durable.workflows.replay.records import ENQUEUES
+from django_durable.workflows.runtime.context import (
+    AwaitableCall,
+    WorkflowContext,
+    current,
+    enclosing_workflow,
+)
+
+C = TypeVar("C", bound=Coroutine[Any, Any, Any])
 
 CALLER_OF_BODIES = "django_durable.workflows.body"
 THREAD_POOLS = ("concurrent.futures", "multiprocessing.pool")
@@ -37,21 +50,32 @@ NOT_RECORDED = (
     "or make the body async and use asyncio.gather."
 )
 
-WRITES = {"INSERT", "UPDATE", "DELETE"}
-OWN_TABLES = '"durable_'  # prefix of the package's own tables
+QUERY = re.compile(r"[\s(]*(?:(?P<write>INSERT|UPDATE|DELETE)|SELECT|WITH)\b", re.IGNORECASE)
+CALLERS_OF_CODE = {CALLER_OF_BODIES, "django_durable.tasks.execution"}
+THREAD_ENTRIES = {"asgiref.sync", "concurrent.futures.thread", "django_durable.worker.pool.threads"}
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
+UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (
     "The body of workflow %s %s writes to the database outside of a step (%s). The write is repeated after "
     "every wait, crash or retry. Move it into a step, with atomic=True if it must happen exactly once."
 )
-FEWER_CALLS = (
-    "The body of workflow %s %s ended without a call of %r, which its history has as number %d. Did the code "
-    "change while the run was in progress?"
+READS_AGAIN = (
+    "The body of workflow %s %s queries the database outside of a step (%s). The query is repeated after "
+    "every wait, crash or retry, and if its result has changed, steps get the recorded results of other "
+    "calls. Move it into a step."
+)
+TIMER_IS_LOST = (
+    "Workflow %s %s is suspended with an asyncio timer pending (%s). That timer is lost, and won't wake the "
+    "run. Use asleep(), or the timeout of the durable call, as in arecv(timeout=...)."
+)
+NEVER_AWAITED = (
+    "Workflow %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
+    "synchronous one, use the call without the prefix a."
 )
 
 sync_bodies: dict[int, Run] = {}  # the runs whose sync body is executing, by thread id
 _warned: set[str] = set()
-_logged: set[tuple[str, str]] = set()
+_logged: set[tuple[str, str, str]] = set()
 _here = threading.local()
 
 logger = logging.getLogger("django_durable.bodies")
@@ -84,7 +108,7 @@ def _body_waits_for_thread(innermost: FrameType | None) -> bool:
 
 
 def watch_connections() -> None:
-    """Watch for writes by bodies on this thread's connections, and on all connections opened later."""
+    """Watch for queries by bodies on this thread's connections, and on all connections opened later."""
     if getattr(_here, "is_watched", False):
         return
     _here.is_watched = True
@@ -100,68 +124,107 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
     if (context := current()) is not None:
         context.await_children()  # The query may look for a run that the body has just started.
-    if isinstance(sql, str) and sql[:6] in WRITES and OWN_TABLES not in sql[:40]:
-        _warn_about_write()
+        if isinstance(sql, str) and (query := QUERY.match(sql)):
+            _warn_about_query(context, is_write=bool(query["write"]))
     return execute(sql, *rest)
 
 
-def _warn_about_write() -> None:
-    context = current()
-    if context is None or context.is_dry_run:
-        return
-    if not context.calls and workflows.get(context.run.name).may_do_without_steps:
-        return
-    source = (context.run.name, _find_source_line())
-    if source not in _logged:
-        _logged.add(source)
-        logger.warning(WRITES_AGAIN, context.run.name, context.run.id, source[1])
+def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
+    """Warn about a query that the body's own code has sent.
 
-
-def _find_source_line() -> str:
-    """Return the project's source line that sent the query. An async body is not on this stack."""
-    for frame in compat.walk_stack(inspect.currentframe()):
-        if frame.f_globals.get("__name__", "").partition(".")[0] not in NOT_THE_PROJECT:
-            return f"{frame.f_code.co_filename}:{frame.f_lineno}"
-    return "by an async call"
-
-
-def check_skipped_branches(context: WorkflowContext) -> None:
-    """Mark the run as diverged if the body skipped a recorded call of an asyncio task or a `keyed()` block.
-
-    Nothing is checked once a task has been cancelled, because that task may have got further the first time.
+    The package may send one on its behalf, for example to load a model argument or to enter a context hook.
     """
-    if context.broken_by is not None or context.branches.has_cancelled_task:
+    if workflows.get(context.run.name).may_do_without_steps and not _has_steps(context, is_write=is_write):
         return
-    row = context.numbering.left_behind()
-    if row is not None:
-        context.broken_by = CallLeftBehind(context.run.id, row.step, row.name, row.key or "")
+    frames: list[FrameType] = []
+    for frame in compat.walk_stack_of_query(inspect.currentframe()):
+        module = compat.get_module_name(frame)
+        if module in THREAD_ENTRIES or module.startswith("django_durable."):
+            break
+        frames.append(frame)
+    else:
+        return
+    line = find_project_line(frames)
+    if not (module in THREAD_ENTRIES or (module in CALLERS_OF_CODE and line)):
+        return
+    event, message = ("write_in_body", WRITES_AGAIN) if is_write else ("query_in_body", READS_AGAIN)
+    warn = partial(_warn_about_line, context, event, message)
+    scope = scope_here.get()
+    if line or scope is None or (task := scope.runs_in) is None:
+        warn(line or UNKNOWN_LINE)
+    else:  # The line is in the task that awaits the query, which may not be suspended yet.
+        with suppress(RuntimeError):  # The loop is closed.
+            task.get_loop().call_soon_threadsafe(
+                lambda: warn(_find_awaiting_line(task) or scope.line or UNKNOWN_LINE)
+            )
+
+
+def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
+    """Return whether a task is known to make durable calls that its query could upset."""
+    if is_write:
+        return context.calls > 0
+    return any(row.name not in ENQUEUES for row in context.history.values())
+
+
+def find_project_line(frames: Iterable[FrameType]) -> str:
+    """Return the file and line of the first frame that belongs to the project, or an empty string."""
+    for frame in frames:
+        if compat.get_module_name(frame).partition(".")[0] not in NOT_THE_PROJECT:
+            return f"{frame.f_code.co_filename}:{frame.f_lineno}"
+    return ""
+
+
+def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
+    return find_project_line(frame for _, frame in reversed(list_awaits(task)))
+
+
+def warn_about_lost_timers(context: WorkflowContext) -> None:
+    """Warn about the asyncio timers of an async body that is being suspended."""
+    now = asyncio.get_running_loop().time()
+    for task, scope in context.branches.get_unfinished().items():
+        line = scope.line
+        for coroutine, frame in list_awaits(task):
+            line = find_project_line([frame]) or line
+            if line and compat.holds_timer(coroutine, now):
+                _warn_about_line(context, "lost_timer", TIMER_IS_LOST, line)
+
+
+def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
+    """Remember the coroutine of a durable call until it is known to have begun."""
+    calls = context.unawaited
+    while calls and not _is_unawaited(calls[-1]):
+        calls.pop()
+    line = find_project_line(compat.walk_stack(inspect.currentframe()))
+    calls.append(AwaitableCall(coroutine, title, line))
+    return coroutine
+
+
+def _is_unawaited(call: AwaitableCall) -> bool:
+    return inspect.getcoroutinestate(call.coroutine) == inspect.CORO_CREATED
+
+
+def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> None:
+    """Warn about calls that were never awaited. A body that goes on may still await those that it holds."""
+    calls = [
+        (ref(call.coroutine), call.title, call.line) for call in filter(_is_unawaited, context.unawaited)
+    ]
+    context.unawaited.clear()
+    for coroutine, title, line in calls:
+        if has_ended or coroutine() is None:
+            _warn_about_line(context, "never_awaited", NEVER_AWAITED, line, title)
+
+
+def _warn_about_line(context: WorkflowContext, event: str, message: str, line: str, *args: object) -> None:
+    """Log a warning once per workflow, source line and process, unless this is a dry run."""
+    run = context.run
+    if not context.is_dry_run and (run.name, event, line) not in _logged:
+        _logged.add((run.name, event, line))
+        extra = {"event": event, "workflow_id": run.id, "workflow": run.name}
+        logger.warning(message, run.name, run.id, line, *args, extra=extra)
 
 
 def find_skipped_calls(context: WorkflowContext) -> list[StoredCheckpoint]:
-    """Return the recorded calls that the finished body should have made, but did not."""
-    if context.branches.has_cancelled_task:
-        return []
-    left = [
-        row for row in context.history.values() if row.step > 0 and not context.numbering.has_taken(row.step)
-    ]
-    if workflows.get(context.run.name).may_do_without_steps:  # A retried task may have fewer jobs to enqueue.
-        return [row for row in left if row.name not in ENQUEUES]
-    return left
-
-
-def check_skipped_calls(context: WorkflowContext) -> None:
-    """Check whether the finished body skipped any recorded calls, which means that its code has changed."""
-    if not context.history:
-        return
-    check_skipped_branches(context)
-    if context.broken_by is not None:
-        return
-    left = find_skipped_calls(context)
-    marks = [row for row in left if row.name.startswith(PATCH)]
-    if marks:
-        context.broken_by = UnknownPatch(context.run.id, marks[0].step, marks[0].name, "ends before that")
-    elif left and not context.is_dry_run:
-        logger.warning(FEWER_CALLS, context.run.name, context.run.id, left[0].name, left[0].step)
+    return context.fit.find_skipped()
 
 
 def warn_once(run: Run, event: str, message: str, *args: object) -> None:

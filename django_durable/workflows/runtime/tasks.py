@@ -15,7 +15,9 @@ on the loop permanently.
 from __future__ import annotations
 
 import asyncio
+import inspect
 import json
+import threading
 import time
 from collections.abc import Coroutine, Generator
 from contextlib import suppress
@@ -30,15 +32,19 @@ from django_durable.exceptions import (
     GivenUp,
     Superseded,
     Suspended,
-    UnexpectedStep,
     WorkerStopping,
 )
 from django_durable.payloads import serializer
+from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import LEAVING, Branches
+from django_durable.workflows.replay.branches import CHECK_INTERVAL, LEAVING, THREAD_WAITS, Branches
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime.context import GIVEN_UP, WorkflowContext, current
-from django_durable.workflows.runtime.guards import check_skipped_branches
+from django_durable.workflows.runtime.guards import (
+    find_project_line,
+    warn_about_lost_timers,
+    warn_about_unawaited_calls,
+)
 from django_durable.workflows.runtime.threads import on_thread_uncancellable
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
@@ -52,22 +58,61 @@ TURNS_AFTER = 24  # loop iterations before suspending, in which branches may rea
 
 
 class tasks_as_branches:
-    """Makes each task that the body starts within the block a branch of it."""
+    """Makes each task that the body starts within the block a branch of it.
+
+    The error that ends an execution is raised in its durable calls. It doesn't reach a body that awaits
+    something else, such as a queue which those calls were to fill. Such a body is cancelled.
+    """
 
     def __init__(self, context: WorkflowContext) -> None:
-        self._scope = TaskScope(context.numbering, context.numbering.body)
-        self._loop = asyncio.get_running_loop()
+        task = asyncio.current_task()
+        assert task is not None, "a body is awaited"
+        self._context, self._task = context, task
+        self._scope = TaskScope(context.numbering, context.numbering.body, runs_in=task)
+        self._loop, self._thread = asyncio.get_running_loop(), threading.get_ident()
         self._before = self._loop.get_task_factory()
+        self._timer: asyncio.TimerHandle | None = None
+        self._has_cancelled = False
 
     def __enter__(self) -> None:
         ignore_control_flow(self._loop)
         self._token = scope_here.set(self._scope)
+        self._context.branches.main[self._task] = self._scope
+        self._context.branches.check_end = self._check_end
         if not isinstance(self._before, CountingTaskFactory):
             self._loop.set_task_factory(CountingTaskFactory(self._before))
 
     def __exit__(self, *_: object) -> None:
         self._loop.set_task_factory(self._before)
         scope_here.reset(self._token)
+        self._context.branches.main.clear()
+        self._context.branches.check_end = lambda: None
+        if self._timer is not None:
+            self._timer.cancel()
+        if self._has_cancelled:
+            self._task.uncancel()
+
+    def _check_end(self) -> None:
+        context = self._context
+        if context.broken_by is None or not context.numbering.has_tasks or self._timer is not None:
+            return
+        if threading.get_ident() == self._thread:
+            self._cancel_soon(self._list_awaited(), time.monotonic() + MARGIN)
+
+    def _list_awaited(self) -> set[object]:
+        return set(map(compat.get_awaited_future, self._context.branches.get_unfinished()))
+
+    def _cancel_soon(self, awaited: set[object], deadline: float) -> None:
+        self._timer = self._loop.call_later(CHECK_INTERVAL, self._cancel_if_unmoved, awaited, deadline)
+
+    def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
+        """Cancel the body, unless a task has moved on to another await, as it does while it cleans up."""
+        if self._task.cancelling():
+            return
+        if self._list_awaited() <= awaited or time.monotonic() >= deadline:
+            self._has_cancelled = self._task.cancel()
+        else:
+            self._cancel_soon(awaited, deadline)
 
 
 class CountingTaskFactory:
@@ -83,13 +128,14 @@ class CountingTaskFactory:
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._create_task(loop, work, **options)
-        name, in_order = compat.get_coroutine_name(work), not compat.is_called_by_as_completed()
-        own = TaskScope(scope.numbering, scope.numbering.started(scope.branch, name, in_order=in_order))
+        own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
+        if not find_project_line([work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []):
+            own.line = find_project_line(compat.walk_stack(inspect.currentframe()))
         context = copy_context() if options.get("context") is None else options["context"]
         # If tasks share a context, all but the first get a copy.
         options["context"] = context if context.get(scope_here) is scope else context.copy()
         options["context"].run(scope_here.set, own)
-        task = self._create_task(loop, work, **options)
+        task = own.runs_in = self._create_task(loop, work, **options)
         run.branches.started(task, own)
         return task
 
@@ -103,7 +149,7 @@ class AsyncCall(NamedTuple):
     """A durable call of an async body, identified by the first step number that it took."""
 
     title: str
-    number: int
+    number: StepNumber
     order: int  # its index among the recorded calls, by time of completion
 
 
@@ -127,7 +173,7 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
     seconds = time.monotonic() - context.began
     output = json.dumps({"call": call.title, "seconds": round(seconds, 3)})
     error = serializer.encode_error(asyncio.CancelledError(f"the body gave up {call.title} before it ended"))
-    given = {"output": output, "error": error, "seconds": seconds, "key": getattr(call.number, "key", None)}
+    given = {"output": output, "error": error, "seconds": seconds, "key": call.number.key}
     _write("insert_cancelled_call", context, call.number, **given)
 
 
@@ -135,8 +181,7 @@ async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
     """Wait for the recorded cancellation to repeat. If it does not, delete its record and return."""
     recorded = json.loads(context.history[call.number].output or "{}")
     if recorded["call"] != call.title:
-        context.broken_by = UnexpectedStep(context.run.id, call.number, recorded["call"], call.title)
-        raise context.broken_by
+        context.fit.reject_call(call.number, recorded["call"], call.title)
     await asyncio.sleep(max(recorded["seconds"] - (time.monotonic() - context.began), 0) + MARGIN)
     await on_thread_uncancellable(lambda: _forget(context, call.number))
 
@@ -192,9 +237,22 @@ def suspend_soon(context: WorkflowContext, turns: int = TURNS_AFTER) -> None:
     if turns:
         asyncio.get_running_loop().call_soon(suspend_soon, context, turns - 1)
     elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
-        check_skipped_branches(context)
-        branches.left_for = branches.joined()
-        branches.leaves.set()
+        _suspend_unless_on_thread(context)
+
+
+def _suspend_unless_on_thread(context: WorkflowContext) -> None:
+    """Suspend the run, unless a task awaits a thread and may have more to do. The next poll tries again."""
+    branches = context.branches
+    if context.thread_calls or branches.find_busy(THREAD_WAITS):
+        return
+    if context.history:
+        context.fit.check_branches()
+    warn_about_lost_timers(context)
+    warn_about_unawaited_calls(context, has_ended=False)
+    branches.left_for = branches.joined()
+    context.broken_by = context.broken_by or Suspended(branches.left_for)
+    branches.leaves.set()
+    branches.check_end()
 
 
 async def _linger(branches: Branches) -> None:

@@ -1,0 +1,153 @@
+"""Decides whether a replay still fits its history.
+
+It doesn't if the body makes another call than the one that is recorded in its place, or if it leaves recorded
+calls behind. In a body with tasks, the second kind shows only as an absence: a renamed task finds no records,
+and looks like new work. An unrecorded call therefore waits until the replay has repeated all recorded ones.
+None of those can depend on its result, so a replay that gets no further without it doesn't fit.
+
+Calls under `keyed()` may come in any order, so they neither wait nor are waited for.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+from collections import deque
+from collections.abc import Iterable
+from typing import TYPE_CHECKING, NoReturn
+from weakref import proxy
+
+from django.utils.functional import cached_property
+
+from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPatch
+from django_durable.registry import workflows
+from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.workflows.replay.numbering import FIRST, Branch, get_branch_name, is_keyed
+from django_durable.workflows.replay.records import ENQUEUES, PATCH
+
+if TYPE_CHECKING:
+    from django_durable.workflows.runtime.context import WorkflowContext
+
+POLL_INTERVAL = 0.005  # seconds
+# A replay has stalled after this many polls without progress. Unlike seconds, they don't pass while other
+# runs block the event loop. A dry run stops no run, and may have thousands to check, so it waits less.
+STALL_POLLS, STALL_POLLS_OF_DRY_RUN = 200, 10
+STALLS = 10  # stalls to sit out while a task awaits something that ends by itself, such as asyncio.sleep()
+FEWER_CALLS = (
+    "The body of workflow %s %s ended without a call of %r, which its history has as number %d. Did the code "
+    "change while the run was in progress?"
+)
+
+logger = logging.getLogger("django_durable.bodies")
+
+
+class Fit:
+    """Compares one execution with its history. A mismatch ends the execution through `context.broken_by`."""
+
+    def __init__(self, context: WorkflowContext) -> None:
+        self._context: WorkflowContext = proxy(context)  # A cycle would keep the history in memory.
+        self._has_caught_up = False
+        self._waiting: set[str] = set()  # the names of the branches that have called `catch_up`
+        self._lock = asyncio.Lock()
+
+    def reject_call(self, number: int, recorded: str, called: str) -> NoReturn:
+        """End the execution, because the body has made another call than the one that is recorded."""
+        context = self._context
+        if recorded.startswith(PATCH):
+            context.broken_by = UnknownPatch(context.run.id, number, recorded, f"calls {called!r} there")
+        else:
+            context.broken_by = UnexpectedStep(context.run.id, number, recorded, called)
+        raise context.broken_by
+
+    async def catch_up(self, number: StepNumber) -> None:
+        """Hold an unrecorded call back until all recorded calls have been repeated. Raise if they aren't."""
+        branch = get_branch_name(number.key)
+        if is_keyed(branch) or (self._has_caught_up and not self._lock.locked()):
+            return
+        self._waiting.add(branch)
+        async with self._lock:
+            if not (self._has_caught_up or await self._wait_for_replay()):
+                # A call that raised before it could be recorded leaves a gap in its own branch.
+                self._stop_at_first(
+                    row for row in self._ahead if get_branch_name(row.key) not in self._waiting
+                )
+            self._has_caught_up = True
+        if self._context.broken_by is not None:
+            raise self._context.broken_by
+
+    def check_branches(self) -> None:
+        """Check that a body that can go no further has started all recorded tasks and `keyed()` blocks."""
+        started = self._context.numbering.branches
+        self._stop_at_first(
+            row
+            for row in self._context.history.values()
+            if (name := get_branch_name(row.key)) not in started
+            and (self._find_owner(row) is not None or (is_keyed(name) and "/" not in name))
+        )
+
+    def check_end(self) -> None:
+        """Check a body that has returned. If it merely made fewer calls, log a warning."""
+        context = self._context
+        self.check_branches()
+        if context.broken_by is not None:
+            return
+        skipped = self.find_skipped()
+        if marks := [row for row in skipped if row.name.startswith(PATCH)]:
+            context.broken_by = UnknownPatch(context.run.id, marks[0].step, marks[0].name, "ends before that")
+        elif skipped and not context.is_dry_run:
+            logger.warning(FEWER_CALLS, context.run.name, context.run.id, skipped[0].name, skipped[0].step)
+
+    def find_skipped(self) -> list[StoredCheckpoint]:
+        """Return the recorded calls that the body should make, but hasn't made so far."""
+        return list(filter(self._is_skipped, self._context.history.values()))
+
+    def _is_skipped(self, row: StoredCheckpoint) -> bool:
+        context = self._context
+        if row.step < 0 or context.numbering.has_taken(row.step):
+            return False
+        if row.name in ENQUEUES and workflows.get(context.run.name).may_do_without_steps:
+            return False  # A retried task may have fewer jobs to enqueue.
+        # A task that was cancelled may have got further the first time.
+        owner = self._find_owner(row)
+        return not (context.branches.has_cancelled_task if owner is None else owner.was_cancelled)
+
+    def _find_owner(self, row: StoredCheckpoint) -> Branch | None:
+        """Return the branch that has to make this call, or to start the task that does, if that is known."""
+        return None if row.step >= FIRST else self._context.numbering.find_nearest(get_branch_name(row.key))
+
+    @cached_property
+    def _ahead(self) -> deque[StoredCheckpoint]:
+        """The records that unrecorded calls wait for."""
+        return deque(
+            row
+            for row in self.find_skipped()
+            if self._find_owner(row) is not None and not is_keyed(get_branch_name(row.key))
+        )
+
+    async def _wait_for_replay(self) -> bool:
+        """Wait until no record is ahead, and return True. Return False if the replay gets no further."""
+        context, ahead = self._context, self._ahead
+        patience = STALL_POLLS_OF_DRY_RUN if context.is_dry_run else STALL_POLLS
+        polls = 0
+        while context.broken_by is None:
+            while ahead and not self._is_skipped(ahead[0]):
+                ahead.popleft()
+            if not ahead:
+                break
+            calls = context.calls
+            await asyncio.sleep(POLL_INTERVAL)
+            polls = 0 if context.calls != calls or context.deliveries.is_replaying else polls + 1
+            if polls and not polls % patience:
+                is_busy = context.thread_calls or context.branches.find_busy()
+                if not is_busy or polls == STALLS * STALL_POLLS:
+                    return False
+        return True
+
+    def _stop_at_first(self, rows: Iterable[StoredCheckpoint]) -> None:
+        """End the execution if one of these calls was skipped, unless its branch is on the way to it."""
+        context = self._context
+        if context.broken_by is not None or not (skipped := list(filter(self._is_skipped, rows))):
+            return
+        busy = context.branches.find_busy()
+        if row := next((row for row in skipped if self._find_owner(row) not in busy), None):
+            context.broken_by = CallLeftBehind(context.run.id, row.step, row.name, row.key or f":{row.step}")

@@ -1,0 +1,100 @@
+"""An async workflow is suspended once all its tasks wait, whatever its main task awaits."""
+
+from __future__ import annotations
+
+import asyncio
+import time
+
+import pytest
+from asgiref.sync import sync_to_async
+
+from django_durable import Status, arecv, continue_as_new, control, send, step, workflow
+from django_durable.testing import drain
+
+pytestmark = pytest.mark.django_db
+
+
+async def from_a_queue():
+    answers = asyncio.Queue()
+
+    async def listen(topic):
+        answers.put_nowait(await arecv(topic))
+
+    listeners = [asyncio.create_task(listen(topic)) for topic in ("yes", "no")]
+    return await answers.get(), len(listeners)
+
+
+async def after_an_event():
+    answered = asyncio.Event()
+
+    async def listen():
+        answer = await arecv("yes")
+        answered.set()
+        return answer
+
+    listener = asyncio.create_task(listen())
+    await answered.wait()
+    return await listener, 1
+
+
+@pytest.mark.parametrize("body", [from_a_queue, after_an_event])
+def test_a_body_that_waits_for_its_listeners_is_suspended(body):
+    run = workflow(name="idle.listeners")(body).enqueue()
+    drain()
+    assert run.status == Status.WAITING
+    assert control.replay(run).fits
+    send(run, "approved", "yes")
+    drain()
+    assert run.result()[0] == "approved"
+
+
+def test_a_listener_can_restart_a_body_that_waits_for_it():
+    @workflow
+    async def rounds(number):
+        async def listen():
+            continue_as_new(await arecv())
+
+        if number:
+            return number
+        listener = asyncio.create_task(listen())
+        listener.add_done_callback(asyncio.Task.exception)
+        return await asyncio.Event().wait()
+
+    run = rounds.enqueue(0)
+    send(run, 2)
+    drain()
+    assert run.result() == 2
+
+
+def test_a_suspension_does_not_interrupt_the_cleanup_of_a_body():
+    closed = []
+
+    @workflow
+    async def tidy():
+        try:
+            await asyncio.gather(arecv("yes"), arecv("no"))
+        finally:
+            await asyncio.sleep(0.25)
+            closed.append(True)
+
+    run = tidy.enqueue()
+    drain()
+    assert (run.status, closed) == (Status.WAITING, [True])
+
+
+@pytest.mark.parametrize("call", [asyncio.to_thread, lambda *args: sync_to_async(args[0])(*args[1:])])
+def test_a_body_that_awaits_a_thread_is_not_idle(call):
+    @step
+    async def remind():
+        return "reminded"
+
+    @workflow
+    async def sign_up():
+        listener = asyncio.create_task(arecv())
+        await asyncio.sleep(0)
+        await call(time.sleep, 0.1)
+        return await remind(), listener.done()
+
+    run = sign_up.enqueue()
+    drain()
+    assert run.status == Status.SUCCESS

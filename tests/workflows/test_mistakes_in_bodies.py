@@ -1,0 +1,155 @@
+"""Code that won't survive a replay gets a warning that names its run and its line."""
+
+from __future__ import annotations
+
+import asyncio
+import linecache
+import re
+
+import pytest
+from asgiref.sync import sync_to_async
+from django.contrib.auth.models import User
+
+from django_durable import arecv, asleep, recv, step, workflow
+from django_durable.testing import drain
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def warned(caplog, request):
+    """Execute a function as a workflow, and return the source lines that warnings of this kind name."""
+
+    def warned(event, function, *args):
+        run = workflow(name=f"mistakes.{request.node.name}")(function).enqueue(*args)
+        drain()
+        assert run.status in ("SUCCESS", "WAITING")
+        messages = [each.getMessage() for each in caplog.records if getattr(each, "event", "") == event]
+        assert all(run.id in message for message in messages)
+        places = [re.search(r"\((\S+):(\d+)\)", message).groups() for message in messages]
+        return [linecache.getline(path, int(line)).strip() for path, line in places]
+
+    return warned
+
+
+@step
+def count_users():
+    return User.objects.count()
+
+
+class TestQueries:
+    def test_in_a_sync_workflow(self, warned):
+        def body():
+            for _ in range(2):
+                User.objects.exists()
+
+        assert warned("query_in_body", body) == ["User.objects.exists()"]
+
+    def test_in_an_async_workflow(self, warned):
+        def read():
+            User.objects.first()
+
+        async def branch():
+            await User.objects.acount()
+
+        async def body():
+            await User.objects.aexists()
+            await asyncio.gather(branch())
+            await sync_to_async(read)()
+
+        expected = ["await User.objects.aexists()", "await User.objects.acount()", "User.objects.first()"]
+        assert warned("query_in_body", body) == expected
+
+    @pytest.mark.parametrize("is_async", [False, True])
+    def test_steps_and_model_arguments_may_query(self, warned, is_async):
+        def body(user):
+            return user.username, count_users()
+
+        async def async_body(user):
+            return user.username, await count_users.acall()
+
+        assert not warned("query_in_body", async_body if is_async else body, User.objects.create())
+
+
+async def with_wait_for():
+    await asyncio.wait_for(arecv(), 60)
+
+
+async def with_timeout():
+    async with asyncio.timeout(60):
+        await arecv()
+
+
+async def with_wait():
+    await asyncio.wait([asyncio.create_task(arecv())], timeout=60)
+
+
+async def with_sleep():
+    listener = asyncio.create_task(arecv())
+    await asyncio.sleep(60)
+    listener.cancel()
+
+
+async def with_a_sleeping_task():
+    timer = asyncio.create_task(asyncio.sleep(60))
+    try:
+        await arecv()
+    finally:
+        timer.cancel()
+
+
+class TestTimers:
+    @pytest.mark.parametrize(
+        ("body", "line"),
+        [
+            (with_wait_for, "await asyncio.wait_for("),
+            (with_timeout, "await arecv()"),
+            (with_wait, "await asyncio.wait("),
+            (with_sleep, "await asyncio.sleep(60)"),
+            (with_a_sleeping_task, "timer = "),
+        ],
+    )
+    def test_a_pending_timer_is_reported(self, warned, body, line):
+        (found,) = warned("lost_timer", body)
+        assert found.startswith(line)
+
+    def test_finished_and_durable_timers_are_not(self, warned):
+        async def body():
+            async with asyncio.timeout(60) as limit:
+                await asyncio.sleep(0.001)
+            await asyncio.gather(arecv(timeout=60), asleep(60))
+            return limit.expired()
+
+        assert not warned("lost_timer", body)
+
+
+@pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
+class TestAwaits:
+    @pytest.mark.parametrize("waits", [False, True])
+    def test_in_an_async_workflow(self, warned, waits):
+        async def body():
+            asleep(3600)
+            await count_users.acall()
+            if waits:
+                await arecv()
+
+        assert warned("never_awaited", body) == ["asleep(3600)"]
+
+    def test_in_a_sync_workflow(self, warned):
+        def body():
+            asleep(3600)
+            recv()
+
+        assert warned("never_awaited", body) == ["asleep(3600)"]
+
+    def test_calls_that_are_cancelled_or_awaited_later_are_not_reported(self, warned):
+        async def body():
+            asyncio.create_task(asleep(60)).cancel()
+            later = count_users.acall()
+            try:
+                await arecv()
+                await later
+            finally:
+                later.close()
+
+        assert not warned("never_awaited", body)
