@@ -24,6 +24,7 @@ from django_durable.core.run import (
     Run,
     Waiting,
 )
+from django_durable.database.locks import MOST_BLOCKED
 from django_durable.models.executor import STUCK_RUNS
 from django_durable.registry import workflows
 from django_durable.runs.headers import default_context
@@ -140,8 +141,8 @@ class Slots:
         self._load = LoopLoad(lambda: self.active.in_state["async"], on_slot_free)
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
-        self._threads = ThreadPool("slot", sync_slots, self._execute)
         self._stuck_since: dict[Execution, float] = {}
+        self._threads = ThreadPool("slot", sync_slots, self._execute, on_step_aside=on_slot_free)
         self._lock = threading.Lock()
         self._is_open = True
 
@@ -153,7 +154,13 @@ class Slots:
     @property
     def free_async_slots(self) -> int:
         count = self.active.in_state
-        return self._limit(self.async_slots - count["async"] - count["async ended"])
+        taken = count["async"] + count["async ended"] - self._count_blocked("async", "async ended")
+        return self._limit(self.async_slots - taken)
+
+    @property
+    def absent(self) -> int:
+        """The number of sync runs that have left their slots because of a lock, and are not back yet."""
+        return self._threads.absent
 
     @property
     def unstarted(self) -> int:
@@ -291,8 +298,16 @@ class Slots:
 
     def _count_free_slots(self, written: int) -> int:
         count = self.active.in_state
-        unwritten = count["sync ended"] - min(written, self.sync_slots)
-        return self._limit(self.sync_slots - count["sync"] - max(0, unwritten - self.sync_slots))
+        unwritten = count["sync ended"] - min(written, self.sync_slots) - self._count_blocked("sync ended")
+        running = count["sync"] - self._threads.aside
+        return self._limit(self.sync_slots - running - max(0, unwritten - self.sync_slots))
+
+    def _count_blocked(self, *states: State) -> int:
+        """Count the executions in these states that need no slot, because their writes wait for a lock."""
+        if not (blocked := self.writer.blocked):
+            return 0
+        found = sum(state in states and each.fence in blocked for each, state in self.active.copy().items())
+        return min(found, MOST_BLOCKED)
 
     def _limit(self, free: int) -> int:
         return (

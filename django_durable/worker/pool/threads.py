@@ -14,9 +14,9 @@ import re
 import threading
 import time
 from collections import deque
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from concurrent.futures import Executor, Future
-from contextlib import suppress
+from contextlib import contextmanager, suppress
 from contextvars import copy_context
 from functools import partial
 from queue import Empty, SimpleQueue
@@ -30,7 +30,7 @@ from psycopg import IsolationLevel
 from psycopg.pq import TransactionStatus
 
 from django_durable import compat
-from django_durable.database import tenants
+from django_durable.database import locks, tenants
 from django_durable.database.retry import is_connection_wanted, remember_outage, watch_connection
 from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
@@ -57,14 +57,24 @@ class ThreadPool(Generic[T]):
     """Up to `size` threads, started on demand, each of which calls `handle` with one item at a time.
 
     Unlike the threads of a `ThreadPoolExecutor`, they close their database connections while they are idle.
+    A thread that waits for a lock steps aside, and doesn't count toward `size` until it gets a place again.
     """
 
     def __init__(
-        self, name: str, size: int, handle: Callable[[T], object], *, daemon: bool | None = None
+        self,
+        name: str,
+        size: int,
+        handle: Callable[[T], object],
+        *,
+        daemon: bool | None = None,
+        on_step_aside: Callable[[], None] = lambda: None,
     ) -> None:
         self.name = name
         self.size = size
         self.daemon = daemon
+        self.aside = 0  # the number of threads that are waiting for a lock
+        self._returning: deque[threading.Lock] = deque()  # one for each thread that is waiting for a place
+        self._on_step_aside = on_step_aside
         self._handle = handle
         self._waiting: deque[T] = deque()
         self._threads: list[threading.Thread] = []
@@ -72,11 +82,16 @@ class ThreadPool(Generic[T]):
         self._wakes: SimpleQueue[None] = SimpleQueue()
         self._is_one_waking = False
         self._is_open = True
-        self._lock = threading.Lock()  # guards changes to `_threads` and `_sleeping`
+        self._lock = threading.Lock()  # guards changes to the threads and their counts
 
     def __len__(self) -> int:
         """Return the number of items that no thread has started."""
         return len(self._waiting)
+
+    @property
+    def absent(self) -> int:
+        """The number of threads that have stepped aside and have not got a place again."""
+        return self.aside + len(self._returning)
 
     def add(self, *items: T) -> bool:
         """Queue the items. Return False if no thread exists or can be started."""
@@ -93,15 +108,57 @@ class ThreadPool(Generic[T]):
 
     def close(self) -> None:
         """Let each thread end once no items are waiting."""
-        self._is_open = False
-        for _ in range(self.size):
+        with self._lock:
+            self._is_open = False
+            while self._returning:
+                self._returning.popleft().release()
+        for _ in self._threads.copy():
             self._wakes.put(None)
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
-        for thread in self._threads:
+        for thread in self._threads.copy():
             thread.join(max(0.0, deadline - time.monotonic()))
-        return not any(thread.is_alive() for thread in self._threads)
+        return not any(thread.is_alive() for thread in self._threads.copy())
+
+    @contextmanager
+    def step_aside(self) -> Iterator[None]:
+        """Leave this thread's place to another during the block, if it can close its connections."""
+        if self.aside >= locks.MOST_BLOCKED or not _close_spare_connections():
+            yield
+            return
+        with self._lock:
+            self.aside += 1
+        self._fill_place()
+        self._on_step_aside()
+        try:
+            yield
+        finally:
+            self._take_place()
+
+    def _count_free_places(self) -> int:
+        return self.size - len(self._threads) + self.absent
+
+    def _take_place(self) -> None:
+        """Wait until this thread has a place again. A thread that is between two items gives up its own."""
+        granted = threading.Lock()
+        with self._lock:
+            has_place = self._count_free_places() > 0 or not self._is_open
+            if not has_place:
+                granted.acquire()
+                self._returning.append(granted)
+            self.aside -= 1
+        if not has_place:
+            self._wakes.put(None)
+            granted.acquire()
+
+    def _fill_place(self) -> None:
+        """Give a free place to a returning thread, or else to a waiting item."""
+        with self._lock:
+            if self._returning and self._count_free_places() > 0:
+                self._returning.popleft().release()
+        if self._waiting:
+            self._wake_another()
 
     def _take(self) -> T | None:
         try:
@@ -116,12 +173,12 @@ class ThreadPool(Generic[T]):
         if self._sleeping:
             self._is_one_waking = True
             self._wakes.put(None)
-        elif len(self._threads) < self.size:
+        elif self._count_free_places() > 0:
             self._start_thread()
 
     def _start_thread(self) -> None:
         with self._lock:
-            if len(self._threads) >= self.size:
+            if self._count_free_places() <= 0:
                 return
             self._is_one_waking = True
             name = f"durable-{self.name}-{len(self._threads) + 1}"
@@ -137,18 +194,24 @@ class ThreadPool(Generic[T]):
 
     def _work(self) -> None:
         _adopt_thread()
+        locks.join_pool(self)
         try:
             while True:
                 self._is_one_waking = False
-                while (item := self._take()) is not None:
+                while not (must_leave := bool(self._returning)) and (item := self._take()) is not None:
                     if self._waiting:
                         self._wake_another()
                     self._handle(item)
+                if must_leave:
+                    break
                 if not self._is_open:
                     return
                 self._sleep()
         finally:
             connections.close_all()
+        with self._lock:
+            self._threads.remove(threading.current_thread())
+        self._fill_place()
 
     def _sleep(self) -> None:
         """Block until an item may be waiting."""
@@ -268,8 +331,22 @@ def lend_connections() -> None:
     for connection in list(getattr(_mine, "opened", {}).values()):
         is_scarce = is_connection_wanted() or getattr(connection, "pool", None)
         if is_scarce and _is_spare(connection):
-            connection.close()
-            watch_connection(connection.alias)  # The reconnect that follows must not look like an outage.
+            _close_for_now(connection)
+
+
+def _close_spare_connections() -> bool:
+    """Close all of this thread's connections, or none if its run still needs one. Return whether it did."""
+    opened = [connection for connection in _mine.opened.values() if connection.connection is not None]
+    if not all(map(_is_spare, opened)):
+        return False
+    for connection in opened:
+        _close_for_now(connection)
+    return True
+
+
+def _close_for_now(connection: BaseDatabaseWrapper) -> None:
+    connection.close()
+    watch_connection(connection.alias)  # The reconnect that follows must not look like an outage.
 
 
 def _is_spare(connection: BaseDatabaseWrapper) -> bool:

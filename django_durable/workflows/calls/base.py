@@ -14,7 +14,7 @@ first if a transaction that holds them may be waiting for this run's row.
 from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager, nullcontext, suppress
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
@@ -23,9 +23,10 @@ from django.db import connections
 from django_durable import compat
 from django_durable.core.run import Wait
 from django_durable.database import routing, statements
+from django_durable.database.locks import retry_while_locked, short_lock_waits
 from django_durable.database.retry import retry_on_outage, run_in_transaction, transaction
 from django_durable.database.statements import Rows
-from django_durable.exceptions import Cancel, TransitionRefused, WorkflowNotFound
+from django_durable.exceptions import Cancel, Superseded, TransitionRefused, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs import commands as cancels
@@ -230,7 +231,17 @@ def commit_alone(
         return value
 
     context.await_writes()
-    return retry_on_outage(attempt, context.using)
+    return retry_on_outage(partial(_wait_for_locks, context, attempt), context.using)
+
+
+def _wait_for_locks(context: WorkflowContext, transact: Callable[[], R]) -> R:
+    """Repeat a transaction while another one has locked its rows, unless the run is lost meanwhile."""
+
+    def check_run() -> None:
+        if isinstance(context.broken_by, Superseded):
+            raise context.broken_by
+
+    return retry_while_locked(transact, context.using, context.run.id, check_run)
 
 
 def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
@@ -244,11 +255,13 @@ def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
             write(Change(context.fence))
         value = act()
         if not own_row_first:
-            write(Change(context.fence))
+            # What `act` has committed in another database would be repeated after a timeout.
+            with short_lock_waits(None) if routing.has_several() else nullcontext():
+                write(Change(context.fence))
         return value
 
     with context.writer.joining() as write:
-        return run_in_transaction(transact, context.using, waits_for_locks=True)
+        return _wait_for_locks(context, partial(run_in_transaction, transact, context.using))
 
 
 def depth(using: str) -> int:
