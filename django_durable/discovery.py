@@ -102,6 +102,6 @@ def _import(name: str) -> None:
         import_module(name)
     except SystemExit as ended:
         raise ImproperlyConfigured(
-            f"Importing {name} raised SystemExit({ended.code!r}); see the traceback. "
+            f"Importing {name} raised SystemExit({ended.code!r}). "
             "Remove the exit, or raise an ordinary exception instead."
         ) from ended

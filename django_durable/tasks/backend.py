@@ -46,8 +46,10 @@ from django_durable.tasks.contract import (
 from django_durable.tasks.declaration import (
     KEYS,
     OWN_OPTIONS,
+    RETRIES,
     DurableTask,
     build_deduplication_id,
+    build_retry_policy,
     check_call,
     check_options,
     check_values,
@@ -150,6 +152,8 @@ class DurableBackend(BaseBackend):
             check_options(task)
             if getattr(task, "on_duplicate", None) and self.option(task, "unique") is None:
                 raise InvalidOption("on_duplicate needs unique, which says what counts as a duplicate")
+            if getattr(task, "interval", None) or getattr(task, "max_interval", None):
+                build_retry_policy(self.get_retry_options(task))  # The other one may come from the settings.
             if get_limits(task) is not None:
                 isolated_steps.add(task.module_path)
         except (InvalidOption, InvalidIdentifier) as error:
@@ -212,6 +216,9 @@ class DurableBackend(BaseBackend):
         """Return a backend-specific option from the task, or else from OPTIONS in the settings."""
         own = getattr(task, name, None)
         return self.options.get(name) if own is None else own
+
+    def get_retry_options(self, task: AnyTask) -> dict[str, Any]:
+        return {name: self.option(task, name) for name in RETRIES}
 
     def get_run_options(self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> Options:
         """Return the enqueue options for one call of the task."""

@@ -43,7 +43,6 @@ from django_durable.tasks.contract import (
     task_started,
 )
 from django_durable.tasks.declaration import (
-    RETRIES,
     ScheduledTask,
     TaskBackOff,
     bind_call,
@@ -107,7 +106,8 @@ class TaskDeclaration(BaseTaskDeclaration):
             return None
         if isinstance(error, Retry) and error.after is not None:
             return error.after
-        options = _get_retry_options(self.task, run)
+        backend = build_first_result(run, [], {}).task.get_backend()  # using() may have changed it.
+        options = backend.get_retry_options(self.task) if isinstance(backend, DurableBackend) else {}
         policy, backoff = build_retry_policy(options), options.get("backoff")
         if not (isinstance(error, Retry) or policy.allows(error)):
             return None
@@ -135,14 +135,6 @@ class TaskDeclaration(BaseTaskDeclaration):
             except BaseException:  # Receivers, such as Django's logger, read the error from sys.exc_info().
                 error.__traceback__ = traceback
                 _send(task_finished, result)
-
-
-def _get_retry_options(task: AnyTask, run: Run) -> dict[str, Any]:
-    """Return the task's options for retries, with the defaults of the backend that it was enqueued on."""
-    backend = build_first_result(run, [], {}).task.get_backend()
-    return (
-        {name: backend.option(task, name) for name in RETRIES} if isinstance(backend, DurableBackend) else {}
-    )
 
 
 def _call_backoff(backoff: TaskBackOff, run: Run, error: BaseException) -> float | None:

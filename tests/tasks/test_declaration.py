@@ -1,0 +1,188 @@
+"""What this package's @task adds to Django's: typed arguments, names, direct calls and retries."""
+
+from __future__ import annotations
+
+from collections import OrderedDict
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from unittest import mock
+from uuid import UUID
+
+import pytest
+from asgiref.sync import async_to_sync
+from django.utils import timezone
+
+from django_durable import enqueue_by_name, gather, retrieve, workflow
+from django_durable.exceptions import DuplicateDeclaration, InvalidOption, NotSerializable, PayloadTooLarge
+from django_durable.models import WorkflowStatus
+from django_durable.testing import assert_enqueued, drain, shift
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+
+CART = UUID(int=7)
+TYPED = {"cart": CART, "lines": [{CART: Decimal("1.10")}], "at": datetime(2030, 1, 1, tzinfo=UTC)}
+
+
+def use_backend(settings, name):
+    settings.TASKS = {"default": {"BACKEND": f"django_durable.tasks.{name}"}}
+
+
+@pytest.fixture
+def jobs(settings):
+    use_backend(settings, "DurableBackend")
+    from tests.tasks import typed_jobs
+
+    typed_jobs.seen.clear()
+    return typed_jobs
+
+
+def finish(result):
+    drain()
+    result.refresh()
+    return result
+
+
+def get_delay(result):
+    return (WorkflowStatus.objects.get(pk=result.id).delay_until - timezone.now()).total_seconds()
+
+
+@pytest.mark.parametrize("name", ["echo", "echo_async"])
+def test_arguments_and_results_keep_their_types(jobs, name):
+    result = finish(getattr(jobs, name).enqueue(TYPED))
+    assert jobs.seen == result.args == [result.return_value] == [TYPED]
+
+
+def test_values_that_django_converts_are_still_converted(jobs):
+    result = finish(jobs.echo.enqueue(OrderedDict(pair=(1, CART), text=b"abc")))
+    assert result.return_value == {"pair": [1, CART], "text": "abc"}
+
+
+def test_only_calls_that_are_not_json_are_kept_from_older_workers(jobs):
+    plain, typed = (retrieve(jobs.echo.enqueue(value).id).record for value in ((1, 2), CART))
+    assert (plain.headers.get("min_format"), typed.headers["min_format"]) == (None, 4)
+
+
+def test_a_task_of_djangos_decorator_takes_only_json(jobs):
+    with pytest.raises(TypeError, match="Unsupported type"):
+        jobs.echo_json.enqueue(CART)
+
+
+@pytest.mark.parametrize("backend", ["DurableBackend", "ImmediateBackend", "DummyBackend"])
+def test_all_backends_accept_and_reject_the_same_calls(jobs, settings, backend):
+    use_backend(settings, backend)
+    result = jobs.echo.enqueue(TYPED)
+    assert result.args == [TYPED]
+    if backend == "ImmediateBackend":
+        assert result.return_value == TYPED
+    with pytest.raises(NotSerializable, match=r"argument 1.*\['file'\]"):
+        jobs.echo.enqueue({"file": object()})
+    with pytest.raises(TypeError, match=r"typed_jobs\.echo.*missing a required argument"):
+        jobs.echo.enqueue()
+
+
+def test_a_decorator_may_supply_arguments(jobs):
+    assert finish(jobs.call_partner.enqueue(1)).return_value == ["client", 1]
+
+
+def test_unique_compares_arguments_that_are_not_json(jobs):
+    first = jobs.once.enqueue(TYPED)
+    assert jobs.once.enqueue(value=dict(reversed(TYPED.items()))).id == first.id
+    assert len({first.id, jobs.once.enqueue(CART).id, jobs.once.enqueue(str(CART)).id}) == 3
+
+
+@pytest.mark.parametrize("name", ["echo", "echo_json", "once"])
+def test_oversized_arguments_are_refused_without_being_expanded(jobs, name):
+    task, loop = getattr(jobs, name), []
+    loop.append(loop)
+    with pytest.raises(PayloadTooLarge):
+        task.enqueue([["x" * 1000] * 10_000] * 200)
+    with pytest.raises(NotSerializable, match="more than 8000000 values"):
+        task.enqueue(range(10**10))
+    with pytest.raises(NotSerializable, match="contains itself"):
+        task.enqueue(loop)
+
+
+def test_none_stands_for_the_default_queue_and_priority(jobs):
+    assert (jobs.greet.queue_name, jobs.greet.priority) == ("default", 0)
+
+
+def test_runs_have_the_name_of_their_task(jobs):
+    result = jobs.greet.enqueue("Ada")
+    assert assert_enqueued(jobs.greet, "Ada").name == "mail.greet"
+    assert jobs.greet.get_result(finish(result).id).return_value == "Hello, Ada"
+
+
+@pytest.mark.parametrize("name", ["old.module.greet", "tests.tasks.typed_jobs.greet"])
+def test_a_task_executes_the_runs_of_its_former_names(jobs, name):
+    run = enqueue_by_name(name, "Ada")
+    drain()
+    assert run.result() == "Hello, Ada"
+
+
+def test_a_name_belongs_to_one_task_or_workflow(jobs):
+    with pytest.raises(DuplicateDeclaration, match=r"mail\.greet"):
+        jobs.task(aliases=["mail.greet"])(finish)
+    with pytest.raises(DuplicateDeclaration, match=r"old\.module\.greet"):
+        workflow(name="old.module.greet")(finish)
+
+
+def test_a_direct_call_gets_a_context(jobs):
+    count = jobs.count
+    assert [count.call(), count.call(5), count.call(step=5), async_to_sync(count.acall)(5)] == [2, 6, 6, 6]
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_a_direct_call_may_pass_its_own_context(jobs):
+    context = mock.Mock(attempt=10)
+    assert [jobs.count.call(context), jobs.count.call(context, 5), jobs.count.call(context=context)] == [
+        11,
+        15,
+        11,
+    ]
+
+
+def test_a_workflow_gathers_the_results_of_tasks(jobs):
+    @workflow(name="tasks.chord")
+    def chord():
+        return gather(*[jobs.echo.enqueue(value) for value in (1, CART)])
+
+    run = chord.enqueue()
+    drain()
+    assert run.result() == [1, CART]
+
+
+def test_a_task_cannot_gather_other_tasks(jobs):
+    assert finish(jobs.wait_for_another_task.enqueue()).errors[0].exception_class is InvalidOption
+
+
+def test_delays_grow_from_interval_to_max_interval(jobs):
+    result = jobs.fail_slowly.enqueue(CART)
+    for delay in (100, 200, 300):
+        drain()
+        assert 0.85 * delay < get_delay(result) <= delay
+        shift(delay)
+    assert finish(result).status == "FAILED"
+    assert jobs.seen == [(attempt, 4, attempt == 4, [CART]) for attempt in (1, 2, 3, 4)]
+
+
+@pytest.mark.parametrize("in_step", [False, True])
+@pytest.mark.parametrize(("after", "delay"), [(timedelta(hours=2), 7200), (None, 100)])
+def test_retry_uses_an_attempt_regardless_of_retry_on(jobs, after, delay, in_step):
+    result = finish(jobs.ask_for_a_retry.enqueue(after, in_step))
+    assert 0.85 * delay < get_delay(result) <= delay
+    shift(delay)
+    assert finish(result).status == "FAILED"
+    assert [error.exception_class for error in result.errors] == [jobs.Retry] * 2
+
+
+def test_a_backoff_function_that_raises_ends_the_retries(jobs):
+    (error,) = finish(jobs.fail_to_back_off.enqueue()).errors
+    assert error.exception_class is ConnectionError
+    assert "ZeroDivisionError" in error.traceback
+
+
+def test_an_interval_has_to_fit_the_max_interval_of_the_settings(jobs, settings):
+    settings.TASKS = {"default": {**settings.TASKS["default"], "OPTIONS": {"max_interval": 60}}}
+    with pytest.raises(contract.InvalidTask, match="longer than max_interval"):
+        jobs.task(interval=120)(finish)
