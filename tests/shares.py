@@ -21,7 +21,7 @@ LONG = {  # files whose single tests take longest: none of them is begun while t
 
 
 class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
-    """Gives each test to a free process. Tests that share a server, browser or scenario stay together."""
+    """Gives each test to a free process. Tests that share an expensive setup stay together."""
 
     def _split_scope(self, nodeid: str) -> str:
         asked = PLANS.search(nodeid)
@@ -29,6 +29,8 @@ class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
             return asked[1]
         if nodeid.startswith("tests/combinations/"):
             return nodeid.rpartition(": ")[0]  # the event
+        if "test_stored_runs.py" in nodeid:
+            return nodeid.rpartition("[")[2]  # the dump
         return "browser" if "browser" in nodeid.partition("::")[0] else nodeid
 
     def mark_test_complete(self, node: Any, item_index: int, duration: float = 0) -> None:
