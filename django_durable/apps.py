@@ -5,7 +5,6 @@ from __future__ import annotations
 from typing import Any
 
 from django.apps import AppConfig
-from django.conf import settings
 from django.core.checks import CheckMessage, register
 from django.core.signals import setting_changed
 from django.db import DatabaseError, connections
@@ -47,7 +46,9 @@ def _sync_declarations(*, using: str, **arguments: Any) -> None:
 
 def _find_task(name: str) -> Any:
     """Find a django.tasks task by its dotted path, and import its module if needed."""
-    if not getattr(settings, "TASKS", None):
+    from django_durable.runs.tasks import uses_tasks
+
+    if not uses_tasks():
         return None
     from django_durable.tasks.execution import find_task
 

@@ -138,7 +138,7 @@ class Enqueuer(Generic[P, R]):
     def using(self, **options: Unpack[UsingOptions]) -> Enqueuer[P, R]:
         """Return a copy with these options changed. Raise InvalidOption or InvalidIdentifier for bad ones."""
         changed = self.options.changed(**options)
-        self.declaration.warn_about_literal_keys(changed)
+        self.declaration.warn_about_literal_keys(options)
         return Enqueuer(self.declaration, changed)
 
     @overload

@@ -24,7 +24,7 @@ from django.utils.module_loading import module_has_submodule
 PACKAGE = "django_durable"
 NOT_IMPORTED = "Could not import %s. Any workflows or tasks that it declares are unknown to this process."
 
-logger = logging.getLogger("django_durable.discovery")
+logger = logging.getLogger("django_durable.tasks")
 
 _postponed: set[str] = set()
 _required: list[str] = []  # the postponed modules that use this package

@@ -72,7 +72,10 @@ MAX_MEGABYTES = 1 << 40
 RESERVED_PREFIX = "durable."  # the prefix of the names that the package records itself
 BY_POSITION = (inspect.Parameter.POSITIONAL_ONLY, inspect.Parameter.POSITIONAL_OR_KEYWORD)
 KEYS = ("limit_key", "partition_key")  # options that may be templates, filled from the arguments
-LITERAL_KEY = "The %s %r is used as it is, because its placeholders are not all arguments of workflow %r."
+LITERAL_KEY = (
+    "using() doesn't fill in placeholders, so all runs with the %s %r share that one key. Build the key with "
+    "an f-string, or move the template to the decorator of workflow %r."
+)
 
 logger = logging.getLogger("django_durable.enqueue")
 
@@ -295,7 +298,7 @@ def check_handler(on_failure: object) -> WorkflowDeclaration | None:
     title = f"the failure handler {declared.name!r}"
     if mismatch := explain_mismatch(declared.function, 1, ()):
         raise InvalidOption(f"{title} must take one argument, the handle of the run: {mismatch}")
-    if declared.fills_keys or declared.options.ordered:
+    if declared.find_templates(declared.options) or declared.options.ordered:
         raise InvalidOption(f"{title} cannot be ordered, or have keys that refer to its arguments")
     return declared
 
@@ -321,18 +324,15 @@ class WorkflowDeclaration:
     on_failure: WorkflowDeclaration | None = None
     headers: Mapping[str, Any] = field(default_factory=dict)  # for runs that a schedule starts
     is_async: bool = field(init=False)
-    fills_keys: bool = field(init=False)  # whether a key is a template
 
     def __post_init__(self) -> None:
         _check_name("workflow name", self.name)
         for alias in self.aliases:  # An alias may be an old name that _check_name() would reject.
             check_identifier("workflow name", alias)
         _check_body(f"workflow {self.name!r}", self.function)
-        templates = {option: key for option in KEYS if is_template(key := getattr(self.options, option))}
-        for option, key in templates.items():
+        for option, key in self.find_templates(self.options).items():
             check_template(option, key, get_signature(self.function).parameters, f"workflow {self.name!r}")
         object.__setattr__(self, "is_async", inspect.iscoroutinefunction(self.function))
-        object.__setattr__(self, "fills_keys", bool(templates))
 
     def get_retry_delay(self, run: Run, error: BaseException) -> float | None:
         """Return the seconds until the next attempt after this error, or None if there is none."""
@@ -342,32 +342,23 @@ class WorkflowDeclaration:
         return None
 
     def find_templates(self, options: Options) -> dict[str, str]:
-        """Return the keys in `options` that have to be filled from the arguments, by option.
+        """Return the decorator's key templates that `options` hasn't replaced, by option."""
+        own = ((name, getattr(self.options, name)) for name in KEYS)
+        return {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
 
-        A key from `using()` may be built from data that happens to contain braces. It is a template only if
-        all of its placeholders name parameters.
+    def warn_about_literal_keys(self, options: Mapping[str, Any]) -> None:
+        """Log a warning for a key of `using()` that looks like a template.
+
+        Such a key is never filled in, because it may be built from data that contains braces.
         """
-        return {
-            name: key
-            for name in KEYS
-            if is_template(key := getattr(options, name))
-            and (key == getattr(self.options, name) or self._names_parameters(key))
-        }
-
-    def _names_parameters(self, key: str) -> bool:
-        names = set(list_placeholders(key))
-        return bool(names) and names <= get_signature(self.function).parameters.keys()
-
-    def warn_about_literal_keys(self, options: Options) -> None:
-        """Log a warning for a key that looks like a template, but names something other than a parameter."""
         for name in KEYS:
-            key = getattr(options, name)
-            looks_like_template = is_template(key) and any(map(str.isidentifier, list_placeholders(key)))
-            if looks_like_template and not self._names_parameters(key):
+            key = options.get(name)
+            is_new = key is not None and key != getattr(self.options, name)
+            if is_new and any(map(str.isidentifier, list_placeholders(str(key)))):
                 logger.warning(LITERAL_KEY, name, key, self.name)
 
     def fill_options(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
-        """Return the options of one call, with the key templates filled from its arguments."""
+        """Return the options of one call, with the decorator's key templates filled from its arguments."""
         if templates := self.find_templates(options):
             return options.changed(**fill_templates(templates, self.arguments(args, kwargs)))
         return options

@@ -25,7 +25,7 @@ def _check_version() -> None:
         raise ImportError(f"django_durable.agents requires pydantic-ai {tested}, not {installed}. {remedy}")
     if release > TESTED_VERSION:
         message = "django_durable.agents was tested with pydantic-ai %s, and may not work with %s. %s"
-        logging.getLogger(__name__).warning(message, tested, installed, remedy)
+        logging.getLogger("django_durable.worker").warning(message, tested, installed, remedy)
 
 
 if TYPE_CHECKING or find_spec("pydantic_ai"):

@@ -59,6 +59,11 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
         """Send `task_finished` for a run that has ended; `cause` is the exception that ended it."""
 
 
+def uses_tasks() -> bool:
+    """Return whether the project has set TASKS. From Django 6.0, that setting also has a default."""
+    return settings.is_overridden("TASKS") and bool(getattr(settings, "TASKS", None))  # type: ignore[misc]
+
+
 def find_task(name: str) -> BaseTaskDeclaration | None:
     """Return the declaration of the task with this name, or None if there is no such task."""
     declaration = workflows.get(name) if workflows.knows(name) else None
@@ -79,7 +84,7 @@ def send_finished_for_row(row: WorkflowStatus, cause: BaseException | None = Non
 
 def send_finished(ids: Sequence[str], using: str) -> None:
     """Send `task_finished` for the tasks among these runs, which were cancelled or parked."""
-    if not ids or not getattr(settings, "TASKS", None):
+    if not ids or not uses_tasks():
         return
     try:
         rows = list(WorkflowStatus.objects.using(using).filter(pk__in=ids, headers__has_key=HEADER))
@@ -92,5 +97,5 @@ def send_finished(ids: Sequence[str], using: str) -> None:
 
 def send_finished_on_commit(ids: Sequence[str], using: str) -> None:
     """Call `send_finished` once the open transaction, if there is one, has committed."""
-    if ids and getattr(settings, "TASKS", None):
+    if ids and uses_tasks():
         transaction.on_commit(lambda: send_finished(ids, using), using=using)

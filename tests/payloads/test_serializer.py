@@ -279,7 +279,7 @@ def test_arguments_that_are_too_large_together_are_refused(at_most):
     "text",
     [
         *("", "{", "nul", "[1,]", "\x00"),
-        "[" * 20_000 + "]" * 20_000,
+        pytest.param("[" * 1_000_000, id="too deep"),
         "[" + "9" * 5000 + "]",
     ],
     ids=lambda text: ascii(text[:8]),

@@ -58,6 +58,15 @@ def test_a_key_that_a_call_gives_is_taken_as_it_is(bill):
 
 
 @pytest.mark.parametrize(
+    ("key", "warns"),
+    [("customer:{account_id}", True), ("account:{account_id}", False), ('{"id": 7}', False), ("a{", False)],
+)
+def test_using_warns_about_a_template_that_will_not_be_filled(bill, caplog, key, warns):
+    bill.using(limit_key=key)
+    assert any(key in message for message in caplog.messages) == warns
+
+
+@pytest.mark.parametrize(
     ("key", "why"),
     [("{account}", "not an argument"), ("{account_id", "not a valid template"), ("{}", "not an argument")],
 )
