@@ -101,7 +101,7 @@ def delete(ids: Runs) -> list[str]:
 def set_delay(
     ids: Runs, *, delay: timedelta | float | None = None, run_at: datetime | None = None
 ) -> list[str]:
-    """Reschedule runs that have not started yet to start after `delay` or at `run_at`."""
+    """Reschedule runs that have yet to start, or whose step is waiting for its next attempt."""
     options = Options(delay=delay, run_at=run_at)
     return _change("set_delay", ids, partial(commands.postpone, options=options))
 

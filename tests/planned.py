@@ -283,7 +283,6 @@ CONTROL = {
     "select_unfinished_children": Wanted({"ids": IDS}, 200),
     "update_cancelled": Wanted({"ids": IDS, "error": "{}"}, 900, sorts=True),
     "update_activity": Wanted({"ids": IDS, "entries": ["{}"] * len(IDS)}, 900, sorts=True),
-    "update_back_off_ended": Wanted({"ids": IDS}, 900, sorts=True),
     "update_enqueued_again": Wanted(
         {
             "ids": IDS,

@@ -47,7 +47,9 @@ SAFE_IN_PATHS = RFC3986_SUBDELIMS + "/~:@"  # the characters that reverse() does
 
 MOST_COUNTED = 10_000  # Larger counts are shown as "10,000+".
 
-LIMITS = frozenset({Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_ITSELF, Cause.RATE_FULL})
+LIMITS = frozenset(
+    {Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_ITSELF, Cause.LIMIT_HELD, Cause.RATE_FULL}
+)
 
 
 def length(span: timedelta | None) -> str:

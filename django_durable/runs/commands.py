@@ -283,7 +283,7 @@ def delete(ids: Sequence[str], *, using: str) -> list[str]:
 
 
 def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
-    """Change the start time of runs that have not started, to `run_at` or to `delay` from now."""
+    """Move the start of runs, or the next attempt of their steps, to `run_at` or to `delay` from now."""
     if options.delay is None and options.run_at is None:
         raise InvalidOption("pass either delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
@@ -295,7 +295,7 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
 
 def end_back_off(ids: Sequence[str], *, using: str) -> list[str]:
     """Make the next attempt of these runs, or of their failed steps, due now. Return the changed ids."""
-    changed = _update("retry_now", "update_back_off_ended", ids, {}, using)
+    changed = _update("retry_now", "update_start_time", ids, {"delay": timedelta(0), "run_at": None}, using)
     if changed:
         notify_workers(using)
     return changed

@@ -127,7 +127,8 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
 
     `from_step` is the first step that a fork or a rewind would repeat.
     """
-    if run.status not in SOURCES[verb]:
+    # A waiting run can be postponed only if it has a next attempt to move.
+    if run.status not in SOURCES[verb] and not (verb == "postpone" and run.is_backing_off):
         return Status(run.status)
     copies = verb in ("fork", "again")
     obstacles = {

@@ -13,10 +13,10 @@ from django.db import transaction
 from django.urls import reverse
 from django.utils import timezone, translation
 
-from django_durable import Status, control, step, workflow
+from django_durable import Snooze, Status, control, step, workflow
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import WorkflowStatus
-from django_durable.testing import drain, fail_step
+from django_durable.testing import drain, fail_step, shift
 from tests.admin.runs import back_off, run_in
 from tests.factories import LimitFactory, QueueFactory
 from tests.races.executions import owner, recover
@@ -206,6 +206,28 @@ def test_the_action_menu_asks_before_it_cancels(store, admin_client):
     admin_client.post(LIST, {**dict(hidden), "reason": "fraud"})
     assert run.status == Status.CANCELLED
     assert "fraud" in run.record.error
+
+
+@pytest.mark.parametrize("delay", [0, 300, 1200])
+def test_set_delay_moves_the_next_attempt_of_a_snoozed_step(delay):
+    calls = []
+
+    @step
+    def poll():
+        calls.append(1)
+        if len(calls) == 1:
+            raise Snooze(600)
+
+    run = workflow(name="polls")(lambda: poll()).enqueue()
+    drain()
+    control.set_delay(run, delay=delay)
+    if delay:
+        shift(delay - 60)
+        drain()
+        assert (run.status, len(calls)) == (Status.WAITING, 1)
+        shift(60)
+    drain()
+    assert run.status == Status.SUCCESS
 
 
 # Deleting a run whose code has not stopped
