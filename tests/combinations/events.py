@@ -53,8 +53,9 @@ def cancel(world, ids):
 def bulk_cancel(world, ids):
     world.may_fail.update(run.id for run in world.get_runs())
     earlier_undos = [run.id for run in world.refresh() if run.name == "django_durable.undo"]
+    control.cancel(earlier_undos)  # The replaced run already has one. Keep it from matching the filter.
     manage("durable_runs", "cancel", "--queue=default")
-    control.resume(earlier_undos)  # The replaced run already had one, so it matched the filter.
+    control.resume(earlier_undos)
     world.may_fail.update(run.id for run in world.get_runs() if run.schedule_name)
     world.check_bystanders()
 
@@ -178,10 +179,12 @@ def bad_deploy(world, ids):
     control.retry([run.id for run in world.get_runs() if run.status == Status.ERROR])
 
 
-@event("two versions")
+@event("two versions", repeats=1)
 def two_versions(world, ids):
     """The runs of version 1 end on version 1, and so do the undos of those that are cancelled."""
+    world.stop_workers()
     world.start_worker(APP_VERSION="2", INCOMPATIBLE="1")
+    world.start_worker()  # This one knows from its start that version 2 is the latest.
     reserved = {run for run, what, _ in ledger.read() if what == "reserve"}
     world.may_fail.update(reserved)
     control.cancel(sorted(reserved))

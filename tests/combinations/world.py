@@ -18,9 +18,8 @@ from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
 from tests.combinations import ledger, workflows
 from tests.combinations.features import FEATURES
-from tests.dispositions import as_from_a_terminal
 
-PATIENCE = float(os.environ.get("PATIENCE", 60))  # seconds
+PATIENCE = float(os.environ.get("PATIENCE", 60))  # seconds; set it lower to see failures sooner
 SLOTS = 40  # enough for all runs to wait at the gate
 
 
@@ -64,7 +63,6 @@ class World:
                 stdout=log,
                 stderr=log,
                 start_new_session=True,
-                preexec_fn=as_from_a_terminal,
             )
         self.workers.append(worker)
         assert until(Executor.objects.filter(pid=worker.pid).exists), "the worker did not start"
