@@ -77,7 +77,8 @@ def _get_pool() -> Pool | None:
 def short_lock_waits(using: str | None) -> Iterator[None]:
     """In transactions on this database, make the package's statements time out after PATIENCE.
 
-    The project's own queries are not affected. None restores the usual timeouts.
+    The project's own queries are not affected. None restores the usual timeouts, for code that would not
+    retry, such as a signal receiver.
     """
     token = statements.impatient_on.set(using)
     try:
@@ -104,7 +105,8 @@ def retry_while_locked(
     `check` is called before each repetition, and may raise an exception to end the wait.
     """
     if connections[using].in_atomic_block:
-        return attempt()
+        with short_lock_waits(None):
+            return attempt()
     pool, began = _get_pool(), time.monotonic()
     for failures in count(1):
         try:

@@ -14,6 +14,7 @@ from django_durable import compat
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost
+from django_durable.database.locks import short_lock_waits
 from django_durable.database.retry import bounded_transaction
 from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
@@ -74,7 +75,8 @@ def announce(verb: str, ids: Collection[str], using: str) -> None:
 
 def _send(run: WorkflowStatus | Run, verb: str, using: str) -> None:
     try:
-        transition.send(type(run), run=run, verb=verb)
+        with short_lock_waits(None):
+            transition.send(type(run), run=run, verb=verb)
         statements.check_transaction_intact("outcome" if verb == SETTLE else verb, using)
     except Exception as error:
         if is_connection_lost(error):

@@ -20,6 +20,7 @@ from django_durable.core.run import from_microseconds
 from django_durable.core.states import ACTIVE
 from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
+from django_durable.database.locks import short_lock_waits
 from django_durable.database.notifications import fetch_and_notify, notify_workers
 from django_durable.database.statements import ClockTimestamp, Rows, batch_slices, text_array
 from django_durable.exceptions import (
@@ -413,7 +414,8 @@ def _insert(
 def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> None:
     if not queue_exists:
         warn_about_missing_queue(params["queue"])
-    workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
+    with short_lock_waits(None):
+        workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
 
 
 def warn_about_missing_queue(queue: str) -> None:
