@@ -10,7 +10,8 @@ execution, and the worker replays the run from the records that are left.
 
 The witness of a checkpoint is its row. A write that leaves no checkpoint, such as an event that a step sets,
 is witnessed by the start time of the server that committed it. A plain restart changes that time too, so the
-write also counts as present if its transaction is still the last one to have locked the run's row.
+write also counts as present if its transaction is still the last one to have locked the run's row. The
+crash of a single server process changes nothing, and loses nothing, because batches wait for the disk.
 
 A new checkpoint replaces the witnesses that it checked, because a server that has a commit also has all
 earlier ones.

@@ -183,7 +183,7 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
         row = each.row
-        filled = row.input if _fills_keys(row) else None
+        filled = row.input if _fills_keys(row.workflow) else None
         for occurrence in each.due:
             run = _build_run(row, occurrence)
             expires_in = _extend_expiry(row, run)
@@ -215,9 +215,8 @@ def enqueue_extra_run(row: DueSchedule, using: str) -> str:
     return own_id
 
 
-def _fills_keys(row: DueSchedule) -> bool:
-    options = _merge_options(row.workflow, row.queue, row.options, row.serialization, None)
-    return row.workflow in workflows and bool(workflows.get(row.workflow).find_templates(options))
+def _fills_keys(workflow: str) -> bool:
+    return workflow in workflows and bool((known := workflows.get(workflow)).find_templates(known.options))
 
 
 def _build_run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:

@@ -25,6 +25,7 @@ from django.dispatch import Signal
 
 from django_durable import discovery
 from django_durable.conf import Settings, settings
+from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
 from django_durable.database.notifications import notify_workers
@@ -58,7 +59,7 @@ from django_durable.worker.services.monitors import (
 from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteAndClaim
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
-from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, fork_signals, log_stacks
+from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, log_stacks
 from django_durable.worker.startup import count_connections
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass

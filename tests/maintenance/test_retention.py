@@ -5,7 +5,9 @@ from __future__ import annotations
 from datetime import timedelta
 
 import pytest
+from django.apps import apps
 from django.core.management import call_command
+from django.db import connection, models
 from django.db.models.functions import Now
 
 from django_durable import Status, recv, send, workflow
@@ -70,3 +72,28 @@ def test_the_prune_job_deletes_a_backlog_without_pausing_and_then_waits_its_inte
     assert rests[:2] == [0.0, 0.0]
     assert rests[2] == pytest.approx(PRUNE_INTERVAL, rel=0.1)
     assert not WorkflowStatus.objects.exists()
+
+
+@pytest.fixture
+def export_model(db):
+    class Export(models.Model):  # noqa: DJ008
+        run = models.ForeignKey(WorkflowStatus, null=True, on_delete=models.SET_NULL, related_name="+")
+
+        class Meta:
+            app_label = "testapp"
+
+    with connection.schema_editor() as editor:
+        editor.create_model(Export)
+    yield Export
+    del apps.all_models["testapp"]["export"]
+    apps.clear_cache()
+
+
+def test_runs_that_a_foreign_key_refers_to_are_kept_and_the_others_are_deleted(export_model, caplog):
+    referenced = {export_model.objects.create(run_id=ended(9)).run_id for _ in range(3)}
+    ended(8)
+    pruner = Pruner("default", {"SUCCESS": DAY}, batch=2)
+    while pruner.run_once().is_cut_short:
+        pass
+    assert set(WorkflowStatus.objects.values_list("id", flat=True)) == referenced
+    assert caplog.text.count("testapp.Export.run") == 1

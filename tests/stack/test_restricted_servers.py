@@ -57,3 +57,16 @@ def test_a_migration_that_timed_out_while_building_an_index_can_be_repeated(post
     project.manage("migrate", "durable", "0008", "--fake")
     project.manage("migrate")
     assert postgres.value("SELECT 'durable_failed'::regclass::oid") == index
+
+
+def test_a_worker_does_without_the_start_time_and_the_views_of_sessions(postgres, shop):
+    postgres.query("REVOKE EXECUTE ON FUNCTION pg_postmaster_start_time() FROM PUBLIC", dbname="shop")
+    postgres.query("REVOKE SELECT ON pg_stat_activity, pg_locks FROM PUBLIC", dbname="shop")
+    postgres.query("UPDATE durable_queue SET concurrency = 5", dbname="shop")
+    postgres.query("SELECT durable_enqueue('app.nothing') FROM generate_series(1, 30)", dbname="shop")
+    shop.write("settings.py", "DURABLE = {'CURSORS': 'always'}")
+
+    assert "Traceback" not in shop.manage("run_queues", "--burst")
+
+    statuses = postgres.query("SELECT DISTINCT status FROM durable_workflow_status", dbname="shop")
+    assert statuses == [("SUCCESS",)]

@@ -14,11 +14,12 @@ from django.db import connection, connections, transaction
 from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import Status, control, gather, retrieve, workflow
+from django_durable import Status, control, gather, retrieve, step, wait_first, workflow, workflow_id
 from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import (
     InsideTransaction,
     InvalidOption,
+    PayloadTooLarge,
     ResultTimeout,
     WorkflowCancelled,
     WorkflowFailed,
@@ -26,6 +27,7 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.testing import adrain, drain
+from django_durable.workflows.calls import results
 from django_durable.workflows.calls.results import RESULT
 from tests.factories import WorkflowFactory
 from tests.testapp.workflows import echo
@@ -205,4 +207,38 @@ def test_a_run_that_queried_on_its_event_loop_does_not_blame_the_caller_of_resul
     run = queries.enqueue()
     drain()
     with pytest.raises(SynchronousOnlyOperation, match="in the body"):
+        run.result()
+
+
+@pytest.mark.django_db
+def test_results_that_are_too_large_for_the_writer_are_read_by_the_run(monkeypatch):
+    monkeypatch.setattr(results, "BYTES_IN_BATCH", 10)
+
+    @workflow
+    def collect():
+        children = [echo.enqueue(letter * 20) for letter in "ab"]
+        return [wait_first(*children).result(), *gather(*children)]
+
+    run = collect.enqueue()
+    drain()
+    assert run.result() == ["a" * 20, "a" * 20, "b" * 20]
+
+
+@pytest.mark.django_db
+def test_gather_refuses_results_that_are_too_large_together(settings):
+    settings.DURABLE = {"MAX_PAYLOAD": 100_000}
+    ids = [WorkflowFactory.create(status=Status.SUCCESS, output=f'"{"x" * 99_000}"').id for _ in range(17)]
+    run = workflow(name="test.collect")(lambda: len(gather(*ids))).enqueue()
+    drain()
+    with pytest.raises(PayloadTooLarge, match="gather"):
+        run.result()
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize("wait", [lambda run: retrieve(run).result(), gather, wait_first])
+def test_a_step_cannot_wait_for_its_own_run(wait):
+    waiting = step(name="test.wait")(lambda: wait(workflow_id()))
+    run = workflow(name="test.waits_for_itself")(lambda: waiting()).enqueue()
+    drain()
+    with pytest.raises(InvalidOption, match="its own result"):
         run.result()

@@ -1,5 +1,5 @@
 -- Identify the server behind this connection, to notice a failover.
 --   rides on   nothing
 --   locks      nothing
---   returns    its start time
+--   returns    a number that a failover changes
 SELECT {{server_start}}

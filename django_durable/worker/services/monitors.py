@@ -118,7 +118,8 @@ class CheckOwnership(Job):
             logger.warning(SLOT_STUCK, run.name, run.id, seconds, len(stuck), slots, extra=extra)
         self.stuck = stuck
         # A worker that has reached --max-tasks uses no other slots, and would wait for these forever.
-        needed = len(self._slots.active) if self._slots.is_spent else slots
+        # A run that has stepped aside may only be waiting for a slot in which to end.
+        needed = len(self._slots.active) if self._slots.is_spent else slots + self._slots.absent
         if not stuck or len(stuck) < needed:
             self.stuck_since = None
         elif self.stuck_since is None:

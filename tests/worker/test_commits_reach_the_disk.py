@@ -1,0 +1,54 @@
+"""The writes of a run wait for the disk, because a crash of one server process would lose them unnoticed."""
+
+from __future__ import annotations
+
+import pytest
+from django.db import connection
+
+from django_durable import send, set_event, step, workflow, workflow_id
+from django_durable.testing import drain
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+RECORD_COMMITS = """
+    CREATE TEMPORARY TABLE commits (setting text);
+    CREATE FUNCTION pg_temp.record_commit() RETURNS trigger LANGUAGE plpgsql AS $$
+    BEGIN INSERT INTO commits VALUES (current_setting('synchronous_commit')); RETURN NULL; END $$;
+    CREATE CONSTRAINT TRIGGER record_commit AFTER INSERT ON durable_step_output INITIALLY DEFERRED
+        FOR EACH ROW EXECUTE FUNCTION pg_temp.record_commit();
+    CREATE CONSTRAINT TRIGGER record_commit AFTER INSERT ON durable_message INITIALLY DEFERRED
+        FOR EACH ROW EXECUTE FUNCTION pg_temp.record_commit();
+"""
+
+
+@step
+def notify():
+    send(workflow_id(), "hello")
+
+
+@step(atomic=True)
+def hurry():
+    with connection.cursor() as cursor:
+        cursor.execute("SET LOCAL synchronous_commit = off")
+
+
+@workflow
+def write_in_every_way():
+    notify()
+    hurry()
+    set_event("stage", 1)
+
+
+def test_writes_wait_for_the_disk_although_the_session_does_not():
+    write_in_every_way.enqueue()
+    with connection.cursor() as cursor:
+        cursor.execute(f"{RECORD_COMMITS} SET synchronous_commit = off")
+        try:
+            drain()
+            cursor.execute("SELECT setting FROM commits")
+            assert cursor.fetchall() == [("local",)] * 4
+            cursor.execute("SHOW synchronous_commit")
+            assert cursor.fetchall() == [("off",)]
+        finally:
+            cursor.execute("DROP FUNCTION pg_temp.record_commit CASCADE; DROP TABLE commits")
+            cursor.execute("RESET synchronous_commit")
