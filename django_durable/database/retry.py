@@ -201,11 +201,10 @@ def retry_on_outage(action: Callable[[], R], using: str, *, subject: str = "") -
                 raise
 
 
-def run_in_transaction(action: Callable[[], R], using: str, *, waits_for_locks: bool = False) -> R:
+def run_in_transaction(action: Callable[[], R], using: str) -> R:
     """Call `action` in a transaction, and retry it after conflicts, but not after outages.
 
-    There is no retry inside the caller's transaction, because all of that would have to be repeated. With
-    `waits_for_locks`, timeouts are retried too.
+    There is no retry inside the caller's transaction, because all of that would have to be repeated.
     """
     state, is_nested = RetryState(using), is_in_transaction(using)
     while True:
@@ -213,7 +212,7 @@ def run_in_transaction(action: Callable[[], R], using: str, *, waits_for_locks: 
             with transaction(using):
                 return action()
         except Error as error:
-            if is_nested or (is_own_timeout(error) and not waits_for_locks):
+            if is_nested or is_own_timeout(error):
                 raise
             if (delay := state.after_conflict(error)) is None:
                 raise

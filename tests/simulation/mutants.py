@@ -12,7 +12,7 @@ from django_durable import sql
 from django_durable.claims import rates
 from django_durable.database import statements
 from django_durable.models import limit
-from django_durable.runs import turns
+from django_durable.runs import refusals, turns
 from django_durable.runs.ownership import Witnesses
 from django_durable.worker.services import poller
 from django_durable.workflows import follow_ups
@@ -111,13 +111,16 @@ MUTANTS = {
         ("undo",),
     ),
     "restart-after-undo": Mutant(
-        in_triggers("follow_up", "NEW.completed_at IS NULL AND OLD.headers ? 'undo'", "false"),
+        both(
+            in_triggers("follow_up", "NEW.completed_at IS NULL AND OLD.headers ? 'undo'", "false"),
+            in_python(refusals.RunFacts, "is_undone", False),
+        ),
         "on top of its undo",
         ("undo",),
     ),
     "fork-after-undo": Mutant(
         both(
-            in_sql("insert_forks", "u.step < %(step)s", "false"),
+            in_sql("select_run_facts", "u.workflow_id = w.id", "false"),
             in_python(call, "check_not_copied", lambda *_: None),
         ),
         "which was undone",
@@ -190,7 +193,7 @@ MUTANTS = {
         ("step_rate",),
     ),
     "cost-ignored": Mutant(
-        in_source(rates.take_start, "] * request.cost}", "]}"), "exceed . starts", ("step_rate",)
+        in_source(rates._take_start, "] * request.cost}", "]}"), "exceed . starts", ("step_rate",)
     ),
     "wait-keeps-slot": Mutant(
         in_source(limits.wait_in_body, "+ settings().suspend_after", "+ 5"), "kept its slot", ("step_rate",)

@@ -7,7 +7,7 @@ from itertools import count
 import pytest
 
 from django_durable import Snooze, control, recv, send, step, workflow
-from django_durable.testing import drain, fail_step, shift
+from django_durable.testing import drain, fail_step
 
 pytestmark = pytest.mark.django_db
 
@@ -74,7 +74,7 @@ def test_snoozing_after_nothing_but_replays_warns_once(caplog, where, expected):
     drain()
     assert not warnings(caplog, "snoozed_after_replay")
     for _ in range(2):
-        shift(60) if where == "step" else control.set_delay(run, delay=0)
+        control.set_delay(run, delay=0)
         drain()
     assert len(warnings(caplog, "snoozed_after_replay")) == expected
 
