@@ -158,12 +158,12 @@ def test_a_signal_receiver_runs_in_the_transaction_of_the_claim(poll):
     assert in_status("PENDING") == set()
 
 
-def test_a_session_of_another_isolation_claims_in_a_transaction(poll):
+def test_a_session_with_a_stricter_default_isolation_claims_in_one_round_trip(poll):
     with connection.cursor() as cursor:
         cursor.execute("SET default_transaction_isolation = 'serializable'")
     ids = enqueue(2)
     assert poll() == ids
-    assert len(poll.sent) > 1
+    assert len(poll.sent) == 1
 
 
 def test_a_claim_turns_off_synchronous_commit_only_for_itself(poll):

@@ -199,7 +199,7 @@ def with_step_limit(undoable):
     limited_step(workflow_id(), undoable)
 
 
-@workflow(name="schedule", schedulable=True)
+@workflow(name="schedule", queue="scheduled", schedulable=True)
 def scheduled(undoable):
     prepare(undoable)
     plain_step(workflow_id())
@@ -215,6 +215,6 @@ def bystander(waits=False):
 
 
 @schedule(every=1)
-@workflow(name="scheduled bystander")
+@workflow(name="scheduled bystander", queue="scheduled")
 def scheduled_bystander():
     pass
