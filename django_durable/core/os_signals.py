@@ -21,7 +21,7 @@ class ForkSignals:
     """
 
     def __init__(self) -> None:
-        # One item per running worker. A list is used because append() and pop() are atomic.
+        # One item per worker or call. A list is used because append() and pop() are atomic.
         self._workers: list[None] = []
         self._is_registered = False
         self._masks: dict[int, set[int | signal.Signals]] = {}  # signal masks of the forking threads

@@ -17,7 +17,6 @@ from typing import Any, NamedTuple
 
 from django_durable import compat
 from django_durable.core.os_signals import SIGNALS, STACKS
-from django_durable.core.os_signals import fork_signals as fork_signals
 
 EXIT_CODES = {"SIGINT": 130, "SIGTERM": 143, "SIGHUP": 129}
 

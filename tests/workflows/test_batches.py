@@ -265,6 +265,14 @@ def test_a_crash_repeats_only_the_batch_of_a_plain_step(is_async):
     assert amounts() == [1, 1, 1, 2, 2, 2, 1, 1, 1, 1]
 
 
+@pytest.mark.django_db(transaction=True)
+def test_a_plain_batch_is_repeated_if_its_connection_breaks_before_the_cursor_is_saved(rows):
+    """That happens in a crash of the server, which may also lose the step's commits."""
+    faults[2] = lambda: connection.connection.close()
+    assert finish(enqueue(function=increment_plainly, size=5)) == 10
+    assert seen == [rows[:5], rows[5:], rows[5:]]
+
+
 @pytest.mark.parametrize("when", ["before", "after"])
 def test_crash_at_reaches_the_step_of_a_batch(when):
     with crash_at(increment, when=when, times=2):
