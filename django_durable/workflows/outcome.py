@@ -61,7 +61,7 @@ from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.faults import Fault, blame, must_wait_for_deploy
 from django_durable.workflows.runtime.context import WorkflowContext
-from django_durable.workflows.runtime.guards import find_skipped_calls, warn_once
+from django_durable.workflows.runtime.guards import warn_once
 from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
 
 DEADLINE = "deadline"
@@ -154,9 +154,9 @@ def _find_mismatch(body: Body, error: BaseException) -> Exception | None:
     if origin is not None and context.history.keys() >= set(origin.steps):  # No `except` could name it.
         return PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
     # A task needn't be deterministic, and one branch may fail before the others have caught up.
-    if body.declaration.may_do_without_steps or context.numbering.has_tasks or context.numbering.has_branches:
+    if body.declaration.may_do_without_steps or context.numbering.is_concurrent:
         return None
-    skipped = find_skipped_calls(context)
+    skipped = [row for row in context.fit.find_skipped() if row.key is None]  # Keyed calls have no order.
     return ReplayFailed(context.run.id, skipped[0].step, skipped[0].name, error) if skipped else None
 
 
