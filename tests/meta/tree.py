@@ -1,4 +1,4 @@
-"""The tree that the house rules read: the repository itself, or a small one planted by a test."""
+"""The files and modules of the repository, for the tests of its rules."""
 
 from __future__ import annotations
 
@@ -53,14 +53,6 @@ def git_files(root: Path, *which: str) -> list[str]:
     command: list[str | Path] = ["git", "-C", root, "ls-files", "-z", *which]
     listing = subprocess.run(command, capture_output=True, text=True).stdout
     return [name for name in listing.split("\0") if name]
-
-
-def plant(root: Path, place: str, text: str) -> Path:
-    """Write one file of a tree that breaks a rule."""
-    path = root / place
-    path.parent.mkdir(parents=True, exist_ok=True)
-    path.write_text(text)
-    return root
 
 
 def _is_kept(place: Path) -> bool:
