@@ -87,6 +87,56 @@ def test_tasks_of_as_completed_and_of_abandoned_generators_are_recognized():
     assert asyncio.run(main()) == [(False, False), (True, False), (False, True)]
 
 
+def test_wait_for_either_starts_a_task_or_is_on_the_stack():
+    started = []
+
+    def create_task(loop, work, **options):
+        started.append(compat.is_called_by_wait_for())
+        return asyncio.Task(work, loop=loop, **options)
+
+    async def work():
+        await asyncio.create_task(asyncio.sleep(0))
+        return [compat.get_coroutine_name(each) for each in compat.find_taskless_wait_fors().values()]
+
+    async def main():
+        asyncio.get_running_loop().set_task_factory(create_task)
+        return await asyncio.wait_for(work(), 60), started.copy()
+
+    assert asyncio.run(main()) == (([], [True, False]) if sys.version_info < (3, 12) else (["work"], [False]))
+
+
+def test_the_awaits_and_timers_of_a_suspended_task_are_found():
+    async def limited(event):
+        async with asyncio.timeout(60):
+            await event.wait()
+
+    async def main():
+        now = asyncio.get_running_loop().time()
+        tasks = [asyncio.create_task(work) for work in (limited(asyncio.Event()), asyncio.sleep(60))]
+        await asyncio.sleep(0)
+        assert all(asyncio.isfuture(compat.get_awaited_future(task)) for task in tasks)
+        return [
+            (frame.f_code.co_name, compat.holds_timer(coroutine, now))
+            for task in tasks
+            for coroutine, frame in compat.walk_awaits(task)
+        ]
+
+    assert asyncio.run(main()) == [("limited", True), ("wait", False), ("sleep", True)]
+
+
+def test_the_stack_of_a_query_leaves_out_its_wrappers(other):
+    modules = []
+
+    def watch(execute, *query):
+        modules.extend(map(compat.get_module_name, compat.walk_stack_of_query(inspect.currentframe())))
+        return execute(*query)
+
+    with other.execute_wrapper(watch), other.cursor() as cursor:
+        assert watch in compat.get_execute_wrappers(other)
+        cursor.execute("SELECT 1")
+    assert (modules[0], modules.count(__name__)) == ("django.db.backends.utils", 1)
+
+
 def test_sync_to_async_uses_the_executor_of_its_task():
     async def main(executor):
         assert compat.get_parent_executor() is None
