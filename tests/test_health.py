@@ -35,6 +35,7 @@ from django_durable.health import problems
 from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import Limit, Queue
 from django_durable.runs.writer import Writer
+from django_durable.models.executor import STUCK_RUNS
 from django_durable.testing import drain, shift
 from django_durable.workflows.runner import Runner
 from tests.factories import ExecutorFactory
@@ -338,6 +339,14 @@ def test_a_sleeping_run_whose_version_has_no_worker_is_reported_when_it_is_due(r
     assert reported() == []
     execute(f"{RUNS} wake_at = now() - interval '5 minutes', updated_at = now() - %s", HOUR)
     assert reported() == ["overdue"]
+
+
+@pytest.mark.parametrize(("seconds", "causes"), [(5, []), (300, ["not_stopping"])])
+def test_code_that_does_not_stop_is_reported(reported, seconds, causes):
+    run = job.enqueue()
+    run.cancel()
+    ExecutorFactory(steps={STUCK_RUNS: [[run.id, seconds]]})
+    assert reported() == causes
 
 
 def test_a_paused_queue_is_not_unhealthy(execute):

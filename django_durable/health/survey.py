@@ -5,11 +5,13 @@ The admin's overview and `durable_status` show the whole list. The health checks
 
 from __future__ import annotations
 
+import heapq
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from datetime import timedelta
 from enum import IntEnum
 from functools import cached_property
+from operator import itemgetter
 from typing import Any
 
 from django.db.models import F, OuterRef, QuerySet, Subquery
@@ -39,7 +41,8 @@ from django_durable.diagnostics.stats import (
 )
 from django_durable.diagnostics.triggers import explain_missing_triggers
 from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models import Executor, StepOutput, WorkflowStatus
+from django_durable.models.executor import STUCK_RUNS
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
@@ -99,6 +102,7 @@ class Survey:
         self.most = ALL if deep else most
         self.max_age = timedelta.max if max_age is None else max_age
         self.deep = deep
+        self._patience = min(OVERDUE, self.max_age)
 
     @cached_property
     def workers(self) -> AbleWorkers:
@@ -139,6 +143,7 @@ class Survey:
             *self._find_overdue_runs(),
             *self._find_overdue_timeouts(),
             *self._find_stopped_schedules(),
+            *self._find_code_that_does_not_stop(),
             *self._find_missing_code(),
             *self._find_failed_undos(),
             *self._find_quarantined_runs(),
@@ -221,13 +226,14 @@ class Survey:
         elif not (reasons or queue.is_paused) and queue.waited is not None and queue.waited > self.max_age:
             text = _("A run in queue '%(queue)s' has been waiting for %(time)s.")
             text %= {"queue": queue.name, "time": _round(queue.waited)}
+            text = " ".join([text, *(reason.text for reason in self.reasons.get(queue.name, ()))])
             todo = _("add workers, or raise the limits that apply.")
             yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name)
 
     def _find_overdue_runs(self) -> Iterator[Problem]:
         """Report delayed and suspended runs that are due, but that no worker can or does pick up."""
-        rows = statements.fetch("select_overdue_runs", {}, self.using)
-        rows = sorted(rows, key=lambda row: -row[2])[:MOST_EXPLAINED]
+        rows = statements.fetch("select_overdue_runs", {"most": self.most}, self.using)
+        rows = heapq.nlargest(MOST_EXPLAINED, rows, key=itemgetter(2))
         late = [(queue, run, overdue) for queue, run, overdue in rows if overdue > self._patience]
         reasons = reasons_in_brief([run for _queue, run, _overdue in late], self.using, self.workers)
         for queue, run, overdue in late:
@@ -243,10 +249,6 @@ class Survey:
             yield Problem(
                 "overdue", self._escalate(Severity.STUCK, overdue), text, todo, queue=queue, run=run
             )
-
-    @property
-    def _patience(self) -> timedelta:
-        return min(OVERDUE, self.max_age)
 
     def _find_overdue_timeouts(self) -> Iterator[Problem]:
         """Report the run that is furthest past its deadline, and the one that is furthest past its expiry."""
@@ -273,6 +275,16 @@ class Survey:
             text %= {"name": row.name, "time": _round(row.overdue)}
             severity = self._escalate(Severity.STUCK, row.overdue)
             yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=row.name)
+
+    def _find_code_that_does_not_stop(self) -> Iterator[Problem]:
+        workers = Executor.objects.using(self.using).alive().filter(steps__has_key=STUCK_RUNS)
+        stuck = [(seconds * SECOND, run, worker) for worker in workers for run, seconds in worker.stuck_runs]
+        for late, run, worker in heapq.nlargest(MOST_EXPLAINED, stuck, key=itemgetter(0)):
+            if late > self._patience:
+                text = _("Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s.")
+                text %= {"id": run, "time": _round(late), "worker": worker}
+                todo = _("restart that worker, and give the call that blocks a timeout.")
+                yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)
 
     def _find_missing_code(self) -> Iterator[Problem]:
         """Report runs that wait for a deploy. Their age counts from their last step, not their last claim."""

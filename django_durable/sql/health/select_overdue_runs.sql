@@ -1,23 +1,33 @@
 -- Find for each unpaused queue the delayed or suspended run that has been due the longest.
+-- It examines at most `most` runs of each kind.
 --   rides on   durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due;
 --              durable_turn_changed, durable_turn_order
 --   locks      nothing
 --   returns    queue name, run id, how long the run has been due
+WITH paused AS MATERIALIZED (
+    SELECT q.name FROM durable_queue AS q WHERE q.paused_at IS NOT NULL
+)
 SELECT DISTINCT ON (due.queue) due.queue, due.id, statement_timestamp() - due.since
 FROM (
     -- updated_at matters if the time was set in the past
-    SELECT w.queue, w.id, greatest(w.delay_until, w.updated_at) AS since
-    FROM durable_workflow_status AS w
-    WHERE w.status = 'DELAYED' AND w.delay_until <= statement_timestamp()
-    UNION ALL
-    SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
-    FROM durable_workflow_status AS w
-    WHERE w.status = 'WAITING' AND w.claim_seq IS NOT NULL AND w.wake_at <= statement_timestamp()
-    UNION ALL
-    SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
-    FROM durable_workflow_status AS w
-    WHERE w.status = 'WAITING' AND w.claim_seq IS NULL AND w.wake_at <= statement_timestamp()
-    UNION ALL
+    (
+        SELECT w.queue, w.id, greatest(w.delay_until, w.updated_at) AS since
+        FROM durable_workflow_status AS w
+        WHERE w.status = 'DELAYED' AND w.delay_until <= statement_timestamp()
+        ORDER BY w.delay_until LIMIT %(most)s
+    ) UNION ALL (
+        SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
+        FROM durable_workflow_status AS w
+        WHERE w.status = 'WAITING' AND w.claim_seq IS NOT NULL AND w.wake_at <= statement_timestamp()
+            AND w.queue NOT IN (TABLE paused)
+        ORDER BY w.queue, w.wake_at LIMIT %(most)s
+    ) UNION ALL (
+        SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
+        FROM durable_workflow_status AS w
+        WHERE w.status = 'WAITING' AND w.claim_seq IS NULL AND w.wake_at <= statement_timestamp()
+            AND w.queue NOT IN (TABLE paused)
+        ORDER BY w.queue, w.wake_at LIMIT %(most)s
+    ) UNION ALL
     -- the runs whose turn has come, but has not been passed to them
     SELECT w.queue, w.id, greatest(w.updated_at, cause.updated_at)
     FROM (SELECT * FROM durable_turn AS t WHERE t.change_seq IS NOT NULL ORDER BY t.change_seq LIMIT 500) AS changed
@@ -29,5 +39,5 @@ FROM (
         LIMIT 1
     )
 ) AS due
-WHERE NOT EXISTS (SELECT FROM durable_queue AS q WHERE q.name = due.queue AND q.paused_at IS NOT NULL)
+WHERE due.queue NOT IN (TABLE paused)
 ORDER BY due.queue, due.since
