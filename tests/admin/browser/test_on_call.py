@@ -64,10 +64,11 @@ def test_5_and_6_an_operator_finds_a_run_by_an_attribute_or_the_start_of_its_id(
 
 def test_7_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
     hands.open().click("link", "Retry all…")
-    hands.click("button", "Retry 34 runs")
-    hands.sees("34 runs retried.")
+    hands.click("button", "Retry 35 runs")  # The three sales that were undone are left out.
+    hands.sees("35 runs retried")
     assert hands.clicks <= 2
-    assert count(Status.ERROR) == count(Status.ERROR, queue="billing") == 18  # These failed earlier.
+    assert count(Status.ERROR, queue="billing") == 18  # These failed earlier.
+    assert count(Status.ERROR) == 18 + count(Status.ERROR, name="tickets.sell") == 21
 
 
 def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
@@ -142,16 +143,44 @@ def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
     assert count(Status.ENQUEUED, name="mail.send") == 2
 
 
+def test_an_operator_finds_a_failed_undo_and_retries_it(hands):
+    hands.open().click("link", "1 run is affected", within="#durable-needs-you li:has-text('undo')")
+    (row,) = hands.list_rows()
+    assert "sale-13" in row
+    hands.click("button", "Retry", within="#result_list")
+    hands.sees("1 run retried.")
+    assert "undo" not in hands.open().page.locator("#durable-needs-you").inner_text()
+    assert hands.clicks <= 2
+
+
+def test_an_operator_sees_the_handler_of_a_run_the_progress_of_batches_and_whose_turn_it_is(hands):
+    hands.open_run("sale-11").sees("tickets.apologize")
+    hands.open_run("audit-1").sees("10 of")
+    hands.open_run("entry-3").sees("Run entry-1 goes first.")
+
+
+def test_an_operator_lifts_a_hold_and_sets_another(hands):
+    hands.open_run("text-2").click("link", "Edit limit")
+    hands.sees("Waiting steps: 4")
+    hands.click("button", "Lift hold")
+    hands.sees("Lifted the hold")
+    execute("default")
+    assert count(Status.SUCCESS, name="sms.notify") == 5
+    hands.page.get_by_label("Duration").fill("10m")
+    hands.click("button", "Put on hold")
+    hands.sees("On hold until")
+
+
 def test_a_list_reloads_by_itself_and_keeps_its_position_after_a_retry(hands):
     hands.page.clock.install()
-    hands.open("/admin/durable/workflowstatus/?status=ERROR&refresh=60").sees("52 runs")
+    hands.open("/admin/durable/workflowstatus/?status=ERROR&refresh=60").sees("56 runs")
     control.retry("import-spring")
     hands.page.clock.run_for(60_000)
-    hands.sees("51 runs")
+    hands.sees("55 runs")
     button = hands.page.locator("#result_list").get_by_role("button", name="Retry").last
     button.scroll_into_view_if_needed()
     button.click()
-    hands.sees("50 runs")
+    hands.sees("54 runs")
     hands.page.wait_for_function("() => scrollY > 300")
 
 
@@ -183,10 +212,12 @@ def test_no_page_is_wider_than_the_screen(hands, width):
     of_runs = (
         "billing-december/change/",
         "question-1/change/",
+        "sale-13/change/",
+        "audit-1/change/",
         "order-4711/again/",
         "ask/retry/?status=ERROR",
     )
-    pages = ("queue/default/change/", "limit/add/", "schedule/add/", "executor/")
+    pages = ("queue/default/change/", "limit/", "limit/sms/change/", "limit/add/", "schedule/add/", "executor/")
     for address in ("", *(f"workflowstatus/{page}" for page in of_runs), *pages):
         hands.open(f"/admin/durable/{address}")
         assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address

@@ -22,6 +22,7 @@ SCREENSHOTS = {  # each file's page, and the last element that it shows
     "admin-list": ("workflowstatus/?status=ERROR", "#result_list tbody tr:nth-child(7)"),
     "admin-run": ("workflowstatus/order-4711/change/", "#durable-steps"),
     "admin-retry": ("workflowstatus/booking-4713/change/", "#durable-steps"),
+    "admin-undo": ("workflowstatus/sale-13/change/", "#durable-steps"),
     "admin-reason": ("workflowstatus/contact-13/change/", "#durable-state"),
 }
 

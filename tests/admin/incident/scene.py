@@ -19,6 +19,7 @@ from tempfile import TemporaryFile
 from urllib.parse import urlsplit
 
 from django.db import connection
+from django.db.models import Q
 from django.db.models.functions import Now
 from django.test import override_settings
 from django.utils import timezone
@@ -68,6 +69,8 @@ def fill():
         wait_until(lambda: Executor.objects.count() == 2)
         fulfil_orders()
         work_for_an_hour()
+        undo_sales()
+        wait_for_turns_and_holds()
         leave_runs_waiting()
     freeze_workers()
 
@@ -78,6 +81,7 @@ def create_queues():
     Queue.objects.create(name="mail", concurrency=8)
     Queue.objects.create(name="crm", rate_limit=10, rate_period=timedelta(hours=1))
     Limit.objects.create(key="archive", max_running=1)
+    Limit.objects.set("sms", max_starts=100, per=MINUTE)
 
 
 def crash_workers():
@@ -126,6 +130,27 @@ def work_for_an_hour():
     schedules.backfill("nightly-report", timezone.now() - timedelta(days=3), timezone.now())
     wait_until(lambda: not WorkflowStatus.objects.active().exclude(pk="order-4712").exists())
     move_back(moves)
+
+
+def undo_sales():
+    """Three sales fail after their payment. Two are refunded, and the refund of the third fails."""
+    for sale in (11, 12, 13):
+        workflows.sell_ticket.using(id=f"sale-{sale}").enqueue(sale)
+    handlers = WorkflowStatus.objects.filter(name="tickets.apologize", status=Status.SUCCESS)
+    wait_until(lambda: handlers.count() == 3)
+    runs = WorkflowStatus.objects.filter(Q(pk__startswith="sale-") | Q(headers__follows__startswith="sale-"))
+    move_back(dict.fromkeys(runs.values_list("pk", flat=True), 5 * MINUTE))
+
+
+def wait_for_turns_and_holds():
+    """Leave a run between two batches, two runs behind another of their key, and a key on hold."""
+    audit = workflows.audit_permissions.using(id="audit-1").enqueue()
+    for entry in (1, 2, 3):
+        workflows.post_entry.using(id=f"entry-{entry}").enqueue(7, Decimal(entry * 250))
+    wait_for(Status.WAITING, workflows.notify_by_text.using(id="text-1").enqueue(1).id)
+    texts = [workflows.notify_by_text.using(id=f"text-{each}").enqueue(each).id for each in (2, 3, 4)]
+    wait_for(Status.WAITING, audit.id, "entry-1", *texts)
+    workflows.notify_by_text.using(id="text-5", limit_key="sms").enqueue(5)
 
 
 def leave_runs_waiting():

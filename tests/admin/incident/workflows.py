@@ -11,7 +11,10 @@ from decimal import Decimal
 from importlib import import_module
 from smtplib import SMTPRecipientsRefused
 
-from django_durable import gather, recv, set_event, sleep, step, step_context, workflow
+from django.contrib.auth.models import Permission
+
+from django_durable import gather, in_batches, recv, set_event, sleep, step, step_context, workflow
+from django_durable.models import Limit
 
 LARGE_IMPORT = 140  # rows; the last but five is damaged
 
@@ -164,6 +167,73 @@ def build_report(customer):
 @workflow(name="reports.nightly", schedulable=True)
 def send_nightly_report():
     raise PermissionError("the bucket 'reports' is read-only")
+
+
+@step(name="release_seat")
+def release_seat(sale):
+    return "released"
+
+
+@step(name="reserve_seat", undo=release_seat)
+def reserve_seat(sale):
+    return {"row": 7, "seat": sale}
+
+
+@step(name="refund_payment", max_attempts=3, interval=0)
+def refund_payment(sale):
+    if sale == 13:
+        raise ConnectionError("payments.example:443: connection reset")
+    return "refunded"
+
+
+@step(name="take_payment", undo=refund_payment)
+def take_payment(sale):
+    return f"pay_{sale}"
+
+
+@step(name="issue_ticket")
+def issue_ticket(sale):
+    raise LookupError("the concert has been called off")
+
+
+@workflow(name="tickets.apologize", queue="orders")
+def apologize(run):
+    return "sent"
+
+
+@workflow(name="tickets.sell", queue="orders", on_failure=apologize)
+def sell_ticket(sale):
+    reserve_seat(sale)
+    take_payment(sale)
+    issue_ticket(sale)
+
+
+@step(name="check_permissions", atomic=True)
+def check_permissions(permissions):
+    time.sleep(0.2)
+
+
+@workflow(name="accounts.audit")
+def audit_permissions():
+    return in_batches(Permission.objects.all(), check_permissions, size=10, pause=timedelta(hours=1))
+
+
+@workflow(name="accounts.post", limit_key="account:{account}", ordered=True)
+def post_entry(account, amount):
+    return recv("countersigned")
+
+
+@step(name="send_text", limit_key="sms", max_attempts=5, interval=0)
+def send_text(customer):
+    if customer == 1 and step_context().attempt == 1:
+        Limit.objects.hold("sms", until=timedelta(hours=2))
+        raise ConnectionError("sms.example: 429 Too Many Requests")
+    return "delivered"
+
+
+@workflow(name="sms.notify")
+def notify_by_text(customer):
+    return send_text(customer)
 
 
 @workflow(name="support.answer", queue="orders")
