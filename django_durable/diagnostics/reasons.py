@@ -24,7 +24,6 @@ from django_durable.models.executor import get_latest_version
 from django_durable.payloads.errors import summary
 
 NAMED = 3  # the maximum number of versions that a message lists
-CRASHED = ("WorkflowParked", "")  # the errors of runs that were quarantined for crashes, not for a bad deploy
 
 
 class Cause(StrEnum):
@@ -73,7 +72,7 @@ class Reason:
     queue: str | None = None
     limit_key: str | None = None
     topic: str | None = None
-    error: str | None = None  # for a retry, the class name of the last error
+    error: str | None = None  # for a retry or missing code, the class name of the last error
     holders: tuple[str, ...] = ()
     runs: tuple[str, ...] = ()
     because: tuple[Reason, ...] = ()
@@ -152,17 +151,8 @@ def describe_cancellation(run: Any, error: str | None) -> str:
     return _("Cancelled: %(reason)s") % {"reason": reason} if reason else _("Cancelled")
 
 
-def describe_quarantine(error: str | None, claims: int, last_event: object) -> str:
-    """Say why a run was quarantined. `error` is the class of its error, as ErrorCause returns it.
-
-    `last_event` is the last event of its activity.
-    """
-    if (error or "") not in CRASHED:
-        return _("The deployed code doesn't match its history")
-    return describe_crashes(claims, last_event)
-
-
 def describe_crashes(claims: int, last_event: object) -> str:
+    """Say how often a quarantined run lost its worker. `last_event` is the last one of its activity."""
     # If a worker quarantined the run instead of recovery, its claim was counted although it did not crash.
     count = claims - (last_event != "park")
     return ngettext("Lost its worker %(count)s time", "Lost its worker %(count)s times", count) % {

@@ -281,7 +281,9 @@ class Survey:
         stuck = [(seconds * SECOND, run, worker) for worker in workers for run, seconds in worker.stuck_runs]
         for late, run, worker in heapq.nlargest(MOST_EXPLAINED, stuck, key=itemgetter(0)):
             if late > self._patience:
-                text = _("Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s.")
+                text = _(
+                    "Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s."
+                )
                 text %= {"id": run, "time": _round(late), "worker": worker}
                 todo = _("restart that worker, and give the call that blocks a timeout.")
                 yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)

@@ -102,7 +102,7 @@ def test_the_first_divergence_is_reported(changed, told):
 
 def test_an_unknown_id_is_reported():
     for workflow_id in ("nobody", "no\0body", "\udcff", ""):
-        with pytest.raises(CommandError, match="no workflow") as refused:
+        with pytest.raises(CommandError, match="no run has the id") as refused:
             call_command("durable_replay", workflow_id)
         assert str(refused.value).isascii()
 

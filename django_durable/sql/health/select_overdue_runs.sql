@@ -31,13 +31,22 @@ FROM (
     -- the runs whose turn has come, but has not been passed to them
     SELECT w.queue, w.id, greatest(w.updated_at, cause.updated_at)
     FROM (SELECT * FROM durable_turn AS t WHERE t.change_seq IS NOT NULL ORDER BY t.change_seq LIMIT 500) AS changed
-    JOIN durable_workflow_status AS cause ON cause.id = changed.workflow_id
-    JOIN durable_workflow_status AS w ON w.delay_until = {{held_until}} AND w.id = (
-        SELECT t.workflow_id FROM durable_turn AS t
-        WHERE t.key = changed.key AND t.state <> 'left'
-        ORDER BY t.state, t.position
+    -- The limits force lookups by id, instead of a join that reads all runs.
+    CROSS JOIN LATERAL (
+        SELECT c.updated_at FROM durable_workflow_status AS c WHERE c.id = changed.workflow_id LIMIT 1
+    ) AS cause
+    CROSS JOIN LATERAL (
+        SELECT n.queue, n.id, n.updated_at, n.delay_until
+        FROM durable_workflow_status AS n
+        WHERE n.id = (
+            SELECT t.workflow_id FROM durable_turn AS t
+            WHERE t.key = changed.key AND t.state <> 'left'
+            ORDER BY t.state, t.position
+            LIMIT 1
+        )
         LIMIT 1
-    )
+    ) AS w
+    WHERE w.delay_until = {{held_until}}
 ) AS due
 WHERE due.queue NOT IN (TABLE paused)
 ORDER BY due.queue, due.since

@@ -217,7 +217,14 @@ def test_no_page_is_wider_than_the_screen(hands, width):
         "order-4711/again/",
         "ask/retry/?status=ERROR",
     )
-    pages = ("queue/default/change/", "limit/", "limit/sms/change/", "limit/add/", "schedule/add/", "executor/")
+    pages = (
+        "queue/default/change/",
+        "limit/",
+        "limit/sms/change/",
+        "limit/add/",
+        "schedule/add/",
+        "executor/",
+    )
     for address in ("", *(f"workflowstatus/{page}" for page in of_runs), *pages):
         hands.open(f"/admin/durable/{address}")
         assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address

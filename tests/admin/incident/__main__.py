@@ -90,6 +90,10 @@ def take_screenshots(url, options):
         page = context.new_page()
         for name, (address, last) in (chosen or SCREENSHOTS).items():
             page.goto(f"{url}/admin/durable/{address}")
+            # Tracebacks contain the paths of this machine.
+            page.locator("details:has-text('Traceback')").evaluate_all(
+                "all => all.forEach(e => e.open = false)"
+            )
             box = page.locator(last).bounding_box()
             clip = {"x": 0, "y": 0, "width": options.width, "height": box["y"] + box["height"] + 12}
             page.screenshot(path=(path := options.output / f"{name}.png"), full_page=True, clip=clip)
