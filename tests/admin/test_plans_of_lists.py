@@ -80,7 +80,12 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
         cursor.execute("ANALYZE durable_workflow_status")
         plans = list(plans_of_page(admin_client, "retrying"))
         params = {"most": 100, "start": timezone.now() - timedelta(days=1), "seconds": 3600, "periods": 24}
-        for name in ("select_status_counts", "select_throughput", "select_queued_by_limit_key", "select_overdue_runs"):
+        for name in (
+            "select_status_counts",
+            "select_throughput",
+            "select_queued_by_limit_key",
+            "select_overdue_runs",
+        ):
             cursor.execute(f"EXPLAIN {sql.load(name)}", params)
             plans.append("\n".join(line for (line,) in cursor.fetchall()))
     for plan in plans:
