@@ -152,7 +152,9 @@ class LimitAdmin(DurableAdmin):
 
     def _count_queued(self) -> tuple[dict[str, int], bool]:
         """Count the queued runs of each limit key. Also return whether some were not examined."""
-        counts = dict(statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using))
+        counts: dict[str, int] = dict(
+            statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
+        )
         return counts, sum(counts.values()) >= MOST_QUEUED
 
     def _link_to_runs(self, key: str, status: str) -> str:

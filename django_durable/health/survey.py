@@ -246,14 +246,14 @@ class Survey:
                 todo = _("check that a worker has free slots, and that no open transaction locks the run.")
             else:
                 continue
-            yield Problem(
-                "overdue", self._escalate(Severity.STUCK, overdue), text, todo, queue=queue, run=run
-            )
+            severity = self._escalate(Severity.STUCK, overdue)
+            yield Problem("overdue", severity, text, todo, queue=queue, run=run)
 
     def _find_overdue_timeouts(self) -> Iterator[Problem]:
         """Report the run that is furthest past its deadline, and the one that is furthest past its expiry."""
+        unfinished = self._runs.filter(status__in=sorted(UNFINISHED))
         unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
-        for column, runs in (("deadline", self._runs.active()), ("expires_at", unstarted)):  # type: ignore[attr-defined]
+        for column, runs in (("deadline", unfinished), ("expires_at", unstarted)):
             since = Now() - self._patience  # A run can be enqueued with a time that is already in the past.
             late = runs.filter(**{f"{column}__lt": since}, created_at__lt=since).order_by(column)
             for run, overdue in late.values_list("pk", Now() - Greatest(column, "created_at"))[:1]:

@@ -22,7 +22,6 @@ from django_durable.workflows.runtime.context import (
     enclosing_workflow,
     interruptions,
 )
-from django_durable.workflows.runtime.guards import find_skipped_calls
 
 Error = BaseException | type[BaseException]
 MOMENTS = ("before", "after")
@@ -126,7 +125,7 @@ class CrashPoints:
         if isinstance(ending, UnexpectedStep | UnknownPatch):
             self.divergences.append(str(ending))
         elif ending is None or isinstance(ending, ContinuedAsNew):
-            if error is ending and (skipped := find_skipped_calls(context)):
+            if error is ending and (skipped := context.fit.find_skipped()):
                 self.divergences.append(SKIPPED.format(context.run.name, skipped[0].name, skipped[0].step))
             if self._reach("end", context):
                 context.broken_by = Crash(context.fence)

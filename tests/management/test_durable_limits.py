@@ -150,13 +150,14 @@ def test_a_database_without_the_tables_is_reported_in_one_line():
 
 
 MANY_LIMITS = """
-import sys
+from collections import Counter
 import django
 from django.core.management import execute_from_command_line
 django.setup()
 from django_durable.models.limit import LimitInUse, LimitQuerySet
 from django_durable.management.commands import durable_limits
 durable_limits.read_holds = lambda using: {}
+durable_limits.count_waiting_steps = lambda using, by_limit=False: Counter()
 LimitQuerySet.filter = lambda self, **lookups: self.none()
 limits = [LimitInUse(f"key{n}", 1, 0, None, None, 0, 0) for n in range(%d)]
 LimitQuerySet.in_use = lambda self, keys=None: limits

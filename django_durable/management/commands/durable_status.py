@@ -16,13 +16,14 @@ from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, format_error_type
 from django_durable.diagnostics.stats import Tally, queues_at_work, recent_failures
 from django_durable.health.survey import MOST_EXAMINED, OVERDUE, Problem, Survey
-from django_durable.management.arguments import STATUSES, format_age, format_instant, parse_duration
+from django_durable.management.arguments import format_age, format_instant, parse_duration
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
 from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
+from django_durable.workflows.filters import STATUSES
 
 MOST_FAILURES = 10
 MOST_WORKERS = 20  # Only the newest workers are shown.
