@@ -33,8 +33,8 @@ from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, W
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
+from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.runs.refusals import RunFacts
-from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 
 UNITS = ((86_400, "d"), (3_600, "h"), (60, "min"), (1, "s"))
 NOTHING = "-"  # the admin's placeholder for an empty value

@@ -29,11 +29,11 @@ from django_durable.management.output import (
     table,
 )
 from django_durable.models import Executor, StepOutput, WorkflowStatus
+from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.checkpoints import CURSOR, Cursor
 from django_durable.runs.commands import list_follow_ups
-from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 from django_durable.workflows.history import (
     GIVEN_UP,
     LAST_STEP,

@@ -141,7 +141,7 @@ def preview(
     """Find out what a command would do, without changing or locking anything."""
     found = refusals.find_refusals(verb, ids, using, from_step)
     allowed = [each for each in dict.fromkeys(ids) if each in found and found[each] is None]
-    refused = Counter(filter(None, found.values()))
+    refused = Counter[refusals.Refusal](filter(None, found.values()))
     if verb != "cancel":
         return Preview(allowed, refused)
     descendants = _find_descendants(ids, using).difference(allowed) if cascade else set()

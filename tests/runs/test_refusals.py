@@ -54,7 +54,7 @@ def command(*arguments):
     return output.getvalue()
 
 
-def ask(client, name, **filters):
+def ask(client, name, /, **filters):
     return client.get(reverse("admin:durable_workflowstatus_ask", args=[name], query=filters))
 
 
@@ -187,6 +187,13 @@ def test_a_cascade_counts_the_descendants_that_it_cancels_and_undoes(store, admi
     assert "1 run will be undone" in admin_client.get(f"{LIST}{run.id}/do/cancel/").text
     assert command("cancel", run.id, "--cascade", "--dry-run").startswith("2 would be cancelled\n1 of them")
     assert command("cancel", run.id, "--cascade") == "2 cancelled\n"
+
+
+def test_the_admin_counts_no_descendants_of_a_run_that_it_skips(store, admin_client):
+    workflow(name="parent")(lambda: store.buy.enqueue(7, "wait").id).enqueue()
+    drain()
+    context = ask(admin_client, "cancel", name="parent").context
+    assert (context["allowed"], context["descendants"], context["undone"]) == (0, 0, 0)
 
 
 def test_the_terminal_says_why_it_skips_the_runs_that_it_is_given(store):

@@ -47,14 +47,10 @@ def _build_action(command: RunCommand) -> Any:
             return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
         form = ReasonForm(request.POST if "confirmed" in request.POST else None)
-        if command.asks and not form.is_valid():
+        if ids and command.asks and not form.is_valid():
             back = request.get_full_path()
-            return (
-                render_question(model_admin, request, command, ids, selected=ids, form=form, back=back)
-                if ids
-                else None
-            )
-        given = CommandInput(by=str(request.user), **(form.cleaned_data if command.asks else {}))
+            return render_question(model_admin, request, command, ids, selected=ids, form=form, back=back)
+        given = CommandInput(by=str(request.user), **(form.cleaned_data if form.is_valid() else {}))
         model_admin.apply_command(request, command, ids, given)
         return None
 

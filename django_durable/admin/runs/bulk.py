@@ -211,7 +211,10 @@ def render_question(
     admin: Any, request: HttpRequest, command: RunCommand, ids: list[str], **values: object
 ) -> HttpResponse:
     """Render the page that says what a command would do to these runs. It counts up to MOST_COUNTED."""
-    effects = preview(command.verb, ids[:MOST_COUNTED], routing.current(), cascade=True)
+    effects = preview(command.verb, ids[:MOST_COUNTED], routing.current())
+    if command.name == "cancel":  # The admin cancels the descendants of only those runs that it cancels.
+        cascaded = preview("cancel", effects.allowed, routing.current(), cascade=True)
+        effects = cascaded._replace(refused=effects.refused)
     allowed, plus = len(effects.allowed), "+" if len(ids) > MOST_COUNTED else ""
     button = command.button % {"number": allowed, "count": f"{allowed:,}{plus}"}
     context = {

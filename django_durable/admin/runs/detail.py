@@ -62,6 +62,7 @@ from django_durable.diagnostics.reasons import (
 from django_durable.diagnostics.waiting import is_held, why_waiting
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
+from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure
 from django_durable.payloads.model_references import SELECTION
 from django_durable.registry import workflows
@@ -71,7 +72,6 @@ from django_durable.runs.refusals import STAND_IN, read_facts
 from django_durable.workflows.calls.events import PROGRESS, SET_EVENT
 from django_durable.workflows.calls.messages import RECV
 from django_durable.workflows.calls.streams import WRITE
-from django_durable.workflows.follow_ups import UNDO_WORKFLOW
 from django_durable.workflows.history import (
     LAST_STEP,
     RETRIES,

@@ -134,7 +134,9 @@ class Command(DurableCommand):
         has_warned = verb == "resume" and self._warn_about_paused_queue(options["queue"] or [], using)
         undone = f"{chosen.undone:,} of them would be undone, and could never be resumed"
         if options["dry_run"]:
-            self.stdout.write(f"{count:,} would be {done}" + f"\n{undone}" * bool(chosen.undone))
+            self.stdout.write(f"{count:,} would be {done}")
+            if chosen.undone:
+                self.stdout.write(undone)
             if skipped := _describe_skipped(chosen, "would be skipped"):
                 self.stderr.write(skipped, self.style.WARNING)
             return
