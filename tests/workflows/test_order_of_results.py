@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+import threading
 import time
 
 import pytest
@@ -12,7 +13,8 @@ from django_durable.exceptions import CallLeftBehind
 from django_durable.models import StepOutput
 from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
-from django_durable.workflows.replay.records import replayed
+from django_durable.workflows.replay.records import as_replayed, replayed
+from tests.worker.test_event_loop import worker  # noqa: F401
 
 pytestmark = pytest.mark.django_db
 ORDER = [2, 0, 3, 1]
@@ -144,6 +146,40 @@ def test_a_result_that_is_slow_to_load_still_wins_its_race(die_once, monkeypatch
     left[:] = [0, 1]
     die_once.then_run(racing.enqueue())
     assert seen == [[0], [0]]
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_result_that_is_overtaken_while_it_is_decoded_loses_in_a_replay(worker, monkeypatch):  # noqa: F811
+    decoding = threading.Event()
+
+    def decode_slowly(value, *stored):
+        if value == "slow":
+            decoding.set()
+            time.sleep(0.1)
+        return as_replayed(value, *stored)
+
+    monkeypatch.setattr("django_durable.workflows.steps.call.as_replayed", decode_slowly)
+
+    @step
+    def slow():
+        return "slow"
+
+    @step
+    async def quick():
+        await asyncio.to_thread(decoding.wait, 30)
+        return "quick"
+
+    @workflow
+    async def racing():
+        tasks = [asyncio.create_task(call) for call in (slow.acall(), quick())]
+        seen.append([await ended for ended in asyncio.as_completed(tasks)])
+        await arecv()
+
+    run = racing.enqueue()
+    worker.start(run)
+    worker.await_ends(1)
+    assert control.replay(run).fits
+    assert seen == [["quick", "slow"]] * 2
 
 
 def test_a_call_without_a_record_ends_after_all_that_have_one(die_once):

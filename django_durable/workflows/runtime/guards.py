@@ -29,7 +29,6 @@ from django.db.backends.signals import connection_created
 from django_durable import compat
 from django_durable.core.run import Run
 from django_durable.registry import workflows
-from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
 from django_durable.workflows.replay.records import ENQUEUES
@@ -221,10 +220,6 @@ def _warn_about_line(context: WorkflowContext, event: str, message: str, line: s
         _logged.add((run.name, event, line))
         extra = {"event": event, "workflow_id": run.id, "workflow": run.name}
         logger.warning(message, run.name, run.id, line, *args, extra=extra)
-
-
-def find_skipped_calls(context: WorkflowContext) -> list[StoredCheckpoint]:
-    return context.fit.find_skipped()
 
 
 def warn_once(run: Run, event: str, message: str, *args: object) -> None:

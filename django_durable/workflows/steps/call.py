@@ -344,8 +344,12 @@ class RecordedStepCall(StepCall):
             except (NotSerializable, PayloadTooLarge) as unstorable:
                 error = unstorable
             else:
-                self.receipt = context.submit(self.build_checkpoint(output, None, attempts, seconds))
-                return as_replayed(value, output, context.run.serialization)
+                try:
+                    return as_replayed(value, output, context.run.serialization)
+                finally:
+                    # Record it last. A replay delivers results in the order of their records, and another
+                    # task may finish while this result is being decoded.
+                    self.receipt = context.submit(self.build_checkpoint(output, None, attempts, seconds))
         record = serializer.encode_error(error)
         self.receipt = context.submit(self.build_checkpoint(None, record, attempts, seconds))
         return raised(error, record, self.number)
