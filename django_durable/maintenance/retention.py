@@ -115,6 +115,7 @@ class Pruner:
 def _list_foreign_keys(using: str) -> list[ForeignKey[Any, Any]]:
     """Return the foreign keys to runs that this database enforces, including those of many-to-many fields."""
     relations = WorkflowStatus._meta.get_fields(include_hidden=True)
-    keys = [each.field for each in relations if isinstance(each, ManyToOneRel) and each.field.db_constraint]
+    fields: list[Any] = [each.field for each in relations if isinstance(each, ManyToOneRel)]
+    keys = [key for key in fields if key.db_constraint]
     tables = connections[using].introspection.table_names() if keys else []
     return [key for key in keys if key.model._meta.db_table in tables]

@@ -183,10 +183,9 @@ class ResultWriter(Writer, Job):
                 raise
             finally:
                 self._batch = []
-        # The oldest comes first.
-        fence = next((each for each in self._postponed if each in self.blocked), None)
-        if fence is not None and now - self._postponed[fence].since > LONG_LOCK:
-            report_lock("Run", fence.workflow_id, self.using)
+        oldest = next((fence for fence in self._postponed if fence in self.blocked), None)
+        if oldest is not None and now - self._postponed[oldest].since > LONG_LOCK:
+            report_lock("Run", oldest.workflow_id, self.using)
 
     def _take(self, most: int) -> int:
         """Move the next writes to the batch, and return their number. One is taken, however large it is."""
