@@ -116,6 +116,7 @@ class UsingOptions(TypedDict, total=False):
     on_conflict: Literal["return_existing", "reject"]
     on_duplicate: OnDuplicate
     ordered: bool
+    keep: timedelta | float | None
 
 
 @functools.cache
@@ -500,6 +501,7 @@ def workflow(
     ordered: bool = False,
     schedulable: bool = False,
     on_failure: Handler | None = None,
+    keep: timedelta | float | None = None,
 ) -> Callable[[Callable[P, T]], Workflow[P, T]]: ...
 def workflow(
     function: Callable[..., Any] | None = None,
@@ -518,6 +520,7 @@ def workflow(
     ordered: bool = False,
     schedulable: bool = False,
     on_failure: Handler | None = None,
+    keep: timedelta | float | None = None,
     **unknown: Any,
 ) -> Any:
     """Register a function as a workflow. Raise DuplicateDeclaration if its name is already taken.
@@ -529,6 +532,8 @@ def workflow(
     With `ordered=True`, the runs of a limit key execute one at a time, in the order of their enqueue.
 
     `on_failure` is another workflow. It is enqueued with a run's handle when that run ends without success.
+
+    `keep` is how long a successful run is stored. It replaces DURABLE["RETENTION"] for these runs.
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     options = Options(
@@ -539,6 +544,7 @@ def workflow(
         limit_key=limit_key,
         partition_key=partition_key,
         ordered=ordered,
+        keep=keep,
     )
     retries = RetryPolicy(max_attempts=max_attempts, backoff=backoff, retry_on=retry_on)
 

@@ -319,6 +319,8 @@ MAINTENANCE = {
         {"executor": ME, "batch": 100, "max_claims": 5, "refused": []}, 400, sorts=True
     ),
     "lock_old_runs": Wanted({"status": "SUCCESS", "after": None, "age": timedelta(30), "batch": 100}, 500),
+    "lock_runs_past_keep": Wanted({"after": None, "age": timedelta(30), "batch": 100}, 500),
+    "select_keep_periods": Wanted({}, 50),
     "delete_old_starts": Wanted({"after": "", "buckets": 100, "batch": 100}, 1500),
 }
 SCHEDULES = {

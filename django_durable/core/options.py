@@ -29,6 +29,7 @@ MAX_CHARACTERS = 128 * 1024 * 1024  # in their strings; no DURABLE["MAX_PAYLOAD"
 NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless the backslash is itself escaped
 # A datetime in this range can be read back in any session time zone, and LONGEST_DURATION can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
+SHORTEST_KEEP = timedelta(minutes=1)  # A caller needs some time to read the result.
 IDENTIFIERS = {
     "id": "workflow id",
     "queue": "queue name",
@@ -63,6 +64,7 @@ class Options:
     on_conflict: Literal["return_existing", "reject"] = "return_existing"
     on_duplicate: OnDuplicate = "reject"
     ordered: bool = False
+    keep: timedelta | float | None = None
     # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
     inherits_deadline: bool = True
 
@@ -73,9 +75,11 @@ class Options:
             check_priority(self.priority)
         if self.max_attempts is not None:
             check_integer("max_attempts", self.max_attempts, 1, MAX_ATTEMPTS)
-        for name in ("delay", "expires_in", "timeout"):
+        for name in ("delay", "expires_in", "timeout", "keep"):
             if (value := getattr(self, name)) is not None:
                 object.__setattr__(self, name, check_duration(name, value, positive=name == "timeout"))
+        if isinstance(self.keep, timedelta) and self.keep < SHORTEST_KEEP:
+            raise invalid("keep", "at least a minute", self.keep.total_seconds())
         for name in ("run_at", "expires_at", "deadline"):
             if (value := getattr(self, name)) is not None:
                 if not EARLIEST <= check_aware_datetime(name, value) <= LATEST:

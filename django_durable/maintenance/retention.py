@@ -1,24 +1,27 @@
-"""Deletes finished runs once the retention period for their status has passed."""
+"""Deletes finished runs once the retention period for their status, or their own `keep`, has passed."""
 
 from __future__ import annotations
 
 import logging
+import math
+import time
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
-from typing import Any
+from datetime import UTC, datetime, timedelta
+from typing import Any, NamedTuple
 
 from django.db import connections
 from django.db.models import ForeignKey, ManyToOneRel
 
-from django_durable.core.states import FINAL
+from django_durable.core.states import FINAL, Status
 from django_durable.database import statements
 from django_durable.database.retry import bounded_transaction
 from django_durable.models import WorkflowStatus
 
 BATCH = 500
 BUCKETS = 1000  # rate buckets that one batch checks
+FULL_PASS_INTERVAL = 86_400.0  # seconds between passes that read the runs which `keep` holds for longer
 REFERENCED = (
     "Old runs are kept because the foreign key %s refers to them. To let them be deleted, give that field "
     "db_constraint=False and on_delete=models.DO_NOTHING."
@@ -40,46 +43,90 @@ class Pruned:
         return sum(self.runs.values()) + self.starts
 
 
+class Rule(NamedTuple):
+    """Which runs a pass deletes."""
+
+    status: str
+    age: timedelta
+    is_keep: bool = False  # whether it is for the runs that have this age as their option `keep`
+
+
 class Pruner:
     """Deletes old runs and rate-limit starts in batches.
 
-    `retention` maps final statuses to retention periods in seconds. Other runs are kept forever.
+    `retention` maps final statuses to retention periods in seconds. Other runs are kept forever. A successful
+    run with the option `keep` follows that instead, or is left alone if `applies_keep` is false.
     """
 
-    def __init__(self, using: str, retention: Mapping[str, float | None], batch: int = BATCH) -> None:
+    def __init__(
+        self,
+        using: str,
+        retention: Mapping[str, float | None],
+        batch: int = BATCH,
+        *,
+        applies_keep: bool = True,
+    ) -> None:
         self.using = using
+        self.applies_keep = applies_keep
         self.ages = {
             str(status): timedelta(seconds=seconds)
             for status in sorted(FINAL)
             if (seconds := retention.get(status)) is not None
         }
         self.batch = batch
-        self._reached: dict[str, datetime | None] = {}
+        self._reached: dict[Rule, datetime] = {}  # where each unfinished pass continues
+        self._passed: datetime | None = None  # how far RETENTION has been applied to successful runs
+        self._next_full_pass_at = -math.inf
         self._bucket = ""  # cursor: the last rate bucket that was pruned
         self._reported: set[str] = set()  # foreign keys
 
+    def list_rules(self) -> list[Rule]:
+        """Return a rule for each status that has a retention period, and for each `keep` that is in use."""
+        periods = statements.fetch("select_keep_periods", {}, self.using) if self.applies_keep else []
+        rules = [Rule(status, age) for status, age in self.ages.items()]
+        return rules + [
+            Rule(Status.SUCCESS.value, timedelta(seconds=each), is_keep=True) for (each,) in periods
+        ]
+
     def run_once(self) -> Pruned:
-        """Delete one batch of runs per status and one batch of starts.
+        """Delete one batch of runs per rule and one batch of starts.
 
         The result has `is_cut_short` set if more may be left.
         """
-        done = Pruned()
-        for status, age in self.ages.items():
-            count, self._reached[status] = self._prune(status, age, self._reached.get(status))
-            done.is_cut_short |= self._reached[status] is not None
-            done.runs[status] += count
+        done, rules = Pruned(), self.list_rules()
+        for rule in rules:
+            count, reached = self._prune(rule, self._reached.pop(rule, None) or self._begin_pass(rule, rules))
+            if reached is not None:
+                self._reached[rule], done.is_cut_short = reached, True
+            done.runs[rule.status] += count
         done.starts = self._prune_starts()
         done.is_cut_short = done.is_cut_short or done.starts >= self.batch or self._bucket != ""
         return done
 
-    def _prune(self, status: str, age: timedelta, after: datetime | None) -> tuple[int, datetime | None]:
+    def _begin_pass(self, rule: Rule, rules: list[Rule]) -> datetime | None:
+        """Return the time at which a new pass starts, or None to start with the oldest run.
+
+        Runs that are kept for longer than RETENTION can pile up for years. While there are any, a pass
+        continues where the last one ended, and only a daily one returns to the runs that it had to skip.
+        """
+        if rule.is_keep or rule.status != Status.SUCCESS:
+            return None
+        passed, self._passed = self._passed, datetime.now(UTC) - rule.age
+        has_longer = any(each.is_keep and each.age > rule.age for each in rules)
+        if has_longer and time.monotonic() < self._next_full_pass_at:
+            return passed
+        self._next_full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
+        return None
+
+    def _prune(self, rule: Rule, after: datetime | None) -> tuple[int, datetime | None]:
         """Delete one batch of runs; return their number and, if more may be left, the time to continue at.
 
         The next batch starts at that time, so it skips the older runs that are kept.
         """
-        params = {"status": status, "age": age, "after": after, "batch": self.batch}
+        params = {"status": rule.status, "age": rule.age, "after": after, "batch": self.batch}
+        statement = "lock_runs_past_keep" if rule.is_keep else "lock_old_runs"
         with bounded_transaction(self.using):
-            ended_at: dict[str, datetime] = dict(statements.fetch("lock_old_runs", params, self.using))
+            ended_at: dict[str, datetime] = dict(statements.fetch(statement, params, self.using))
             if ids := sorted(ended_at.keys() - self._find_referenced(list(ended_at))):
                 statements.change("delete_runs", {"ids": ids}, self.using)
         if len(ended_at) < self.batch:

@@ -27,6 +27,7 @@ OPTIONS = (
     "timeout",
     "max_attempts",
     "attributes",
+    "keep",
 )
 
 

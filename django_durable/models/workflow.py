@@ -360,6 +360,12 @@ INDEXES = [
         condition=Q(completed_at__isnull=True, headers__has_key="preferred_version"),
         name="durable_versioned_follow_ups",
     ),
+    models.Index(
+        models.F("headers__keep"),
+        models.F("completed_at"),
+        condition=Q(status=Status.SUCCESS, headers__has_key="keep"),
+        name="durable_kept",
+    ),
     ContentsIndex(
         fields=["attributes"],
         opclasses=["jsonb_path_ops"],

@@ -36,7 +36,7 @@ from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.runs.headers import build_handler_headers, capture
+from django_durable.runs.headers import build_handler_headers, build_keep_header, capture
 from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
@@ -447,7 +447,9 @@ def run_params(
         "parent": parent[0],
         "parent_step": parent[1],
         "attributes": attributes_text(options),
-        "headers": _json({**capture(), **build_turn_headers(options), **headers}),
+        "headers": _json(
+            {**capture(), **build_turn_headers(options), **build_keep_header(options), **headers}
+        ),
     }
 
 

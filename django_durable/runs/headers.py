@@ -19,6 +19,7 @@ from django.utils import timezone, translation
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.core.options import Options
 from django_durable.database import tenants
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.wrappers import hiding_own_queries
@@ -85,6 +86,11 @@ def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
         _inherited.reset(token)
 
 
+def build_keep_header(options: Options) -> dict[str, Any]:
+    """Store `keep` with the run, in seconds, because the worker that prunes it may not have its code."""
+    return {"keep": round(options.keep.total_seconds())} if isinstance(options.keep, timedelta) else {}
+
+
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
     """Build the headers that make a bad end enqueue the workflow `name`. See `workflows.follow_ups`."""
     # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
@@ -109,7 +115,8 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
         limit_key=options.limit_key,
         max_attempts=options.max_attempts,
         timeout=options.timeout.total_seconds() if isinstance(options.timeout, timedelta) else None,
-        headers=build_handler_headers(handler.on_failure, options.queue or queue),
+        headers=build_keep_header(options)
+        | build_handler_headers(handler.on_failure, options.queue or queue),
     )
 
 

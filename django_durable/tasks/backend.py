@@ -241,6 +241,7 @@ class DurableBackend(BaseBackend):
             run_at=None if task.run_after is None else aware(task.run_after),
             max_attempts=self.option(task, "max_attempts"),
             expires_in=self.option(task, "expires_in"),
+            keep=self.option(task, "keep"),
             timeout=self._get_run_timeout(task),
             limit_key=keys["limit_key"],
             partition_key=keys["partition_key"],

@@ -55,7 +55,7 @@ TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | floa
 KEYS = ("limit_key", "partition_key", "unique")
 ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
 RETRIES = ("interval", "backoff", "max_interval", "retry_on")
-OWN_OPTIONS = ("max_attempts", *RETRIES, "expires_in", "on_duplicate", *ISOLATION, *KEYS)
+OWN_OPTIONS = ("max_attempts", *RETRIES, "expires_in", "keep", "on_duplicate", *ISOLATION, *KEYS)
 # Django 6.0 requires these fields.
 DEFAULTS: dict[str, Any] = {"priority": 0, "queue_name": "default", "run_after": None}
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
@@ -75,6 +75,7 @@ class TaskOptions(TypedDict, total=False):
 
     max_attempts: int | None
     expires_in: timedelta | float | None
+    keep: timedelta | float | None
     isolated: bool | None
     timeout: timedelta | float | None
     soft_timeout: timedelta | float | None
@@ -149,6 +150,7 @@ class TaskFields(GenericTask[P, R]):
     max_interval: timedelta | float | None = None
     retry_on: RetryOn | None = None
     expires_in: timedelta | float | None = None
+    keep: timedelta | float | None = None
     isolated: bool | None = None
     timeout: timedelta | float | None = None
     soft_timeout: timedelta | float | None = None
@@ -180,6 +182,8 @@ class DurableTask(TaskFields[P, R]):
     A `schedulable` task can be given schedules while workers are running, for example in the admin.
 
     `on_failure` is a workflow that is enqueued when the task ends without success, as for `@workflow`.
+
+    `keep` is how long a successful run is stored. It replaces DURABLE["RETENTION"] for these runs.
     """
 
     do_not_call_in_templates = True
@@ -277,7 +281,9 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
 
 def check_values(options: Mapping[str, Any]) -> None:
     """Raise InvalidOption if a task's options, or the defaults in the settings, have an invalid value."""
-    Options().changed(**{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout")})
+    Options().changed(
+        **{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout", "keep")}
+    )
     build_retry_policy(options)
     if options.get("on_duplicate") is not None:
         Options(on_duplicate=options["on_duplicate"])

@@ -12,7 +12,7 @@ from django.utils import timezone
 from django_durable.conf import settings
 from django_durable.core.durations import in_words
 from django_durable.core.states import FINAL, LABELS, Status
-from django_durable.maintenance.retention import Pruner
+from django_durable.maintenance.retention import Pruner, Rule
 from django_durable.management.arguments import parse_age, parse_statuses
 from django_durable.management.base import DurableCommand, add_database_option, add_noinput_option
 from django_durable.management.output import ProgressBar, pluralize
@@ -26,7 +26,7 @@ class Command(DurableCommand):
         parser.add_argument(
             "--older-than",
             metavar="DURATION",
-            help="delete runs that finished longer ago than this, such as 30d; overrides RETENTION",
+            help="delete runs that finished longer ago than this, such as 30d; overrides RETENTION, but not keep=",
         )
         parser.add_argument(
             "--status",
@@ -48,15 +48,15 @@ class Command(DurableCommand):
             retention = {status: age for status, age in settings().retention.items() if status in wanted}
         else:
             retention = dict.fromkeys(wanted, self._read_age(options).total_seconds())
-        pruner = Pruner(using, retention)
-        if not pruner.ages:
+        pruner = Pruner(using, retention, applies_keep=Status.SUCCESS in wanted)
+        if not (rules := pruner.list_rules()):
             raise CommandError(
                 "DURABLE['RETENTION'] keeps these runs forever; give an age, such as --older-than 30d"
             )
-        counts = self._count_runs(pruner, using)
-        for status, count in counts.items():
-            label, age = LABELS[Status(status)].lower(), in_words(pruner.ages[status])
-            self.stdout.write(f"{count:>10,} {label}, finished more than {age} ago")
+        counts = {rule: self._count_runs(rule, using) for rule in rules}
+        for rule, count in counts.items():
+            label = LABELS[Status(rule.status)].lower() + (" with keep=" if rule.is_keep else "")
+            self.stdout.write(f"{count:>10,} {label}, finished more than {in_words(rule.age)} ago")
         if options["dry_run"]:
             return
         if total := sum(counts.values()):
@@ -87,9 +87,9 @@ class Command(DurableCommand):
             self.stderr.write(f"--older-than has no unit, so it means seconds; {advice}", self.style.WARNING)
         return age
 
-    def _count_runs(self, pruner: Pruner, using: str) -> dict[str, int]:
-        now, runs = timezone.now(), WorkflowStatus.objects.using(using)
-        return {
-            status: runs.filter(status=status, completed_at__lt=now - age).count()
-            for status, age in pruner.ages.items()
-        }
+    def _count_runs(self, rule: Rule, using: str) -> int:
+        runs = WorkflowStatus.objects.using(using)
+        runs = runs.filter(status=rule.status, completed_at__lt=timezone.now() - rule.age)
+        if rule.is_keep:
+            return runs.filter(headers__has_key="keep", headers__keep=int(rule.age.total_seconds())).count()
+        return runs.exclude(status=Status.SUCCESS, headers__has_key="keep").count()

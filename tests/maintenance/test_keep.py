@@ -1,0 +1,151 @@
+"""The option `keep`, which gives the successful runs of one workflow or task their own retention period."""
+
+from __future__ import annotations
+
+import time
+from datetime import timedelta
+from io import StringIO
+
+import pytest
+from django.core.management import call_command
+from django.db.models.functions import Now
+
+from django_durable import schedules, workflow
+from django_durable.exceptions import InvalidOption
+from django_durable.maintenance import retention
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import WorkflowStatus
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db
+
+HOUR, DAY, YEAR = timedelta(hours=1), timedelta(days=1), timedelta(days=365)
+A_WEEK = {"SUCCESS": 7 * 86_400.0, "ERROR": 7 * 86_400.0}
+
+
+def finish_ago(age, *runs):
+    WorkflowStatus.objects.filter(pk__in=[run.id for run in runs]).update(completed_at=Now() - age)
+
+
+def stored():
+    return set(WorkflowStatus.objects.values_list("id", flat=True))
+
+
+@pytest.mark.parametrize("periods", [{}, A_WEEK], ids=["without RETENTION", "with RETENTION"])
+def test_each_run_is_kept_for_its_own_period(drain, periods):
+    @workflow(keep=HOUR)
+    def poll():
+        pass
+
+    old, young, long = poll.enqueue(), poll.enqueue(), poll.using(keep=YEAR).enqueue()
+    many = poll.using(keep=DAY).enqueue_many([((), {})] * 3)
+    ordinary = poll.using(keep=None).enqueue()
+    drain()
+    finish_ago(2 * HOUR, old, ordinary)
+    finish_ago(30 * DAY, long, *many)
+    pruner = Pruner("default", periods, batch=2)
+    while pruner.run_once().is_cut_short:
+        pass
+    assert stored() == {young.id, long.id, ordinary.id}
+
+
+def test_a_failed_run_follows_retention_and_its_handler_has_its_own_period(drain):
+    @workflow(keep=HOUR)
+    def notify(run):
+        pass
+
+    @workflow(keep=HOUR, on_failure=notify)
+    def broken():
+        raise ValueError
+
+    run = broken.enqueue()
+    drain()
+    finish_ago(DAY, run, *run.follow_ups())
+    Pruner("default", A_WEEK).run_once()
+    assert stored() == {run.id}
+    finish_ago(8 * DAY, run)
+    Pruner("default", A_WEEK).run_once()
+    assert stored() == set()
+
+
+def test_a_child_outlives_its_period_while_its_parent_may_need_it(drain):
+    @workflow
+    def parent():
+        echo.using(keep=HOUR)(1)
+        raise ValueError
+
+    parent.enqueue()
+    drain()
+    finish_ago(DAY, *WorkflowStatus.objects.all())
+    assert not Pruner("default", {}).run_once().runs.total()
+
+
+def test_a_task_takes_the_option(drain, settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "OPTIONS": {"keep": DAY}}}
+    from tests.tasks.typed_jobs import echo as task
+
+    short, default = task.using(keep=HOUR).enqueue(1), task.enqueue(1)
+    drain()
+    finish_ago(2 * HOUR, short, default)
+    Pruner("default", {}).run_once()
+    assert stored() == {default.id}
+    finish_ago(2 * DAY, default)
+    Pruner("default", {}).run_once()
+    assert stored() == set()
+
+
+def test_scheduled_runs_and_forks_have_the_period(drain):
+    @workflow(schedulable=True)
+    def poll():
+        pass
+
+    schedules.set("poll", poll.using(keep=HOUR), every=60)
+    run = schedules.run_now("poll")
+    drain()
+    fork = run.fork()
+    drain()
+    finish_ago(DAY, run, fork)
+    assert Pruner("default", {}).run_once().runs.total() == 2
+
+
+def test_retention_returns_only_daily_to_the_years_that_are_kept(drain, monkeypatch):
+    long, behind = echo.using(keep=YEAR).enqueue(1), echo.enqueue(1)
+    drain()
+    finish_ago(100 * DAY, long)
+    pruner = Pruner("default", {"SUCCESS": 3600.0})
+    pruner.run_once()
+    ahead = echo.enqueue(1)
+    drain()
+    finish_ago(100 * DAY, behind)
+    finish_ago(HOUR, ahead)
+    pruner.run_once()
+    assert stored() == {long.id, behind.id}
+
+    tomorrow = time.monotonic() + retention.FULL_PASS_INTERVAL
+    monkeypatch.setattr(time, "monotonic", lambda: tomorrow)
+    pruner.run_once()
+    assert stored() == {long.id}
+
+
+def test_the_command_applies_the_period_and_does_not_override_it(drain):
+    short, long, ordinary = (echo.using(keep=keep).enqueue(1) for keep in (HOUR, YEAR, None))
+    drain()
+    finish_ago(30 * DAY, short, long, ordinary)
+
+    def prune(*options):
+        call_command("durable_prune", "--noinput", *options, stdout=(output := StringIO()))
+        return [int(line.split()[0]) for line in output.getvalue().splitlines()]
+
+    assert prune("--older-than", "1d", "--status", "ERROR") == [0, 0]
+    assert prune() == [1, 0, 1]
+    assert stored() == {long.id, ordinary.id}
+    assert prune("--older-than", "1d", "--status", "SUCCESS") == [1, 0, 1]
+    assert stored() == {long.id}
+
+
+@pytest.mark.parametrize("keep", [0, 59, -1, "1h", True])
+def test_a_period_below_a_minute_or_of_another_type_is_refused(keep):
+    with pytest.raises(InvalidOption, match="keep"):
+        workflow(keep=keep)
+    with pytest.raises(InvalidOption, match="keep"):
+        echo.using(keep=keep)
