@@ -145,6 +145,10 @@ async def beside_a_heartbeat(work):
         heartbeat.cancel()
 
 
+async def with_a_timeout(work):
+    await asyncio.wait([asyncio.create_task(work)], timeout=0.5)
+
+
 CHANGES = {
     "renamed": (lambda: only_these(one("a")), lambda: only_these(other("a"))),
     "moved into a task": (lambda: one("a"), lambda: only_these(one("a"))),
@@ -152,6 +156,7 @@ CHANGES = {
     "replaced": (lambda: only_these(one("a")), lambda: ask("b")),
     "beside a queue": (lambda: beside_a_queue(one("a")), lambda: beside_a_queue(other("a"))),
     "beside a heartbeat": (lambda: only_these(one("a")), lambda: beside_a_heartbeat(other("a"))),
+    "with a timeout": (lambda: with_a_timeout(one("a")), lambda: with_a_timeout(other("a"))),
     "after a cancelled task": (lambda: only_these(one("a")), lambda: after_a_cancelled_task(other("a"))),
 }
 
@@ -188,6 +193,42 @@ def test_a_task_that_starts_late_is_not_a_mismatch(die_once):
 
     assert die_once.then_run(staggered.enqueue()).status == Status.SUCCESS
     assert hits == ["late"]
+
+
+async def await_timeout():
+    await asyncio.wait([asyncio.get_running_loop().create_future()], timeout=0.2)
+
+
+async def await_program():
+    await (await asyncio.create_subprocess_exec("sleep", "0.2")).wait()
+
+
+@pytest.mark.parametrize("pause", [await_timeout, await_program])
+def test_a_task_that_awaits_a_timer_or_io_is_not_a_mismatch(drain, pause):
+    recorded = asyncio.Event()
+
+    @step
+    async def slow():
+        await recorded.wait()
+
+    async def late():
+        await pause()
+        await ask("late")
+        recorded.set()
+
+    async def listen():
+        await slow()
+        await arecv()
+
+    @workflow
+    async def staggered():
+        await asyncio.gather(late(), listen())
+
+    run = staggered.enqueue()
+    drain()
+    send(run, None)
+    drain()
+    assert (run.status, hits) == (Status.SUCCESS, ["late"])
 
 
 def test_a_patch_before_recorded_tasks_keeps_the_old_code(deployed, drain):

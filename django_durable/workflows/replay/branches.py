@@ -44,6 +44,7 @@ OUTSIDE_WAITS = THREAD_WAITS | {
     "Lock.acquire",
     "Semaphore.acquire",
 }  # They need no durable call to end.
+TASK_WAITS = {"asyncio.locks", "asyncio.queues", "asyncio.tasks", "asyncio.taskgroups"}  # modules
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 
@@ -91,6 +92,15 @@ class Branches:
             for branch in scope.branches
         }
 
+    def find_wakeable(self) -> set[Branch]:
+        """Return the branches that a timer or I/O may wake, even if no other task makes progress."""
+        return {
+            branch
+            for task, scope in self.get_unfinished().items()
+            if _is_wakeable(task)
+            for branch in scope.branches
+        }
+
     def _on_task_done(self, task: asyncio.Task[Any]) -> None:
         scope = self.tasks.pop(task)
         scope.runs_in = None
@@ -98,6 +108,20 @@ class Branches:
             self.has_cancelled_task = True
             for branch in scope.branches:
                 branch.was_cancelled = True
+
+
+def _is_wakeable(task: asyncio.Task[Any]) -> bool:
+    awaits = [(coroutine, compat.get_module_name(frame)) for coroutine, frame in list_awaits(task)]
+    if not awaits or (innermost := awaits[-1][1]) == DRIVER:
+        return False
+    if innermost not in TASK_WAITS and type(compat.get_awaited_future(task)) is asyncio.Future:
+        return True
+    now = task.get_loop().time()
+    return any(
+        compat.holds_timer(coroutine, now)
+        for coroutine, module in awaits
+        if not module.startswith("django_durable.")  # The run's own timeout would end the body instead.
+    )
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:

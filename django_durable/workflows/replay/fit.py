@@ -138,16 +138,29 @@ class Fit:
             await asyncio.sleep(POLL_INTERVAL)
             polls = 0 if context.calls != calls or context.deliveries.is_replaying else polls + 1
             if polls and not polls % patience:
-                is_busy = context.thread_calls or context.branches.find_busy()
+                is_busy = context.thread_calls or self._find_busy(ahead)
                 if not is_busy or polls == STALLS * STALL_POLLS:
                     return False
         return True
+
+    def _find_busy(self, rows: Iterable[StoredCheckpoint]) -> set[Branch]:
+        """Return the branches that may be on their way to these calls.
+
+        A timer or I/O is no excuse for a branch with a new task, which may be about to repeat them.
+        """
+        context = self._context
+        new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}
+        return context.branches.find_busy() | {
+            branch
+            for branch in context.branches.find_wakeable().intersection(map(self._find_owner, rows))
+            if not any(name.startswith(f"{branch.name}/") for name in new)
+        }
 
     def _stop_at_first(self, rows: Iterable[StoredCheckpoint]) -> None:
         """End the execution if one of these calls was skipped, unless its branch is on the way to it."""
         context = self._context
         if context.broken_by is not None or not (skipped := list(filter(self._is_skipped, rows))):
             return
-        busy = context.branches.find_busy()
+        busy = self._find_busy(skipped)
         if row := next((row for row in skipped if self._find_owner(row) not in busy), None):
             context.broken_by = CallLeftBehind(context.run.id, row.step, row.name, row.key or f":{row.step}")
