@@ -52,7 +52,7 @@ class Run(NamedTuple):
 
     @property
     def crashes(self) -> int:
-        """How many earlier claims ended without an outcome. Every outcome takes back its claim."""
+        """How many earlier claims were cut short. An outcome of the run's code takes back its claim."""
         return self.claims - 1
 
     @property
@@ -178,12 +178,11 @@ class Deferred:
     keeps_position: bool = False
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
-    was_interrupted: bool = False  # whether the worker stopped while it executed the run
 
     @property
     def is_unstarted(self) -> bool:
         """Whether the run never started here, for example because this worker lacks its code."""
-        return self.keeps_position and self.forgiven > 0 and not self.was_interrupted
+        return self.keeps_position and self.forgiven > 0
 
 
 @dataclass(frozen=True, slots=True)

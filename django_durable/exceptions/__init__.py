@@ -352,6 +352,15 @@ class StepProcessDied(DurableError):
         self.exit_code = exit_code
 
 
+class StepNotLoaded(StepProcessDied):
+    """The process of an isolated step or task can't load its code, so the run is left for other workers."""
+
+    def __init__(self, step: str, reason: str, kind: str = "step") -> None:
+        DurableError.__init__(self, f"{kind} {step!r} {reason}")
+        self.step = step
+        self.exit_code = 1
+
+
 # Calls made in the wrong place: outside a workflow, on another thread or in a transaction.
 
 

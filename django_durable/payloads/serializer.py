@@ -14,7 +14,7 @@ from collections.abc import Iterator, Sequence
 from functools import lru_cache
 from typing import Any, Protocol
 
-from django.core.exceptions import ImproperlyConfigured
+from django.core.exceptions import ImproperlyConfigured, ObjectDoesNotExist
 from django.db import Error
 from django.utils.module_loading import import_string
 
@@ -85,7 +85,7 @@ def decode(text: str, tag: str) -> Any:
             raise
         # The stored text may be intact. For example, it may have been decrypted with the wrong key.
         raise PayloadUnreadable(f"serializer {tag!r} failed: {error.reason}") from error
-    except (DurableError, Error):
+    except (DurableError, Error, ObjectDoesNotExist):  # No other worker would find a deleted row either.
         raise
     except UNREADABLE as error:
         raise PayloadUnreadable(f"serializer {tag!r} failed: {error}") from error

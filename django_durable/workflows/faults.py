@@ -4,14 +4,19 @@ from __future__ import annotations
 
 import signal
 import threading
+from collections.abc import Iterator
 from concurrent.futures.process import BrokenProcessPool
 from enum import Enum, auto
 from subprocess import CalledProcessError
+
+from django.core.exceptions import ObjectDoesNotExist
 
 from django_durable.core.run import Run
 from django_durable.database.retry import is_outage, retry_on_outage
 from django_durable.exceptions import (
     ArgumentMismatch,
+    ReferenceLost,
+    StepNotLoaded,
     UnexpectedStep,
     UnknownPatch,
     UnknownUndo,
@@ -42,7 +47,7 @@ def blame(error: BaseException, run: Run, using: str, stopping: threading.Event 
         return Fault.DEPLOY
     if isinstance(error, WorkerStopping) or is_outage(error, using):
         return Fault.INFRASTRUCTURE
-    if stopping is not None and _is_from_terminated_process(error) and stopping.wait(SIGNAL_DELAY):
+    if stopping is not None and _was_stopped_with_worker(error, stopping):
         return Fault.INFRASTRUCTURE  # Platforms such as Heroku send TERM to every process.
     return Fault.CODE
 
@@ -51,8 +56,14 @@ def is_deploy_error(error: BaseException, run: Run) -> bool:
     """The part of `blame()` that needs no connection, and is safe on an event loop."""
     if isinstance(error, UnknownWorkflow):  # Any other name comes from the run's own code.
         return error.name == run.name
-    is_mismatch = isinstance(error, UnexpectedStep | ArgumentMismatch | UnknownPatch | UnknownUndo)
-    return is_mismatch or serializer.is_unreadable(error)
+    is_mismatch = isinstance(error, UnexpectedStep | ArgumentMismatch)
+    lacks_code = isinstance(error, UnknownPatch | UnknownUndo | StepNotLoaded)
+    return is_mismatch or lacks_code or serializer.is_unreadable(error)
+
+
+def is_row_missing(error: BaseException) -> bool:
+    """Return whether the error comes from a deleted row, which can fail a replay without any deploy."""
+    return any(isinstance(each, ReferenceLost | ObjectDoesNotExist) for each in _walk_causes(error))
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
@@ -76,13 +87,29 @@ def check_awaited_error(error: BaseException | None, awaited: str, run: Run, usi
         raise error
 
 
-def _is_from_terminated_process(error: BaseException) -> bool:
-    """Return whether the error, or the one that it wraps, may say that a child process died of TERM."""
-    return any(
-        isinstance(each, BrokenProcessPool)
-        or (isinstance(each, CalledProcessError) and each.returncode in TERMINATED)
-        for each in (error, error.__cause__ or error.__context__)
-    )
+def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) -> bool:
+    """Return whether the error comes from a child process that failed while the worker is stopping.
+
+    A program that handles TERM may exit with any code. One that dies of it may be quicker than the worker.
+    """
+    for each in _walk_causes(error):
+        if isinstance(each, BrokenProcessPool | CalledProcessError):
+            has_died = isinstance(each, BrokenProcessPool) or each.returncode in TERMINATED
+            return stopping.wait(SIGNAL_DELAY if has_died else 0)
+    return False
+
+
+def _walk_causes(error: BaseException) -> Iterator[BaseException]:
+    """Yield the error and all those that it wraps."""
+    pending, seen = [error], set()
+    while pending:
+        if id(each := pending.pop()) not in seen:
+            seen.add(id(each))
+            yield each
+            if (cause := each.__cause__ or each.__context__) is not None:
+                pending.append(cause)
+            if isinstance(each, BaseExceptionGroup):
+                pending += each.exceptions
 
 
 def _has_undos(workflow_id: str, using: str) -> bool:

@@ -40,7 +40,6 @@ from django_durable.exceptions import (
     NotSerializable,
     PayloadTooLarge,
     PayloadUnreadable,
-    ReferenceLost,
     ReplayFailed,
     Snooze,
     Superseded,
@@ -59,7 +58,7 @@ from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidenc
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
-from django_durable.workflows.faults import Fault, blame, must_wait_for_deploy
+from django_durable.workflows.faults import Fault, blame, is_row_missing, must_wait_for_deploy
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.guards import warn_once
 from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
@@ -119,7 +118,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
         return _handle_deploy_error(context, error, is_in_arguments=is_in_arguments)
     if fault is Fault.INFRASTRUCTURE:
         if context.stopping is not None and context.stopping.is_set():
-            return Deferred(0, forgiven=1, keeps_position=True, was_interrupted=True)
+            return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
         if (delay := context.lost_connections.after_outage(error)) is not None:
             time.sleep(delay)
             check_writable(context, error)
@@ -148,7 +147,7 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
 def _find_mismatch(body: Body, error: BaseException) -> Exception | None:
     """Return an error of the deploy if the body failed at a point that it had passed before."""
     context = body.context
-    if not isinstance(error, Exception) or isinstance(error, ReferenceLost):
+    if not isinstance(error, Exception) or is_row_missing(error):
         return None
     origin = context.get_failure_origin(error) if is_class_missing(error) else None
     if origin is not None and context.history.keys() >= set(origin.steps):  # No `except` could name it.

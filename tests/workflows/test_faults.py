@@ -21,6 +21,7 @@ from django_durable.models import Limit, Message, StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import json_serializer
 from django_durable.testing import drain, shift
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.faults import fault
 from tests.lifecycle.workers import until
 
@@ -145,13 +146,22 @@ class TestInfrastructure:
         assert "on_commit()" in caplog.text
 
     @pytest.mark.parametrize("kind", ["workflow", "step"])
-    def test_a_program_that_is_terminated_with_the_worker_uses_no_attempt(self, kind):
+    @pytest.mark.parametrize("ending", ["dies", "exits", "is wrapped"])
+    def test_a_program_that_is_terminated_with_the_worker_uses_no_attempt(self, kind, ending):
         worker, started = BackgroundWorker(slots=1, poll_interval=0.05), threading.Event()
 
         def work():
-            if not started.is_set():
-                started.set()
-                subprocess.run("kill -TERM $$", shell=True, check=True)
+            if started.is_set():
+                return
+            started.set()
+            if ending == "exits":  # It handles the signal, as ffmpeg does.
+                enclosing_workflow().stopping.wait(10)
+            try:
+                subprocess.run("exit 255" if ending == "exits" else "kill -TERM $$", shell=True, check=True)
+            except subprocess.CalledProcessError as error:
+                if ending == "is wrapped":
+                    raise RuntimeError("cannot convert") from ExceptionGroup("pages", [KeyError(), error])
+                raise
 
         run = enqueue_as(kind, work)
         worker.start()
@@ -159,7 +169,8 @@ class TestInfrastructure:
             until(started.is_set)
         finally:
             worker.stop()
-        assert run.record.claims == 0
+        # It counts as a crash, so a run that keeps stopping its own worker is quarantined in the end.
+        assert (run.record.attempt, run.record.claims) == (0, 1)
         settle()
         assert run.status == Status.SUCCESS
 
@@ -413,6 +424,33 @@ class TestDeploy:
 
         self.assert_waits_for_the_fix(sell.enqueue(), shop, lambda: stored.update(serialization="json"))
         assert not StepOutput.objects.exclude(error=None).exists()
+
+    @pytest.mark.parametrize("reader", ["body", "serializer"])
+    def test_a_deleted_row_is_an_ordinary_error(self, shop, settings, monkeypatch, reader):
+        def loads(text):
+            if "customer" in text:
+                Group.objects.get()
+            return json_serializer.loads(text)
+
+        if reader == "serializer":
+            settings.DURABLE = {"SERIALIZER": f"{__name__}.vault"}
+            monkeypatch.setattr(vault, "loads", loads)
+
+        @workflow
+        def sell(name):
+            try:
+                Group.objects.get(name=name)
+            except Group.DoesNotExist as error:
+                raise Declined from error
+            shop.charge()
+            recv()
+
+        group, run = Group.objects.create(name="customer"), sell.enqueue("customer")
+        drain()
+        group.delete()
+        send(run.id, None)
+        drain()
+        assert (run.status, shop.log) == (Status.ERROR, ["charge", "refund"])
 
     def test_a_message_that_no_code_could_read_is_an_ordinary_error(self):
         @workflow
