@@ -34,6 +34,9 @@ class Ear:
     def hears(self) -> bool:
         return self.notifications.acquire(timeout=LONGEST)
 
+    def hears_connect(self) -> bool:
+        return self.hears() and self.hears()
+
     @property
     def hears_nothing(self) -> bool:
         return not self.notifications.acquire(blocking=False)
@@ -44,7 +47,7 @@ def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
     monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(1_000))
     ear = Ear()
     ear.job_thread.start()
-    assert ear.hears()  # the connect
+    assert ear.hears_connect()
     yield ear
     assert ear.job_thread.stop(LONGEST)
 
@@ -90,6 +93,14 @@ def test_a_burst_of_notifications_is_followed_by_one_more_poll():
     listener.finish()
 
 
+def test_a_connect_is_followed_by_one_more_poll():
+    """A sender may still be dropping notifications after a burst that the listener didn't hear."""
+    calls = []
+    listener = Listener("default", lambda: calls.append("poll"))
+    until(lambda: listener.tick() == 0 and len(calls) == 2, 3)
+    listener.finish()
+
+
 def test_a_probe_of_another_worker_is_no_notification(ear):
     other = Ear()
     other.job_thread.start()
@@ -101,7 +112,7 @@ def test_a_probe_of_another_worker_is_no_notification(ear):
 def test_the_listener_reconnects_after_a_lost_connection_and_triggers_a_poll(ear, caplog):
     with caplog.at_level(logging.INFO, "django_durable"):
         assert cut_listeners() == 1
-        assert ear.hears()
+        assert ear.hears_connect()
         echo.enqueue(1)
         assert ear.hears()
     assert [record.event for record in caplog.records] == ["outage", "outage_over"]

@@ -43,8 +43,8 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Job):
     """Calls `on_notification` after each notification and each time it connects.
 
-    A probe checks that notifications arrive. After a burst, `on_notification` is called once more, because
-    the sender's throttle may have dropped the last ones.
+    A probe checks that notifications arrive. After a burst or a connect, `on_notification` is called once
+    more, because a sender's throttle may have dropped the last ones.
     """
 
     name = "listener"
@@ -100,7 +100,9 @@ class Listener(Job):
             statements.fetch("listen", {}, self.using)
             self._raw.add_notify_handler(self._receive)
             self.is_listening = self._probe(self._send_from_elsewhere)
-        self._throttle.take(PER_SECOND)  # A burst may be in progress.
+        # A burst may be in progress, or may have just ended.
+        self._throttle.take(PER_SECOND)
+        self._repeat_at = time.monotonic() + LONGEST_SILENCE
         self.on_notification()
         if self.is_listening:
             return 0.0
