@@ -153,6 +153,23 @@ def test_the_confirmation_the_dry_run_and_the_command_count_the_same_runs(store,
     assert re.match(rf"{promised} \w+\n", command(*arguments))
 
 
+def test_a_bulk_fork_asks_again_if_the_chosen_step_changes_the_number_of_runs(store, admin_client):
+    def confirm(question):
+        form = dict(re.findall(r'name="(counted-from_step)" value="(\d+)"', question.text))
+        return admin_client.post(question.context["address"], {**form, "from_step": 9})
+
+    store.buy.enqueue(7, "succeed")
+    echo.enqueue(1)
+    drain()
+    first = ask(admin_client, "fork", queue="default")
+    second = confirm(first)
+    assert (first.context["allowed"], second.context["allowed"]) == (2, 1)
+    assert "1 with an earlier step that has an undo" in second.text
+    assert not WorkflowStatus.objects.exclude(forked_from=None).exists()
+    confirm(second)
+    assert WorkflowStatus.objects.exclude(forked_from=None).count() == 1
+
+
 def test_only_runs_that_wait_for_an_attempt_are_counted_for_retry_now(admin_client):
     run_in(Status.WAITING, does=back_off)
     run_in(Status.WAITING)

@@ -9,6 +9,7 @@ import json
 from collections import Counter
 from dataclasses import dataclass
 from datetime import datetime
+from functools import partial
 from typing import Any
 
 from django import forms
@@ -208,10 +209,15 @@ FORMS: dict[str, type[forms.Form]] = {"fork": FromStep, "rewind": FromStep, "can
 
 
 def render_question(
-    admin: Any, request: HttpRequest, command: RunCommand, ids: list[str], **values: object
+    admin: Any,
+    request: HttpRequest,
+    command: RunCommand,
+    ids: list[str],
+    from_step: int = 1,
+    **values: object,
 ) -> HttpResponse:
     """Render the page that says what a command would do to these runs. It counts up to MOST_COUNTED."""
-    effects = preview(command.verb, ids[:MOST_COUNTED], routing.current())
+    effects = preview(command.verb, ids[:MOST_COUNTED], routing.current(), from_step=from_step)
     if command.name == "cancel":  # The admin cancels the descendants of only those runs that it cancels.
         cascaded = preview("cancel", effects.allowed, routing.current(), cascade=True)
         effects = cascaded._replace(refused=effects.refused)
@@ -225,6 +231,7 @@ def render_question(
         "command": command,
         "button": button,
         "allowed": allowed,
+        "from_step": from_step,
         "plus": plus,
         "others": effects.refused.total(),
         "why": refusals.summarize(effects.refused, _),
@@ -258,9 +265,22 @@ class ConfirmPage:
             return redirect(self.links.runs())
         if not self.form.is_valid():
             return self._render()
-        return self._apply(CommandInput(by=str(self.request.user), **self.form.cleaned_data))
+        given = CommandInput(by=str(self.request.user), **self.form.cleaned_data)
+        if self._has_counted_other_runs(given.from_step):
+            text = _("The step that you chose changes the number of runs. Please confirm again.")
+            messages.warning(self.request, text)
+            return self._render(given.from_step)
+        return self._apply(given)
 
-    def _render(self) -> HttpResponse:
+    def _has_counted_other_runs(self, from_step: int) -> bool:
+        """Return whether the confirmed page counted for another step, at which other runs are allowed."""
+        counted = FromStep(self.request.POST, prefix="counted")
+        if not counted.is_valid() or counted.cleaned_data["from_step"] == from_step:
+            return False
+        find = partial(preview, self.command.verb, self._list_ids()[:MOST_COUNTED], self.using)
+        return find(from_step=from_step).allowed != find(from_step=counted.cleaned_data["from_step"]).allowed
+
+    def _render(self, from_step: int = 1) -> HttpResponse:
         ids, command, chosen = self._list_ids(), self.command, self.chosen
         query = {**chosen.filters, "at": chosen.at.isoformat()}
         return render_question(
@@ -268,6 +288,7 @@ class ConfirmPage:
             self.request,
             command,
             ids,
+            from_step,
             words=chosen.in_words(self.using),
             at=format_time(chosen.at),
             lacks_worker=len(ids) > AT_ONCE and not _list_served_queues(command, self.using),
