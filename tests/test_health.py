@@ -331,6 +331,16 @@ def test_a_schedule_that_does_not_fire_is_reported_unless_it_is_paused(reported,
     assert reported() == []
 
 
+def test_a_schedule_that_has_never_fired_is_reported_once_its_first_run_is_late(reported, execute):
+    schedules.set("hourly", workflow(name="health.hourly", schedulable=True)(lambda: None), cron="0 * * * *")
+    assert reported() == []
+    execute("UPDATE durable_schedule SET starts_after = now() - interval '2 hours'")
+    assert reported() == ["schedule"]
+    execute("UPDATE durable_schedule SET cron = '0 0 29 2 *'")
+    execute("UPDATE durable_schedule SET starts_after = now() - interval '2 minutes'")
+    assert reported() == []
+
+
 def test_a_sleeping_run_whose_version_has_no_worker_is_reported_when_it_is_due(reported, execute):
     sleeper.enqueue()
     drain()

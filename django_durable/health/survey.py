@@ -14,7 +14,7 @@ from functools import cached_property
 from operator import itemgetter
 from typing import Any
 
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Greatest, Now
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -23,6 +23,7 @@ from django.utils.translation import ngettext
 from django_durable.core.durations import in_words
 from django_durable.core.states import PARKED, Status
 from django_durable.database import statements
+from django_durable.database.statements import aware
 from django_durable.diagnostics.invariants import unrecovered_runs, violations
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
 from django_durable.diagnostics.stats import (
@@ -41,6 +42,7 @@ from django_durable.diagnostics.stats import (
 )
 from django_durable.diagnostics.triggers import explain_missing_triggers
 from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
+from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.executor import STUCK_RUNS
 from django_durable.models.schedule import Schedule
@@ -227,7 +229,7 @@ class Survey:
             text = _("A run in queue '%(queue)s' has been waiting for %(time)s.")
             text %= {"queue": queue.name, "time": _round(queue.waited)}
             text = " ".join([text, *(reason.text for reason in self.reasons.get(queue.name, ()))])
-            todo = _("add workers, or raise the limits that apply.")
+            todo = _("add workers, raise the limits that apply, or end the transaction that locks the run.")
             yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name)
 
     def _find_overdue_runs(self) -> Iterator[Problem]:
@@ -268,13 +270,14 @@ class Survey:
             text = _("Schedule '%(name)s' cannot start its runs.") % {"name": row.name}
             todo = _("correct the schedule, or pause it.")
             yield Problem("schedule", Severity.STUCK, text, todo, schedule=row.name)
-        due: QuerySet[Any] = schedules.filter(problem=None, next_at__lt=Now() - self._patience)
-        due = due.annotate(overdue=Now() - F("next_at")).order_by("next_at")
-        for row in list(filter(is_in_code, due))[:MOST_EXPLAINED]:
-            text = _("Schedule '%(name)s' is overdue by %(time)s.")
-            text %= {"name": row.name, "time": _round(row.overdue)}
-            severity = self._escalate(Severity.STUCK, row.overdue)
-            yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=row.name)
+        due = schedules.filter(Q(next_at__lt=Now() - self._patience) | Q(next_at=None), problem=None)
+        late = [(_measure_overdue(row), row.name) for row in filter(is_in_code, due.annotate(now=Now()))]
+        for overdue, name in heapq.nlargest(MOST_EXPLAINED, late):
+            if overdue > self._patience:
+                text = _("Schedule '%(name)s' is overdue by %(time)s.")
+                text %= {"name": name, "time": _round(overdue)}
+                severity = self._escalate(Severity.STUCK, overdue)
+                yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=name)
 
     def _find_code_that_does_not_stop(self) -> Iterator[Problem]:
         workers = Executor.objects.using(self.using).alive().filter(steps__has_key=STUCK_RUNS)
@@ -345,6 +348,17 @@ def _from_reason(reason: Reason, severity: Severity, **facts: Any) -> Problem:
 
 def _sort(problems: list[Problem]) -> list[Problem]:
     return sorted(problems, key=lambda problem: -problem.severity)
+
+
+def _measure_overdue(row: Any) -> timedelta:
+    """Return how late a schedule is. A new, edited or resumed one has no `next_at` until a worker sees it."""
+    try:
+        due = row.next_at or row.times.after(
+            aware(max(row.starts_after, row.last_fired_at or row.starts_after))
+        )
+    except InvalidOption:  # The worker that finds it records the problem.
+        return timedelta(0)
+    return aware(row.now) - aware(due)
 
 
 def _advise_on_maintenance() -> str:
