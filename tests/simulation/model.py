@@ -15,6 +15,7 @@ from django_durable import sql
 from django_durable.core.states import ACTIVE, FINAL, PARKED
 from django_durable.diagnostics import invariants
 from django_durable.payloads import serializer
+from django_durable.runs.refusals import STAND_IN
 from tests.simulation.programs import ATOMIC, CUSTOMERS, FAILING, STEP_FUNCTIONS, Program, matches, operations
 from tests.simulation.scheduler import Failure, Process
 from tests.simulation.server import Session
@@ -30,7 +31,8 @@ STATE = """
                 substring(error FROM '"type": ?"([^"]*)"'),
                 least(deadline, expires_at) <= statement_timestamp(),
                 forked_from, name, attributes -> 'group', parent_id, parent_step, headers -> 'follows',
-                deduplication_id IS NULL AND created_at < statement_timestamp() - interval '5 seconds', xmin
+                deduplication_id IS NULL AND created_at < statement_timestamp() - interval '5 seconds',
+                partition_key, xmin
             )
             FROM durable_workflow_status ORDER BY id
         ),
@@ -49,7 +51,8 @@ STATE = """
         ARRAY(
             SELECT json_build_array(name, concurrency) FROM durable_queue
             UNION ALL SELECT json_build_array(key, max_running) FROM durable_limit
-        )
+        ),
+        ARRAY(SELECT json_build_array(name, paused_at IS NOT NULL) FROM durable_schedule)
     )
 """
 # A frozen worker may hold locks for some time, so the end of the simulation checks recovery instead.
@@ -77,6 +80,7 @@ class Run(NamedTuple):
     parent_step: int | None
     subject: str | None  # the run whose bad end this one follows
     is_old_without_id: bool  # older than five seconds, and without a deduplication id
+    partition: str | None
     version: str  # differs whenever any column does
 
     @property
@@ -117,10 +121,17 @@ class Attempt(NamedTuple):
 class State:
     """What is committed."""
 
-    def __init__(self, text: str = "[[], [], [], [], [], [], [], []]") -> None:
+    def __init__(self, text: str = "[[], [], [], [], [], [], [], [], []]") -> None:
         self.text = text
-        runs, steps, events, messages, ledger, visits, workers, limits = json.loads(text)
-        self.runs = {row[0]: Run(*row) for row in runs}
+        runs, steps, events, messages, ledger, visits, workers, limits, schedules = json.loads(text)
+        rows = [Run(*row) for row in runs]
+        self.runs = {run.id: run for run in rows if run.name != STAND_IN}
+        # A deleted run whose code is still executing keeps its place, under the id 'deleted-<token>-<id>'.
+        self.holders = {
+            run.id.split("-", 6)[-1] if run.name == STAND_IN else run.id: run
+            for run in rows
+            if run.holds_slot
+        }
         self.steps = {(run, number): (name, output) for run, number, name, output in steps}
         self.events = set(map(tuple, events))
         self.messages = list(map(tuple, messages))
@@ -128,11 +139,12 @@ class State:
         self.visits = Counter(map(tuple, visits))
         self.workers = {executor: name for executor, name, _ in workers}
         self.live_workers = {executor for executor, _, is_live in workers if is_live}
+        self.schedules = dict(schedules)  # whether each is paused
         self.limits = dict(limits)
         for key in CUSTOMERS:  # A key's own row applies, or else the pattern with the longest prefix.
             sources = [key, *(f"{key[:length]}*" for length in range(len(key), 0, -1))]
             self.limits[key] = next((self.limits[each] for each in sources if each in self.limits), None)
-        self.is_at_rest = not any(run.status in ACTIVE or run.holds_slot for run in self.runs.values())
+        self.is_at_rest = not (self.holders or any(run.status in ACTIVE for run in rows))
 
     def get_status(self, run: str) -> str | None:
         return self.runs[run].status if run in self.runs else None
@@ -228,12 +240,11 @@ class Model:
         _raise_any(fault for family in self.families for fault in family.check_attempt(attempt))
 
     def check_overlap(self, attempt: Attempt) -> None:
-        """Nobody can wait for the steps of a lost or exiting worker, or for those of a deleted run."""
+        """Nobody can wait for the steps of a lost or exiting worker."""
         if (
             attempt.claim in self._retired.keys() - self.claims_before_failover
             and self.claims[attempt.claim] not in self._lost_workers
             and not attempt.process.is_stopping
-            and attempt.run in self.state.runs
         ):
             raise Failure(f"{attempt.label} of {attempt.run} overlaps with {self._retired[attempt.claim]}")
 
@@ -290,11 +301,7 @@ class Model:
         }
         for name, limit in self._loosest.items():
             holders, former = (
-                {
-                    run.id
-                    for run in state.runs.values()
-                    if run.holds_slot and name in (run.queue, run.limit_key)
-                }
+                {each for each, run in state.holders.items() if name in (run.queue, run.limit_key)}
                 for state in (after, before)
             )
             if limit is not None and len(holders) > limit and holders - former:
@@ -324,6 +331,8 @@ class Model:
             yield "ChildCancelled"
         if self._has_deleted:
             yield "WorkflowNotFound"
+        for family in self.families:
+            yield from family.get_expected_errors(run)
 
     def _wrong_success(self, run: Run) -> Iterator[str]:
         program, results = run.program, serializer.decode(run.output, "json")

@@ -10,14 +10,18 @@ import pytest
 
 from django_durable import sql
 from django_durable.claims import rates
-from django_durable.database import statements
+from django_durable.database import locks, notifications, statements
 from django_durable.models import limit
 from django_durable.runs import refusals, turns
 from django_durable.runs.ownership import Witnesses
-from django_durable.worker.services import poller
-from django_durable.workflows import follow_ups
+from django_durable.schedules import firing
+from django_durable.tasks.execution import TaskDeclaration
+from django_durable.worker.pool import admission
+from django_durable.worker.services import maintenance, poller
+from django_durable.workflows import faults, follow_ups, outcome
 from django_durable.workflows.calls import events
 from django_durable.workflows.calls.base import build_change, write_unrecorded
+from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.context import current
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
@@ -216,6 +220,81 @@ MUTANTS = {
         ),
         "claimed during a hold",
         ("hold",),
+    ),
+    "queue-rate-ignored": Mutant(
+        in_sql("select_start_counts", "s.started_at >", "false AND s.started_at >"),
+        "started within .* the (queue|partition)",
+        ("rate",),
+    ),
+    "key-rate-ignored": Mutant(
+        in_every_statement("extract(epoch FROM l.window)", "0"), "started within .* the key", ("rate",)
+    ),
+    "outage-costs-attempt": Mutant(
+        in_source(faults.blame, "or is_outage(", "or '.tasks.' not in run.name and is_outage("),
+        "is at attempt . after",
+        ("task",),
+    ),
+    "task-gives-up-early": Mutant(
+        in_source(TaskDeclaration.get_retry_delay, "run.attempt + 1", "run.attempt + 2"),
+        "failed with attempts left",
+        ("task",),
+    ),
+    "task-finished-unwritten": Mutant(
+        in_source(Runner._send_task_finished, "was_owned and ", ""), "task_finished was sent", ("task",)
+    ),
+    "schedule-skips-missed": Mutant(
+        in_source(firing._find_due, "row.catch_up == Schedule.CatchUp.ALL", "False"),
+        "was skipped",
+        ("schedule",),
+    ),
+    "schedule-ignores-pause": Mutant(
+        in_every_statement("s.paused_at IS NULL AND s.problem", "s.problem"), "is paused", ("schedule",)
+    ),
+    "schedule-fires-early": Mutant(
+        in_source(firing.fire, "first > row.now", "False"), "before its time", ("schedule",)
+    ),
+    "never-quarantined": Mutant(
+        both(
+            in_sql("update_runs_of_crashed", "w.claims > %(max_claims)s", "false"),
+            in_source(Runner._begin, "if run.crashes and", "if False and"),
+        ),
+        "still executes after",
+        ("quarantine",),
+    ),
+    "retry-counts-as-crash": Mutant(
+        in_source(outcome._classify, "failures=1, forgiven=1", "failures=1"),
+        "quarantined after only",
+        ("quarantine",),
+    ),
+    "suspects-run-together": Mutant(
+        in_python(admission, "_is_suspect", lambda run: False), "crashes of another run", ("quarantine",)
+    ),
+    "enqueue-does-not-notify": Mutant(
+        in_source(notifications.fetch_and_notify, "settings().notify", "False"),
+        "not noticed a run for 4 s",
+        ("notify",),
+    ),
+    "listeners-do-not-poll": Mutant(
+        in_python(maintenance, "LISTENING_INTERVAL", 600.0),
+        "not noticed a run for 16 s|nothing has moved",
+        ("notify",),
+    ),
+    "mismatch-starts-undo": Mutant(
+        in_python(faults, "_has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
+    ),
+    "broken-replay-starts-undo": Mutant(
+        in_python(outcome, "_find_mismatch", lambda *_: None), "undone because of a deploy", ("deploy",)
+    ),
+    "no-retry-after-rollback": Mutant(
+        in_python(outcome, "SHORTEST_DEFERRAL", outcome.LONGEST_DEFERRAL),
+        "nothing has moved.*DELAYED",
+        ("deploy",),
+    ),
+    "blocked-run-keeps-slot": Mutant(
+        in_python(locks, "MOST_BLOCKED", 0), "keeps an unrelated run", ("transaction",)
+    ),
+    "timers-wait-for-locks": Mutant(
+        in_sql("update_delayed_now_due", " SKIP LOCKED", ""), "keeps an unrelated run", ("transaction",)
     ),
 }
 

@@ -12,6 +12,7 @@ import re
 import select
 from collections.abc import Callable
 from functools import lru_cache
+from itertools import product
 from typing import Any
 from weakref import proxy
 
@@ -63,6 +64,8 @@ class Connection(psycopg.Connection):
         self.has_written = False
         self.cancelled_for: tuple[type[psycopg.Error], float] = errors.QueryCanceled, 0.0
         self.notices: list[str] = []
+        self.outbox: list[str] = []  # the notifications of its open transaction
+        self.inbox: list[str] | None = None  # those that it has received, if it listens
         self.add_notice_handler(lambda notice: self.notices.append(notice.message_primary))
         if session.plans is None:
             session.plans = prepared.PreparedStatements(self)
@@ -117,6 +120,7 @@ class Network:
         self.statements = 0
         self.down_until = 0.0
         self.answers_to_lose = 0
+        self.loses_notification: Callable[[str], bool] = lambda payload: False
         self.delays = scheduler.rng.choice([0.0, 0.02, 0.08])  # the chance that a statement is held up
         self._clock = 0.0
         self._waiter: Connection | None = None  # the one whose statement waits for a lock
@@ -175,6 +179,11 @@ class Network:
             scheduler.current.transaction_began_at = scheduler.now
         scheduler.log(name)
         connection.has_written = (connection.has_written or may_write) and name != "ROLLBACK"
+        if connection.session.is_idle or name == "ROLLBACK":
+            connection.outbox.clear()
+            connection.notices.clear()
+        if name == "listen":
+            connection.inbox = []
         try:
             result = execute()
         except errors.QueryCanceled:
@@ -186,11 +195,7 @@ class Network:
             self._raise_if_cut(connection, name)
             raise
         has_committed = self._settle(connection)
-        if connection.notices:
-            self.cut(
-                [each for each in self.connections if f"terminate {each.session.pid}" in connection.notices]
-            )
-            connection.notices.clear()
+        self._act_on_notices(connection)
         if has_committed and self.answers_to_lose:
             self.answers_to_lose -= 1
             scheduler.log("FAULT: the answer is lost")
@@ -216,6 +221,19 @@ class Network:
                 self._cancel(connection, errors.LockNotAvailable)
             if connection.is_cut:
                 raise psycopg.OperationalError("the connection is lost")
+
+    def _act_on_notices(self, connection: Connection) -> None:
+        """Do what the functions in schema.sql have left to the simulation."""
+        notices, connection.notices = connection.notices, []
+        if notices:
+            self.cut([each for each in self.connections if f"terminate {each.session.pid}" in notices])
+            connection.outbox += [
+                each.removeprefix("notify ") for each in notices if each.startswith("notify ")
+            ]
+        if connection.outbox and connection.session.is_idle and not connection.is_cut:
+            for listener, payload in product(self.connections, dict.fromkeys(connection.outbox)):
+                if listener.inbox is not None and not self.loses_notification(payload):
+                    listener.inbox.append(payload)
 
     def _gave_up_waiting(self, connection: Connection) -> psycopg.Error:
         error, pause = connection.cancelled_for

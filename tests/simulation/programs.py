@@ -25,6 +25,7 @@ SIMPLE = (*STEPS, "progress", "event", "nap", "sleep", "recv", "recv_briefly")
 NESTED = ("child", "gather", "first", "talk", "branches", "continue")
 SHORT, LONG = 0.02, 0.3  # seconds; a run is suspended for the long time, but not for the short one
 CHILD_QUEUE = "children"
+SIDE_QUEUE = "side"  # never limited or paused
 CUSTOMERS = ("customer:1", "customer:2")  # limit keys
 INNER_PROGRAMS = {
     "child": 1,
@@ -34,6 +35,7 @@ INNER_PROGRAMS = {
     "follow": 1,
     "replace": 1,
     "in_order": 2,
+    "task": 1,
 }
 
 ATOMIC = {"atomic"}  # the kinds that write to the ledger
@@ -54,6 +56,9 @@ class Outside(Protocol):
     has_handlers: bool  # whether the runs that come after the first ones have a failure handler
 
     def step_is_called(self, run: str, token: str, label: str) -> None: ...
+
+    def get_step(self, label: str, usual: Any) -> Any:
+        """Return the step that the code of this worker calls here."""
 
     def attempting(self, run: str, token: str, label: str) -> AbstractContextManager[int]:
         """Surround an attempt of a step. The value is how many attempts this run has made of it."""
@@ -220,10 +225,10 @@ def _prepare_call(kind: str, label: str) -> tuple[Any, tuple[Any, ...]]:
     run = enclosing_workflow().run
     outside.step_is_called(run.id, str(run.token), label)
     function, make_arguments = STEP_FUNCTIONS[kind]
-    return function, make_arguments(label)
+    return outside.get_step(label, function), make_arguments(label)
 
 
-def _run_sync(program, done=()):
+def run_sync(program, done=()):
     results = list(done)
     for kind, label, *programs in program[len(done) :]:
         if kind == "continue":
@@ -261,7 +266,7 @@ def _perform(kind: str, label: str, programs: list[Program]) -> Any:
     return label
 
 
-async def _run_async(program, done=()):
+async def run_async(program, done=()):
     results = list(done)
     for kind, label, *programs in program[len(done) :]:
         if kind == "continue":
@@ -316,7 +321,7 @@ def _declare(is_async: bool, is_ordered: bool, has_handler: bool) -> Any:
     name = f"simulation.{'async' if is_async else 'sync'}{'.ordered' * is_ordered}{'.handled' * has_handler}"
     options: dict[str, Any] = {"ordered": True, "limit_key": CUSTOMERS[0]} if is_ordered else {}
     options |= {"on_failure": handle_failure} if has_handler else {}
-    return workflow(name=name, backoff=lambda *_: SHORT, **options)(_run_async if is_async else _run_sync)
+    return workflow(name=name, backoff=lambda *_: SHORT, **options)(run_async if is_async else run_sync)
 
 
 WORKFLOWS = {traits: _declare(*traits) for traits in product([False, True], repeat=3)}

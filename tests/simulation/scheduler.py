@@ -34,6 +34,7 @@ class Process:
     is_dead: bool = False
     is_stopping: bool = False
     frozen_until: float = 0.0
+    change: str | None = None  # how its code differs from the usual
 
 
 @dataclass(eq=False)

@@ -28,6 +28,10 @@ AS $$ SELECT '0/0'::pg_lsn, pg_sequence_last_value('simulation.starts')::int $$;
 CREATE FUNCTION simulation.pg_terminate_backend(pid int) RETURNS boolean LANGUAGE plpgsql VOLATILE AS $$
 BEGIN RAISE NOTICE 'terminate %', pid; RETURN true; END $$;
 
+-- The simulation delivers a notification itself when the transaction commits, or loses it.
+CREATE FUNCTION simulation.pg_notify(channel text, payload text) RETURNS text LANGUAGE plpgsql VOLATILE AS $$
+BEGIN RAISE NOTICE 'notify %', payload; RETURN ''; END $$;
+
 -- Timeouts must not run on the real clock. The lock timeout is published as the application name, where the simulation
 -- reads it once the session waits.
 CREATE FUNCTION simulation.set_config(name text, value text, is_local boolean) RETURNS text LANGUAGE sql VOLATILE
@@ -41,6 +45,16 @@ RETURN pg_catalog.set_config(
     value,
     is_local
 );
+
+-- The package's own functions and defaults must use these too.
+DO $$
+DECLARE found regprocedure;
+BEGIN
+    FOR found IN SELECT oid FROM pg_proc WHERE starts_with(proname, 'durable_') LOOP
+        EXECUTE format('ALTER FUNCTION %s RESET search_path', found);
+    END LOOP;
+END $$;
+ALTER TABLE durable_schedule ALTER starts_after SET DEFAULT simulation.statement_timestamp();
 
 CREATE TABLE public.ledger (run text, label text, token uuid);  -- what atomic steps write
 CREATE TABLE public.item (id int PRIMARY KEY, is_wanted boolean);  -- the rows that in_batches() goes through

@@ -31,7 +31,7 @@ SESSION_SETTINGS = {
     "track_counts": "off",
 }
 OWN_TABLES = {"ledger": "run, label, token", "item": "id, is_wanted", "visit": "run, label, token, item"}
-UNUSED = ("durable_schedule", "durable_app_version")
+UNUSED = ("durable_app_version",)
 VACUUM_EVERY = 50  # seeds; a vacuum invalidates the plans of all sessions
 
 

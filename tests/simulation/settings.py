@@ -15,6 +15,7 @@ DATABASES = {
 INSTALLED_APPS = ["django.contrib.auth", "django.contrib.contenttypes", "django_durable"]
 LOGGING_CONFIG = None
 SECRET_KEY = "for tests only"
+TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 TIME_ZONE = "UTC"
 USE_I18N = False
 USE_TZ = True

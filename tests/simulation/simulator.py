@@ -12,10 +12,14 @@ import warnings
 from collections.abc import Sequence
 from typing import NamedTuple
 
+from django_durable.registry import workflows
 from django_durable.worker.services import base
+from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.maintenance import Prune
 from django_durable.worker.services.monitors import ReportOldWorkers, ReportUnservedQueues
 from tests.simulation import model
+from tests.simulation.features.deploys import DeployedWorkflows
+from tests.simulation.features.notifications import SimulatedListener
 from tests.simulation.runtime import Runtime
 from tests.simulation.scheduler import Scheduler
 from tests.simulation.server import Server
@@ -43,13 +47,18 @@ class Simulator:
 
     def __init__(self, server: Server) -> None:
         self.server = server
-        self.runtime = Runtime((base.cut, lambda connection: connection.network.cut([connection])))
+        self.runtime = Runtime(
+            (base.cut, lambda connection: connection.network.cut([connection])), (Listener, SimulatedListener)
+        )
+        workflows._declared = DeployedWorkflows(workflows._declared)
         # These take time, and change nothing in so short a life.
         for job in (Prune, ReportOldWorkers, ReportUnservedQueues):
             job.tick = lambda self: math.inf
         model.prepare(server.control)
         self._logger = logging.getLogger("django_durable")
         self._logger.propagate = False
+        for name in ("django.tasks", "django_tasks"):
+            logging.getLogger(name).disabled = True
         # a killed worker leaves tasks and coroutines behind, which complain when they are collected
         logging.getLogger("asyncio").disabled = True
         warnings.filterwarnings("ignore", "coroutine .* was never awaited")

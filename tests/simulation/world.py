@@ -23,8 +23,15 @@ from django_durable.worker.signals import StopRequests
 from django_durable.worker.worker import Worker
 from tests.simulation import programs
 from tests.simulation.features.batches import Batches
+from tests.simulation.features.deploys import Deploys
 from tests.simulation.features.follow_ups import FollowUps
 from tests.simulation.features.limits import Limits
+from tests.simulation.features.notifications import Notifications
+from tests.simulation.features.quarantine import Quarantine
+from tests.simulation.features.rates import Rates
+from tests.simulation.features.schedules import Schedules
+from tests.simulation.features.tasks import Tasks
+from tests.simulation.features.transactions import Transactions
 from tests.simulation.features.turns import Turns
 from tests.simulation.model import Attempt, Model
 from tests.simulation.network import Network
@@ -37,9 +44,22 @@ STUCK_AFTER = 60.0
 QUEUE, KEY = "default", "key"
 COMMANDS = ("cancel", "retry", "resume", "rewind", "fork", "debounce", "pause", "limit", "prune", "delete")
 FAULTS = ("kill", "freeze", "stop", "cut", "lose_answer", "fail_over")
-FAMILIES = (FollowUps, Batches, Turns, Limits)
+# If two families choose the same option or setting, the later one wins.
+FAMILIES = (
+    Rates,
+    FollowUps,
+    Batches,
+    Turns,
+    Limits,
+    Tasks,
+    Schedules,
+    Quarantine,
+    Notifications,
+    Deploys,
+    Transactions,
+)
 FEATURES = [feature for family in FAMILIES for feature in family.features]
-FEATURE_COUNTS = [0] * 10 + [1] * 7 + [2, 2, 3]
+FEATURE_COUNTS = [0] * 8 + [1] * 8 + [2, 2, 2, 3]
 
 
 class World(logging.Handler):
@@ -56,14 +76,18 @@ class World(logging.Handler):
         self.features = {*features, *self.rng.sample(FEATURES, self.rng.choice(FEATURE_COUNTS))}
         # The families may change these, and add events.
         self.settings: dict[str, object] = {}
+        self.worker_options = {"listens": False, "schedules": False}
+        self.change: str | None = None  # how the code of new workers differs from the usual
+        self.has_faults = bool({*FAULTS} & {*self.events})
         self.last_kind: str | None = None  # the operation with which the first run ends
         self.needs_recovery = self.has_limits = self.has_customers = self.has_handlers = False
+        self.needs_side_queue = False
         self.families = self.model.families = [
             family(self, drawn) for family in FAMILIES if (drawn := self.features & set(family.features))
         ]
         self._kinds = [kind for family in self.families for kind in family.kinds]
         self.generator = programs.Generator(self.rng, self._kinds, fails="retry" in self.events)
-        self.is_calm = not self.network.delays and not self.needs_recovery and not {*FAULTS} & {*self.events}
+        self.is_calm = not self.network.delays and not self.needs_recovery and not self.has_faults
         self.changes = 0  # commits that changed a run; commands and faults are timed by them
         self.logged: list[tuple[float, str, str]] = []
         self._changed_at = 0.0
@@ -85,7 +109,8 @@ class World(logging.Handler):
         self._later("setup", self._set_up)
         while scheduler.failure is None and not self._is_over():
             if scheduler.now >= self._changed_at + STUCK_AFTER:
-                runs = self.model.state.runs.values()
+                state = self.model.state
+                runs = (state.runs | state.holders).values()
                 stuck = [
                     f"{run.id} is {run.status}" for run in runs if run.status in ACTIVE or run.holds_slot
                 ]
@@ -103,6 +128,13 @@ class World(logging.Handler):
     def step_is_called(self, run: str, token: str, label: str) -> None:
         self._called_at[run, token, label] = self.scheduler.now
         self.model.first_calls.setdefault((run, label), self.scheduler.now)
+
+    def get_step(self, label: str, usual: Any) -> Any:
+        return (
+            self.get_family(Deploys).get_step(label, usual)
+            if self.scheduler.current.process.change
+            else usual
+        )
 
     @contextmanager
     def attempting(self, run: str, token: str, label: str) -> Iterator[int]:
@@ -168,7 +200,7 @@ class World(logging.Handler):
         }
         conf.settings.cache_clear()
 
-    def _enqueue_run(self, name: str, kinds: list[str], last_kind: str | None = None) -> None:
+    def enqueue_run(self, name: str, kinds: list[str], last_kind: str | None = None) -> None:
         """Enqueue a random program that includes these kinds of operation."""
         rng, generator = self.rng, self.generator
         length = rng.choice([1, 1, 2] if self.features else [1, 2, 3])  # Features add enough work.
@@ -190,7 +222,7 @@ class World(logging.Handler):
         traits = {trait: options.pop(trait, False) for trait in ("is_ordered", "has_handler")}
         enqueuer = programs.workflow_for(program, is_async=rng.random() < 0.15, **traits).using(**options)
         self.span += 3 + 2 * len(list(programs.operations(program, of_children=True)))
-        self._enqueue(enqueuer, program)
+        self.enqueue(enqueuer, program)
 
     def _set_up(self) -> None:
         rng = self.rng
@@ -202,7 +234,8 @@ class World(logging.Handler):
             "fair": rng.random() < 0.2,
             "waiting_holds_slot": rng.random() < 0.5,
         }
-        Queue.objects.bulk_create([Queue(QUEUE, **limits if is_limited else {}), Queue(programs.CHILD_QUEUE)])
+        others = [programs.CHILD_QUEUE, *[programs.SIDE_QUEUE] * self.needs_side_queue]
+        Queue.objects.bulk_create([Queue(QUEUE, **limits if is_limited else {}), *map(Queue, others)])
         if rng.random() < 0.2:
             Limit.objects.bulk_create([Limit(KEY, max_running=1)])
         for family in self.families:
@@ -210,13 +243,13 @@ class World(logging.Handler):
         limits_queue = is_limited or "limit" in self.events
         may_outwait = self.has_customers and not limits_queue and rng.random() < 0.2
         if self._kinds or not self.span or len(self.features) > 1:  # Otherwise a family has its own runs.
-            self._enqueue_run("runA", self._kinds + ["outwait"] * may_outwait, self.last_kind)
+            self.enqueue_run("runA", self._kinds + ["outwait"] * may_outwait, self.last_kind)
         if self.features:
             counts = [1, 1, 2] if self.has_limits else [1] if limits_queue else [0, 0, 0, 1]
         else:
             counts = [1, 2] if limits_queue else [0, 0, 0, 1, 1, 2]
         for name in "BC"[: rng.choice(counts)]:
-            self._enqueue_run(f"run{name}", [])
+            self.enqueue_run(f"run{name}", [])
         for _ in range(rng.choice([1, 1, 2])):
             self._start_worker()
         acts = [(kind, getattr(self, f"_{kind}")) for kind in self.events]
@@ -231,11 +264,11 @@ class World(logging.Handler):
             self.scheduler.wait(lambda: self.changes >= after or self.model.state.is_at_rest)
             for _ in range(self.rng.randrange(4)):
                 self.scheduler.sleep(0)
-            self._attempt(act)
+            self.attempt(act)
 
         self._pending.append(self.scheduler.spawn(name, wait_and_act))
 
-    def _attempt(self, act: Callable[[], object]) -> bool:
+    def attempt(self, act: Callable[[], object]) -> bool:
         """Call `act` as an operator would. Returns False if it was rejected or the database failed."""
         try:
             act()
@@ -246,8 +279,8 @@ class World(logging.Handler):
             connection.close()
         return True
 
-    def _insist(self, act: Callable[[], object]) -> None:
-        while not self._attempt(act):
+    def insist(self, act: Callable[[], object]) -> None:
+        while not self.attempt(act):
             self.scheduler.sleep(programs.LONG)
 
     def _is_over(self) -> bool:
@@ -272,7 +305,7 @@ class World(logging.Handler):
 
     # Commands
 
-    def _enqueue(self, enqueuer, program: programs.Program) -> None:
+    def enqueue(self, enqueuer, program: programs.Program) -> None:
         self.scheduler.log(f"enqueues {program}")
         enqueuer.enqueue(program)
         self._promised.append(program)
@@ -295,7 +328,7 @@ class World(logging.Handler):
 
         while self.scheduler.wait(is_needed):
             self.scheduler.sleep(delay or self.rng.choice([0, 0, 0.01, 2 * programs.LONG]))
-            if is_needed() and not self._attempt(send_it):
+            if is_needed() and not self.attempt(send_it):
                 self.scheduler.sleep(programs.LONG)
 
     def command(
@@ -349,21 +382,21 @@ class World(logging.Handler):
         self.scheduler.log("COMMAND: debounce")
         debounced.enqueue(self.generator.simple_program())
         self.scheduler.sleep(self.rng.choice([0, programs.LONG, 2 * programs.LONG]))
-        self._enqueue(debounced, self.generator.simple_program())
+        self.enqueue(debounced, self.generator.simple_program())
 
     def _pause(self) -> None:
         queue = self.rng.choice([QUEUE, programs.CHILD_QUEUE])
         self.scheduler.log(f"COMMAND: pause {queue}")
-        self._attempt(lambda: control.pause(queue))
+        self.attempt(lambda: control.pause(queue))
         self.scheduler.sleep(self.rng.choice([0.01, 1.0]))
-        self._insist(lambda: control.unpause(queue))
+        self.insist(lambda: control.unpause(queue))
         failovers = self.server.failovers
         self.scheduler.spawn("unpause", lambda: self._unpause_again(queue, failovers))
 
     def _unpause_again(self, queue: str, failovers: int) -> None:
         while self.scheduler.wait(lambda: self.server.failovers > failovers):  # noqa: B023
             failovers = self.server.failovers
-            self._insist(lambda: control.unpause(queue))
+            self.insist(lambda: control.unpause(queue))
 
     def _limit(self) -> None:
         most, of_key = self.rng.choice([None, 1, 2]), self.rng.random() < 0.5
@@ -379,15 +412,14 @@ class World(logging.Handler):
     # Workers and faults
 
     def _start_worker(self) -> None:
-        process = Process(f"worker{next(self._numbers)}", is_worker=True)
+        process = Process(f"worker{next(self._numbers)}", is_worker=True, change=self.change)
         options = WorkerOptions(
             using="default",
             slots=self.rng.choice([1, 2, 3]),
             poll_interval=0.5,
             shutdown_timeout=self.rng.choice([0, programs.LONG]),
-            listens=False,
-            schedules=False,
             worker_id=process.name,
+            **self.worker_options,
         )
         requests = self._workers[process] = StopRequests()
 
@@ -417,8 +449,17 @@ class World(logging.Handler):
         if not self._workers:
             self._start_worker()
 
-    def _stop(self) -> None:
-        process = self._victim("stop")
+    def deploy(self, change: str | None) -> None:
+        """Start a worker with other code, and then stop the old ones."""
+        self.scheduler.log(f"DEPLOY: {change or 'the usual code'}")
+        self.change = change
+        self._start_worker()
+        self.scheduler.sleep(self.rng.choice([0, 0, programs.LONG]))
+        for process in [each for each in self._workers if each.change != change]:
+            self._stop(process)
+
+    def _stop(self, process: Process | None = None) -> None:
+        process = process or self._victim("stop")
         process.is_stopping = True
         self._workers.pop(process).stop()
         if not self._workers:

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterable
 from typing import TYPE_CHECKING, Any
 
-from tests.simulation.model import Attempt, State
+from tests.simulation.model import Attempt, Run, State
 
 if TYPE_CHECKING:
     from tests.simulation.world import World
@@ -29,6 +29,10 @@ class Family:
     def choose_options(self) -> dict[str, Any]:
         """Return options for one of the first runs."""
         return {}
+
+    def get_expected_errors(self, run: Run) -> Iterable[str]:
+        """Return the names of further errors with which this run may fail."""
+        return ()
 
     def check_commit(self, before: State, after: State) -> Iterable[str]:
         return ()
