@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import dataclasses
 import functools
 import inspect
 from collections.abc import Callable, Coroutine, Iterable, Mapping
@@ -28,7 +29,7 @@ from django_durable.core.options import OnDuplicate, Options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import check_option_names, quoted
+from django_durable.exceptions.messages import check_option_names, quoted, suggestion
 from django_durable.registry import (
     StepDeclaration,
     WorkflowDeclaration,
@@ -80,7 +81,6 @@ WORKFLOW_METHODS = (
     "aenqueue_many",
     "start",
     "astart",
-    "using",
     "debounce",
 )
 
@@ -117,6 +117,17 @@ class UsingOptions(TypedDict, total=False):
     on_duplicate: OnDuplicate
     ordered: bool
     keep: timedelta | float | None
+
+
+class StepOptions(TypedDict, total=False):
+    """The keyword arguments of a step's `using()`."""
+
+    isolated: bool
+    timeout: timedelta | float | None
+    soft_timeout: timedelta | float | None
+    soft_timeout_error: type[BaseException]
+    max_memory: int | None
+    limit_key: str | None
 
 
 @functools.cache
@@ -350,6 +361,16 @@ class Step(Generic[P, R]):
     @property
     def name(self) -> str:
         return self.declaration.name
+
+    def using(self, **options: Unpack[StepOptions]) -> Step[P, R]:
+        """Return a copy of the step with other limits, for example with a timeout that fits one call.
+
+        `soft_timeout_error` is the class that is raised inside the step in place of SoftTimeout.
+        """
+        changes: dict[str, Any] = dict(options)
+        for name in changes.keys() - (known := StepOptions.__annotations__.keys()):
+            raise InvalidOption(f"unknown option {name!r} for a step{suggestion(name, list(known))}")
+        return Step(dataclasses.replace(self.declaration, **changes))
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
         context = current()

@@ -21,6 +21,8 @@ from django.conf import settings
 from django.core.exceptions import ImproperlyConfigured
 from django.utils.module_loading import module_has_submodule
 
+from django_durable.signals import code_loaded
+
 PACKAGE = "django_durable"
 NOT_IMPORTED = "Could not import %s. Any workflows or tasks that it declares are unknown to this process."
 
@@ -67,6 +69,7 @@ def import_all() -> None:
     """Import all modules, for a worker or `migrate`. Raise an error if one that uses this package fails."""
     import_required()
     import_postponed()
+    code_loaded.send(None)
 
 
 def _find_modules() -> Iterator[str]:

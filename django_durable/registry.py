@@ -24,7 +24,13 @@ from django_durable.core.validators import (
     is_template,
     list_placeholders,
 )
-from django_durable.exceptions import DuplicateDeclaration, InvalidIdentifier, InvalidOption, UnknownWorkflow
+from django_durable.exceptions import (
+    DuplicateDeclaration,
+    InvalidIdentifier,
+    InvalidOption,
+    SoftTimeout,
+    UnknownWorkflow,
+)
 from django_durable.exceptions.messages import closest, quoted
 
 Call = tuple[tuple[Any, ...], dict[str, Any]]  # the args and kwargs of a call
@@ -171,6 +177,7 @@ class StepDeclaration:
     retries: RetryPolicy
     timeout: float | None = None
     soft_timeout: float | None = None
+    soft_timeout_error: type[BaseException] = SoftTimeout
     isolated: bool = False
     max_memory: int | None = None
     undo: StepDeclaration | None = None
@@ -206,6 +213,9 @@ class StepDeclaration:
         """Check that an isolated step can be imported and run by a process with its own connection."""
         if self.isolated and (self.atomic or self.is_async):
             raise InvalidOption(f"{self.title} is isolated, so it cannot be async or atomic")
+        error = self.soft_timeout_error
+        if not (isinstance(error, type) and issubclass(error, BaseException)):
+            raise InvalidOption(f"soft_timeout_error must be an exception class, got {quoted(error)}")
         if self.isolated and "<locals>" in self.function.__qualname__:
             raise InvalidOption(f"{self.title} is isolated, so it must be defined at module level")
 

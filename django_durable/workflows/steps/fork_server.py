@@ -198,7 +198,7 @@ def _prepare_for_forks() -> None:
 
 def _warm_up(modules: list[str]) -> None:
     """Load once what every process would otherwise load before it can call the code."""
-    discovery.import_postponed()
+    discovery.import_all()
     for name in modules:
         import_module(name)
     with translation.override(settings.LANGUAGE_CODE):  # This reads the catalogs of all apps.

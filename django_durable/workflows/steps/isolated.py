@@ -74,7 +74,8 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
             return await sync_to_async(step.function)(*args, **kwargs)
     module = step.function.__module__
     bind = partial(bind_step, module, step.function.__qualname__)
-    target = Target("step", step.name, module, bind, Limits(step.timeout, step.soft_timeout, step.max_memory))
+    limits = Limits(step.timeout, step.soft_timeout, step.max_memory)
+    target = Target("step", step.name, module, bind, limits, step.soft_timeout_error)
     return await call_in_process(target, args, kwargs)
 
 

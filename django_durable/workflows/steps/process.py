@@ -126,6 +126,7 @@ class Target(NamedTuple):
     module: str
     bind: Callable[[tuple[Any, ...], dict[str, Any]], Callable[[], Any]]
     limits: Limits
+    soft_timeout_error: type[BaseException] = SoftTimeout  # for synchronous code
 
     @property
     def title(self) -> str:
@@ -277,7 +278,7 @@ def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started
     message = f"{target.title} reached its soft timeout of {seconds:g} s"
     if iscoroutinefunction(function):
         return async_to_sync(_cancel_at)(started + seconds, function, message)
-    with _interrupt_at(started + seconds, message):
+    with _interrupt_at(started + seconds, target.soft_timeout_error(message)):
         return function()
 
 
@@ -303,8 +304,8 @@ async def _cancel_at(due: float, function: Callable[[], Awaitable[Any]], message
 
 
 @contextmanager
-def _interrupt_at(due: float, message: str) -> Iterator[None]:
-    """Raise SoftTimeout in the block at the monotonic time `due`, leaving the database usable."""
+def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
+    """Raise the error in the block at the monotonic time `due`, leaving the database usable."""
 
     def interrupt(signum: int, frame: FrameType | None) -> None:
         # An exception in the middle of Django's bookkeeping could leave autocommit turned off.
@@ -313,7 +314,7 @@ def _interrupt_at(due: float, message: str) -> Iterator[None]:
             signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
             return
         sessions.cancel_queries()
-        raise SoftTimeout(message)
+        raise error
 
     signal.signal(signal.SIGALRM, interrupt)
     signal.setitimer(signal.ITIMER_REAL, max(due - time.monotonic(), SHORTEST_ALARM))

@@ -1,0 +1,1 @@
+"""Optional apps. The rest of the package never imports them."""

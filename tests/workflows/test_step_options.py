@@ -1,0 +1,63 @@
+"""A step's `using()`, which changes its limits for one call."""
+
+from __future__ import annotations
+
+import time
+
+import pytest
+
+from django_durable import step, step_context, workflow
+from django_durable.exceptions import InvalidOption
+from django_durable.models import Limit
+
+
+@step(timeout=100)
+def seconds_left():
+    return step_context().remaining()
+
+
+@step
+def nap():
+    try:
+        time.sleep(30)
+    except ZeroDivisionError:
+        return "interrupted"
+
+
+@pytest.mark.django_db
+def test_the_options_apply_only_to_the_copy(drain):
+    @workflow
+    def both():
+        return [seconds_left.using(timeout=10)(), seconds_left()]
+
+    run = both.enqueue()
+    drain()
+    assert run.result() == [pytest.approx(10, abs=5), pytest.approx(100, abs=5)]
+    assert [each.name for each in run.steps()] == ["seconds_left"] * 2
+
+
+@pytest.mark.django_db
+def test_one_call_can_have_a_limit_key(drain):
+    @workflow
+    def twice():
+        seconds_left.using(limit_key="api")()
+        seconds_left()
+        seconds_left.using(limit_key="api")()
+
+    Limit.objects.set("api", max_starts=1, per=3600)
+    run = twice.enqueue()
+    drain()
+    assert (run.status, len(run.steps())) == ("WAITING", 2)
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_soft_timeout_can_raise_another_class():
+    assert nap.using(isolated=True, soft_timeout=0.2, soft_timeout_error=ZeroDivisionError)() == "interrupted"
+
+
+@pytest.mark.parametrize(
+    "options", [{"timeuot": 1}, {"timeout": 0}, {"soft_timeout": 1}, {"soft_timeout_error": "late"}], ids=str
+)
+def test_bad_options_are_refused_at_once(options):
+    with pytest.raises(InvalidOption, match="timeout"):
+        nap.using(**options)
