@@ -63,7 +63,7 @@ def is_deploy_error(error: BaseException, run: Run) -> bool:
 
 def is_row_missing(error: BaseException) -> bool:
     """Return whether the error comes from a deleted row, which can fail a replay without any deploy."""
-    return any(isinstance(each, ReferenceLost | ObjectDoesNotExist) for each in _walk_causes(error))
+    return any(isinstance(each, ReferenceLost | ObjectDoesNotExist) for each in walk_causes(error))
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
@@ -92,14 +92,14 @@ def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) ->
 
     A program that handles TERM may exit with any code. One that dies of it may be quicker than the worker.
     """
-    for each in _walk_causes(error):
+    for each in walk_causes(error):
         if isinstance(each, BrokenProcessPool | CalledProcessError):
             has_died = isinstance(each, BrokenProcessPool) or each.returncode in TERMINATED
             return stopping.wait(SIGNAL_DELAY if has_died else 0)
     return False
 
 
-def _walk_causes(error: BaseException) -> Iterator[BaseException]:
+def walk_causes(error: BaseException) -> Iterator[BaseException]:
     """Yield the error and all those that it wraps."""
     pending, seen = [error], set()
     while pending:

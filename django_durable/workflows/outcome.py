@@ -58,7 +58,7 @@ from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidenc
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
-from django_durable.workflows.faults import Fault, blame, is_row_missing, must_wait_for_deploy
+from django_durable.workflows.faults import Fault, blame, is_row_missing, must_wait_for_deploy, walk_causes
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.guards import warn_once
 from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
@@ -149,14 +149,15 @@ def _find_mismatch(body: Body, error: BaseException) -> Exception | None:
     context = body.context
     if not isinstance(error, Exception) or is_row_missing(error):
         return None
-    origin = context.get_failure_origin(error) if is_class_missing(error) else None
-    if origin is not None and context.history.keys() >= set(origin.steps):  # No `except` could name it.
+    origin = context.get_failure_origin(error)
+    if origin is not None and is_class_missing(error) and context.history.keys() >= set(origin.steps):
+        # No `except` clause could have named its class.
         return PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
-    # A task needn't be deterministic, and one branch may fail before the others have caught up.
-    if body.declaration.may_do_without_steps or context.numbering.is_concurrent:
+    if body.declaration.may_do_without_steps:  # A task needn't be deterministic.
         return None
-    skipped = [row for row in context.fit.find_skipped() if row.key is None]  # Keyed calls have no order.
-    return ReplayFailed(context.run.id, skipped[0].step, skipped[0].name, error) if skipped else None
+    is_from_group = any(isinstance(each, BaseExceptionGroup) for each in walk_causes(error))
+    row = context.fit.find_later_call(is_from_group=is_from_group)
+    return None if row is None else ReplayFailed(context.run.id, row.step, row.name, error)
 
 
 def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:

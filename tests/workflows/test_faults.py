@@ -276,6 +276,54 @@ class TestDeploy:
         shop.release.is_bad = True
         self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
 
+    @pytest.mark.parametrize("where", ["before the tasks", "in a task", "after the tasks"])
+    def test_an_exception_in_a_body_with_tasks(self, shop, where):
+        def check(place):
+            if shop.release.is_bad and place == where:
+                raise KeyError("typo")
+
+        async def pay():
+            check("in a task")
+            await shop.charge.acall()
+
+        @workflow
+        async def sell():
+            check("before the tasks")
+            await asyncio.gather(pay(), shop.do.acall("reserve"))
+            check("after the tasks")
+            await shop.do.acall("pack")
+            await arecv()
+
+        run = sell.enqueue()
+        drain()
+        send(run.id, None)
+        shop.release.is_bad = True
+        self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
+
+    @pytest.mark.parametrize("slow", ["body", "task"])
+    def test_a_retry_that_fails_before_a_slow_branch_has_caught_up_is_undone(self, shop, slow):
+        async def fail():
+            while "reserve" not in shop.log:  # Only the first attempt has to wait.
+                await asyncio.sleep(0.01)
+            raise Declined
+
+        async def reserve():
+            with suppress(asyncio.CancelledError):
+                await asyncio.sleep(0.05)
+                await shop.do.acall("look")
+                await shop.do.acall("reserve")
+
+        @workflow(max_attempts=2)
+        async def sell():
+            await shop.charge.acall()
+            async with asyncio.TaskGroup() as group:
+                group.create_task(fail())
+                await (reserve() if slow == "body" else group.create_task(reserve()))
+
+        run = sell.enqueue()
+        settle()
+        assert (run.status, shop.log[-1]) == (Status.ERROR, "refund")
+
     def test_a_run_without_undos_fails_on_a_mismatch(self, shop):
         run = shop.ship.enqueue()
         drain()

@@ -104,7 +104,7 @@ class Branches:
     def _on_task_done(self, task: asyncio.Task[Any]) -> None:
         scope = self.tasks.pop(task)
         scope.runs_in = None
-        if task.cancelled() and not scope.is_borrowed:
+        if (task.cancelled() or task.cancelling()) and not scope.is_borrowed:
             self.has_cancelled_task = True
             for branch in scope.branches:
                 branch.was_cancelled = True

@@ -101,6 +101,22 @@ class Fit:
         """Return the recorded calls that the body should make, but hasn't made so far."""
         return list(filter(self._is_skipped, self._context.history.values()))
 
+    def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
+        """Return a recorded call which shows that a branch of a failed body once got further.
+
+        Only branches that ended by themselves count, because the others may just be slower this time. A
+        TaskGroup interrupts the branch that has started it.
+        """
+        scopes = self._context.branches.get_unfinished().values()
+        unfinished = {branch for scope in scopes for branch in scope.branches}
+        for row in self.find_skipped():
+            owner = self._find_owner(row)
+            if owner is None or is_keyed(owner.name) or owner in unfinished:
+                continue
+            if not (is_from_group and owner.tasks):
+                return row
+        return None
+
     def _is_skipped(self, row: StoredCheckpoint) -> bool:
         context = self._context
         if row.step < 0 or context.numbering.has_taken(row.step):
