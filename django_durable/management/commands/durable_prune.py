@@ -26,7 +26,7 @@ class Command(DurableCommand):
         parser.add_argument(
             "--older-than",
             metavar="DURATION",
-            help="delete runs that finished longer ago than this, such as 30d; overrides RETENTION, not keep=",
+            help="delete runs that ended longer ago than this, such as 30d; overrides RETENTION, not keep=",
         )
         parser.add_argument(
             "--status",
