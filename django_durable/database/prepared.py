@@ -1,9 +1,9 @@
 """Prepares the statements that a connection sends repeatedly, so that PostgreSQL keeps their plans.
 
-For a few rows, planning takes as long as executing. A statement that is repeated within a few seconds is
-therefore prepared with a generic plan. This works because each statement in sql/ has one suitable index,
-whatever its parameters. Plans expire after a few seconds, because tables grow. They never use a sequential
-scan, because the table may have been nearly empty when they were made.
+For a few rows, planning takes as long as executing. A statement that is repeated soon is therefore prepared
+with a generic plan. This works because each statement in sql/ has one suitable index, whatever its
+parameters. Plans expire, because tables grow. They never use a sequential scan, because the table may have
+been nearly empty when they were made.
 
 Nothing is prepared if the next transaction may get a session without the plan. That can happen behind a
 pooler, or in a psycopg pool that resets its sessions. A pooler is detected because it reports a different
@@ -33,7 +33,9 @@ MISSING = "26000"  # The prepared statement does not exist.
 UNUSABLE = frozenset({MISSING, "0A000", "42P05"})  # missing, changed result type, or duplicate name
 IDLE, IN_ERROR = 0, 3  # transaction states of libpq
 LIFETIME = 5.0  # seconds
+LONG_LIFETIME = 60.0
 SETTINGS = (
+    "begin",
     "set_read_committed",
     "set_plans_and_timeouts",
     "set_plans_as_before",
@@ -41,9 +43,43 @@ SETTINGS = (
     "set_sorts_forbidden",
     "set_sorts_allowed",
 )
-# The plans of these statements suit a table of any size, and a caller or a run waits for each execution.
-NEVER_EXPIRE = frozenset({"insert_run", "update_claimed_from_front", *SETTINGS})
-NEVER_PREPARED = frozenset({"listen", "set_read_committed"})
+# Most runs need these statements, and their plans stay good when an empty table grows.
+LONG_LIVED = frozenset(
+    {
+        *SETTINGS,
+        "insert_children",
+        "insert_run",
+        "insert_starts_of_claim",
+        "insert_steps",
+        "insert_steps_alone",
+        "lock_limits",
+        "lock_own_run",
+        "lock_queue",
+        "lock_waits",
+        "lock_writers",
+        "notify_of_capacity",
+        "select_capacity_of_limits",
+        "select_last_claim_number",
+        "select_next_due_times",
+        "select_open_claims",
+        "select_queue_limits",
+        "select_queue_work",
+        "select_results",
+        "select_running_count",
+        "select_start_counts",
+        "select_steps_of_runs",
+        "select_taken_ids",
+        "select_vacuum_lag",
+        "select_waiting_runs",
+        "update_claimed_from_front",
+        "update_claimed_planned",
+        "update_claimed_woken",
+        "update_outcomes",
+        "update_suspended",
+        "update_woken_by_batch",
+    }
+)
+NEVER_PREPARED = frozenset({"begin", "commit", "listen", "set_read_committed"})
 _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 
@@ -74,7 +110,7 @@ class PreparedStatements:
         self._raw: Connection[Any] = proxy(raw)
         self._since: dict[str, float] = {}  # when each statement was first sent, or its plan last expired
         self._prepared: dict[str, Prepared] = {}
-        self._unusable: list[Prepared] = []  # plans that have yet to be deallocated
+        self._unusable: list[Prepared] = []  # plans to deallocate along with the next PREPARE
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
         self.keeps_settings = self.has_settings = False  # see `statements.setting_once`
@@ -87,11 +123,11 @@ class PreparedStatements:
         now, repeated = time.monotonic(), {}
         for name, text in texts.items():
             since, plan = self._since.get(name), self._prepared.get(name)
-            has_expired = since is None or (now - since >= LIFETIME and name not in NEVER_EXPIRE)
-            if has_expired or (plan is not None and plan.text != text):
+            lifetime = LONG_LIFETIME if name in LONG_LIVED else LIFETIME
+            if since is None or now - since >= lifetime or (plan is not None and plan.text != text):
                 self._since[name] = now
                 if plan is not None:
-                    self._raw.execute(self._prepared.pop(name).drop)
+                    self._unusable.append(self._prepared.pop(name))
             elif plan is not None:
                 texts[name] = plan.use
             elif name not in NEVER_PREPARED:

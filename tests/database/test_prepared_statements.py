@@ -17,7 +17,14 @@ from django.test.utils import CaptureQueriesContext
 from django_durable import sql
 from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
-from django_durable.database.prepared import LIFETIME, SETTINGS, Prepared, get_plans
+from django_durable.database.prepared import (
+    LIFETIME,
+    LONG_LIFETIME,
+    LONG_LIVED,
+    SETTINGS,
+    Prepared,
+    get_plans,
+)
 from django_durable.models import Limit, Queue
 from tests.benchmarks.data_sets import LOAD_READY
 from tests.mutants import in_sql
@@ -71,9 +78,9 @@ class TestPlansAreKept:
 
     def test_a_plan_is_dropped_after_its_lifetime_and_made_again(self, clock):
         limits_of("mail"), limits_of("mail")
-        clock[0] += LIFETIME
+        clock[0] += LONG_LIFETIME
         limits_of("mail")
-        assert kept() == {}
+        assert kept() == {"select_queue_limits_0": (1, 0)}  # no longer used
         limits_of("mail")
         assert kept() == {"select_queue_limits_0": (1, 0)}
 
@@ -98,11 +105,12 @@ class TestPlansAreKept:
             limits_of("mail"), limits_of("mail")
         assert kept() == {"select_queue_limits_0": (1, 0)}
 
-    def test_the_plan_of_an_enqueue_does_not_expire(self, clock):
+    def test_only_the_statements_of_most_runs_keep_their_plans_for_long(self, clock):
         for _ in range(4):
             echo.enqueue(1)
+            statements.fetch("select_snapshot", {}, "default")
             clock[0] += LIFETIME
-        assert sum(kept()["insert_run_0"]) == 3
+        assert {name: sum(uses) for name, uses in kept().items()} == {"insert_run_0": 3}
 
     def test_an_enqueue_is_a_single_statement_that_changes_no_setting(self, clock):
         with transaction.atomic(), CaptureQueriesContext(connection) as sent:
@@ -167,21 +175,21 @@ class TestPlansAreKept:
 @pytest.mark.django_db(transaction=True)
 class TestLostPlans:
     @pytest.mark.parametrize("lose", ["DEALLOCATE ALL", "DISCARD ALL"])
-    @pytest.mark.parametrize("age", [0, LIFETIME])
+    @pytest.mark.parametrize("age", [0, LONG_LIFETIME])
     def test_a_statement_outside_a_transaction_is_sent_again_if_its_plan_is_lost(self, clock, lose, age):
         limits_of("mail"), limits_of("mail")
         run(lose)
         clock[0] += age
         assert [limits_of("mail") for _ in range(4)] == [[], [], [], []]
-        assert kept() == {"select_queue_limits_1": (2, 0)}
+        assert kept() == {"select_queue_limits_1": (1 if age else 2, 0)}
 
-    @pytest.mark.parametrize("age", [0, LIFETIME])
+    @pytest.mark.parametrize("age", [0, LONG_LIFETIME])
     def test_a_lost_plan_fails_one_transaction_and_is_then_prepared_again(self, clock, age):
         limits_of("mail"), limits_of("mail")
         run("DEALLOCATE ALL")
         clock[0] += age
         with pytest.raises(DatabaseError, match="durable_"), transaction.atomic():
-            limits_of("mail")
+            limits_of("mail"), limits_of("mail")
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
         assert kept() == {"select_queue_limits_1": (2, 0)}
 
@@ -205,7 +213,7 @@ class TestLostPlans:
 
     def test_a_failed_transaction_neither_makes_nor_drops_plans(self, clock):
         limits_of("mail"), limits_of("mail"), statements.fetch("select_snapshot", {}, "default")
-        clock[0] += LIFETIME
+        clock[0] += LONG_LIFETIME
         with transaction.atomic():
             with pytest.raises(DatabaseError, match="no_such_table"):
                 run("SELECT FROM no_such_table")
@@ -268,7 +276,9 @@ def tables_read(name: str) -> list[str]:
         cursor.execute(kept.drop)
     tables = "|".join(BIG)
     whole_key = rf"(?:using|Index Scan on) (?:{tables})_pkey\b.*$(?!\n +Index Cond)"
-    is_of_every_run = name.startswith("update_claimed") or name.endswith("without_waiting")
+    is_of_every_run = (
+        name.startswith("update_claimed") or name in LONG_LIVED or name.endswith("without_waiting")
+    )
     scans = re.findall(whole_key, plan, re.MULTILINE) if is_of_every_run else []
     return scans + re.findall(rf"Seq Scan on (?:{tables})", plan)
 
