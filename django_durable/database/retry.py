@@ -255,6 +255,11 @@ def remember_outage(error: BaseException, using: str) -> None:
         _verdicts[error] = is_outage(error, using)
 
 
+def mark_as_outage(error: Error) -> None:
+    """Make `is_outage` true for this error, whichever database it came from."""
+    _verdicts[error] = True
+
+
 class _ConnectionCount:
     """Counts the connections that this thread has opened to one database, and how many were expected."""
 

@@ -17,6 +17,7 @@ from psycopg import IsolationLevel
 
 from django_durable import Snooze, Status, control, sleep, step, workflow, workflow_id
 from django_durable.core.run import Run
+from django_durable.database.retry import requesting_connection
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.worker.pool import threads as pool_threads
@@ -326,18 +327,40 @@ def test_a_connection_is_kept_after_queries_that_do_not_change_its_session(house
 
 def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house, monkeypatch):
     seen: list[int] = []
-    kept_for = [LONGEST, LONGEST, pool_threads.BRIEF]  # the next run is in time on a slow machine too
 
     def body() -> None:
-        monkeypatch.setattr(pool_threads, "BRIEF", kept_for.pop(0))
         seen.append(ask("SELECT pg_backend_pid()"))
 
-    house.run(body, body, body)
+    monkeypatch.setattr(pool_threads, "IDLE_CHECK_INTERVAL", 0.01)
+    house.run(body)
+    time.sleep(0.1)
+    monkeypatch.setattr(pool_threads, "MAX_IDLE", 0)
+    house.run(body)
     assert len(set(seen)) == 1
     alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid = {seen[0]}"
     until = time.monotonic() + LONGEST
     while ask(alive):
         assert time.monotonic() < until
+
+
+@slots
+def test_only_the_slot_that_ran_last_keeps_its_connection_and_takes_the_next_runs(house, monkeypatch):
+    monkeypatch.setattr(pool_threads, "IDLE_CHECK_INTERVAL", 0.01)
+    monkeypatch.setattr(pool_threads, "MAX_IDLE", 10 * LONGEST)
+    both, seen = threading.Barrier(2, timeout=LONGEST), []
+    look = lambda: seen.append(ask("SELECT pg_backend_pid()"))  # noqa: E731
+    declare(lambda: [look(), both.wait()]).enqueue_many([((), {})] * 2)
+    assert all(house.pool.submit(run) for run in claim(2))
+    house.await_idle()
+    alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid IN ({seen[0]}, {seen[1]})"
+    until(lambda: ask(alive) == 1)
+    for _ in range(3):
+        house.run(look)
+        until(lambda: len(house.pool._threads._sleeping) == 2)
+    assert len(set(seen)) == 2
+
+    with requesting_connection():
+        until(lambda: ask(alive) == 0)
 
 
 def test_a_connection_that_the_server_ended_while_it_was_kept_fails_no_run(house):

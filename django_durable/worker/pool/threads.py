@@ -1,7 +1,8 @@
 """The threads that execute sync runs and the blocking calls of async runs, and their database connections.
 
 When a thread takes an item and sees that more are waiting, it wakes or starts another thread. As a result,
-short runs use only a few threads, with little contention, while runs that block get a thread each.
+short runs use only a few threads, with little contention, while runs that block get a thread each. The thread
+that ran last is woken first, so a trickle of runs needs only one connection.
 
 Each thread has one connection to each database, which its runs share. A run must not inherit an open or
 broken transaction, a role or a search path, so the sessions are reset after each run or blocking call.
@@ -19,19 +20,24 @@ from concurrent.futures import Executor, Future
 from contextlib import contextmanager, suppress
 from contextvars import copy_context
 from functools import partial
-from queue import Empty, SimpleQueue
 from typing import Any, Generic, ParamSpec, TypeVar
 from weakref import WeakSet
 
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
-from psycopg import IsolationLevel
+from psycopg import IsolationLevel, OperationalError
 from psycopg.pq import TransactionStatus
 
 from django_durable import compat
 from django_durable.database import locks, tenants
-from django_durable.database.retry import is_connection_wanted, remember_outage, watch_connection
+from django_durable.database.errors import discard_connection, is_connection_lost
+from django_durable.database.retry import (
+    is_connection_wanted,
+    mark_as_outage,
+    remember_outage,
+    watch_connection,
+)
 from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
 from django_durable.exceptions import TransactionLeftOpen
@@ -45,9 +51,8 @@ T = TypeVar("T")
 # Matches the package's own queries, whose settings end with their transaction.
 OWN_QUERY = re.compile(r"EXECUTE durable_|'durable\.(?:before|sorting)'")
 TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
-IDLE = 30.0  # seconds between the checks of an idle thread that has no connection
-IDLE_CHECK_INTERVAL = 5.0  # seconds between an idle slot's checks for others that need its connection
-BRIEF = 1.0  # seconds that a connection with CONN_MAX_AGE = 0 is kept for the slot's next run
+IDLE_CHECK_INTERVAL = 1.0  # seconds between an idle thread's checks for connections that it should close
+MAX_IDLE = 10.0  # seconds that the thread that ran last keeps a connection with CONN_MAX_AGE = 0
 
 logger = logging.getLogger("django_durable.worker")
 _mine = threading.local()
@@ -78,8 +83,7 @@ class ThreadPool(Generic[T]):
         self._handle = handle
         self._waiting: deque[T] = deque()
         self._threads: list[threading.Thread] = []
-        self._sleeping = 0
-        self._wakes: SimpleQueue[None] = SimpleQueue()
+        self._sleeping: list[threading.Event] = []  # one for each idle thread; the last one ran last
         self._is_one_waking = False
         self._is_open = True
         self._lock = threading.Lock()  # guards changes to the threads and their counts
@@ -112,8 +116,8 @@ class ThreadPool(Generic[T]):
             self._is_open = False
             while self._returning:
                 self._returning.popleft().release()
-        for _ in self._threads.copy():
-            self._wakes.put(None)
+            while self._sleeping:
+                self._sleeping.pop().set()
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
@@ -147,10 +151,10 @@ class ThreadPool(Generic[T]):
             if not has_place:
                 granted.acquire()
                 self._returning.append(granted)
+                if self._sleeping:
+                    self._sleeping.pop(0).set()
             self.aside -= 1
-        if not has_place:
-            self._wakes.put(None)
-            granted.acquire()
+        granted.acquire()
 
     def _fill_place(self) -> None:
         """Give a free place to a returning thread, or else to a waiting item."""
@@ -170,27 +174,25 @@ class ThreadPool(Generic[T]):
         """Wake or start one thread, unless one is already waking up. That one wakes the next if needed."""
         if self._is_one_waking:
             return
-        if self._sleeping:
-            self._is_one_waking = True
-            self._wakes.put(None)
-        elif self._count_free_places() > 0:
-            self._start_thread()
+        with self._lock:
+            if self._sleeping:
+                self._is_one_waking = True
+                self._sleeping.pop().set()
+            elif self._count_free_places() > 0:
+                self._start_thread()
 
     def _start_thread(self) -> None:
-        with self._lock:
-            if self._count_free_places() <= 0:
-                return
-            self._is_one_waking = True
-            name = f"durable-{self.name}-{len(self._threads) + 1}"
-            thread = threading.Thread(target=self._work, name=name, daemon=self.daemon)
-            try:
-                thread.start()
-            except RuntimeError as error:  # The OS is out of threads. The existing ones keep working.
-                self._is_one_waking = False
-                extra = {"event": "no_thread", "threads": len(self._threads)}
-                logger.error("Could not start the thread %s: %s", name, error, extra=extra)
-            else:
-                self._threads.append(thread)
+        self._is_one_waking = True
+        name = f"durable-{self.name}-{len(self._threads) + 1}"
+        thread = threading.Thread(target=self._work, name=name, daemon=self.daemon)
+        try:
+            thread.start()
+        except RuntimeError as error:  # The OS is out of threads. The existing ones keep working.
+            self._is_one_waking = False
+            extra = {"event": "no_thread", "threads": len(self._threads)}
+            logger.error("Could not start the thread %s: %s", name, error, extra=extra)
+        else:
+            self._threads.append(thread)
 
     def _work(self) -> None:
         _adopt_thread()
@@ -214,18 +216,16 @@ class ThreadPool(Generic[T]):
         self._fill_place()
 
     def _sleep(self) -> None:
-        """Block until an item may be waiting."""
+        """Block until there may be something to do."""
+        woken, keep_until = threading.Event(), time.monotonic() + MAX_IDLE
         with self._lock:
-            self._sleeping += 1
-        try:
-            while not self._waiting:
-                try:
-                    return self._wakes.get(timeout=_get_idle_timeout())
-                except Empty:
-                    _close_idle()
-        finally:
-            with self._lock:
-                self._sleeping -= 1
+            if self._waiting or self._returning or not self._is_open:
+                return
+            self._sleeping.append(woken)
+        while _list_open() and not woken.wait(IDLE_CHECK_INTERVAL):
+            is_next = woken.is_set() or self._sleeping[-1:] == [woken]
+            _close_idle(expects_run=is_next and time.monotonic() < keep_until)
+        woken.wait()
 
 
 class SerialExecutor(Executor):
@@ -306,24 +306,39 @@ def _adopt_thread() -> None:
     _mine.opened = {}
     _mine.used = set()
     _mine.changed = set()
-    _mine.brief = set()
     _mine.cursors = WeakSet()  # cursors that have sent a statement to PostgreSQL
     connection_created.connect(_watch_new, dispatch_uid="django_durable.worker.pool.threads")
 
 
+def _list_open() -> list[BaseDatabaseWrapper]:
+    return [connection for connection in _mine.opened.values() if connection.connection is not None]
+
+
 def refresh_connections() -> None:
     """Close broken or expired connections. Called before each run."""
-    for connection in list(_mine.opened.values()):
+    for connection in _list_open():
+        if _is_ended_by_server(connection):
+            discard_connection(connection.alias)
         connection.close_if_unusable_or_obsolete()
 
 
-def _close_idle() -> None:
-    """Close the connections that an idle slot must not keep."""
+def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether the server has closed this idle connection, without blocking or sending anything."""
+    if connection.vendor == "postgresql":
+        try:
+            connection.connection.pgconn.consume_input()  # reads the server's last error message, if any
+            connection.connection.pgconn.consume_input()  # raises at the end of the stream
+        except OperationalError:
+            return True
+    return False
+
+
+def _close_idle(*, expects_run: bool) -> None:
+    """Close the connections that an idle thread must not keep."""
     refresh_connections()
-    wanted = _mine.opened if is_connection_wanted() else _mine.brief
-    for alias in list(wanted):
-        connections[alias].close()
-    _mine.brief.clear()
+    for connection in _list_open():
+        if is_connection_wanted() or (_is_short_lived(connection) and not expects_run):
+            connection.close()
 
 
 def lend_connections() -> None:
@@ -336,7 +351,7 @@ def lend_connections() -> None:
 
 def _close_spare_connections() -> bool:
     """Close all of this thread's connections, or none if its run still needs one. Return whether it did."""
-    opened = [connection for connection in _mine.opened.values() if connection.connection is not None]
+    opened = _list_open()
     if not all(map(_is_spare, opened)):
         return False
     for connection in opened:
@@ -355,13 +370,6 @@ def _is_spare(connection: BaseDatabaseWrapper) -> bool:
     if raw is None or connection.vendor != "postgresql" or _is_left_changed(connection):
         return False
     return connection.autocommit and all(each.closed or each.connection is not raw for each in _mine.cursors)
-
-
-def _get_idle_timeout() -> float:
-    """Return how many seconds a slot waits for its next run before it calls `_close_idle`."""
-    if _mine.brief:
-        return BRIEF
-    return IDLE_CHECK_INTERVAL if any(each.connection for each in _mine.opened.values()) else IDLE
 
 
 def reset_connections() -> None:
@@ -409,7 +417,6 @@ def _abandon(connection: BaseDatabaseWrapper) -> None:
         compat.forget_connection(connection)
     _mine.opened.pop(connection.alias, None)
     _mine.changed.discard(connection.alias)
-    _mine.brief.discard(connection.alias)
 
 
 def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
@@ -418,15 +425,20 @@ def _watch_new(sender: object, connection: BaseDatabaseWrapper, **_: object) -> 
     _mine.opened[connection.alias] = connection
     _mine.used.add(connection.alias)
     compat.add_execute_wrapper(connection, _watch_query)
-    if connection.settings_dict["CONN_MAX_AGE"] == 0 and not getattr(connection, "pool", None):
+    if _is_short_lived(connection):
         # Starting a server process for each run would cost more than the run itself.
         compat.ignore_max_age(connection)
-        _mine.brief.add(connection.alias)
+
+
+def _is_short_lived(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether Django would open this connection anew for each request."""
+    return connection.settings_dict["CONN_MAX_AGE"] == 0 and not getattr(connection, "pool", None)
 
 
 def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any) -> Any:
     """Record each statement's cursor, and whether the statement changes the session."""
     connection, text = context["connection"], _as_string(sql)
+    is_first_use = connection.alias not in _mine.used  # of a connection that an earlier run has opened
     _mine.used.add(connection.alias)
     # django-tenants sets the search path again before the next run's first statement.
     is_undone = OWN_QUERY.search(text) or (TENANT_SWITCH.fullmatch(text) and has_tenants(connection))
@@ -434,7 +446,14 @@ def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
         _mine.changed.add(connection.alias)
     if connection.vendor == "postgresql":
         _mine.cursors.add(context["cursor"].cursor)
-    return execute(sql, params, many, context)
+    try:
+        return execute(sql, params, many, context)
+    except Error as error:
+        if is_first_use and is_connection_lost(error):
+            # It died silently while the worker kept it. That is not the run's fault, on any database.
+            mark_as_outage(error)
+            discard_connection(connection.alias)
+        raise
 
 
 def _as_string(sql: Any) -> str:

@@ -1,0 +1,56 @@
+"""A connection that died while a slot kept it fails no task, whichever database it belongs to."""
+
+from __future__ import annotations
+
+from contextlib import nullcontext
+
+import pytest
+from django.db import connections, transaction
+
+from django_durable import retrieve
+from django_durable.tasks import task
+from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.pool import threads
+
+pytestmark = pytest.mark.django_db(databases=["default", "second"], transaction=True)
+calls = []
+
+
+def ask(alias, query):
+    with connections[alias].cursor() as cursor:
+        cursor.execute(query)
+        return cursor.fetchone()[0]
+
+
+@pytest.fixture
+def get_backend(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    calls.clear()
+    worker = BackgroundWorker(slots=1)
+    worker.start()
+    yield lambda *args: retrieve(read_backend.enqueue(*args).id).result(timeout=60)
+    worker.stop()
+
+
+@task
+def read_backend(alias, is_atomic):
+    calls.append(alias)
+    with transaction.atomic(alias) if is_atomic else nullcontext():
+        return ask(alias, "SELECT pg_backend_pid()")
+
+
+@pytest.mark.parametrize("alias", ["default", "second"])
+def test_a_connection_that_the_server_ended_is_replaced_before_the_task_starts(get_backend, alias):
+    first = get_backend(alias, False)
+    assert ask(alias, f"SELECT pg_terminate_backend({first}, 30000)")
+    assert get_backend(alias, False) != first
+    assert len(calls) == 2
+
+
+@pytest.mark.parametrize("is_atomic", [False, True])
+def test_a_task_is_repeated_if_its_connection_died_silently(get_backend, monkeypatch, is_atomic):
+    monkeypatch.setattr(threads, "_is_ended_by_server", lambda connection: False)
+    first = get_backend("second", is_atomic)
+    assert ask("second", f"SELECT pg_terminate_backend({first}, 30000)")
+    assert get_backend("second", is_atomic) != first
+    assert len(calls) == 3
