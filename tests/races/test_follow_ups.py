@@ -19,7 +19,9 @@ from tests.races.executions import cancel, end, owner, recover, running, write
 
 def store_undo(run):
     headers = json.dumps(build_follow_up("undo", UNDO_WORKFLOW, run=run.id))
-    texts = dict.fromkeys(("step_name", "name", "key", "input", "serialization"), "lost:step")
+    texts = dict.fromkeys(
+        ("step_name", "name", "key", "idempotency_key", "input", "serialization"), "lost:step"
+    )
     write(Change(run.fence, "insert_undo", {**texts, "step": 1, "headers": headers}))
 
 

@@ -9,14 +9,6 @@ from django_durable import Status, control
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.factories import StepFactory, WorkflowFactory
-from tests.races.stage import Stage
-
-
-@pytest.fixture
-def stage(transactional_db):
-    stage = Stage()
-    yield stage
-    stage.close()
 
 
 def hold(run):
@@ -51,16 +43,16 @@ def test_a_control_call_that_is_the_victim_of_a_deadlock_is_tried_again(race, ve
     assert late.result(30) == [first, second]
 
 
-def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(stage):
+def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(race):
     run = WorkflowFactory.create(status=Status.ERROR).id
     for number in (1, 2):
         StepFactory.create(workflow_id=run, step=number)
-    stage.enter("fork", lambda: control.fork(run, from_step=3))
-    stage.run_to("fork", "insert_forks")
-    stage.step("fork")
-    control.delete(run)
-    stage.finish("fork")
-    (copy,) = stage.results["fork"]
+    forking = race.side()
+    forking.begin()
+    (copy,) = forking.do(control.fork, run, from_step=3)
+    deleting = race.blocked(control.delete, run)
+    forking.commit()
+    assert deleting.result(30) == [run]
     assert StepOutput.objects.filter(workflow_id=copy).count() == 2
 
 
