@@ -41,6 +41,8 @@ from django_durable.exceptions import (
     StepTimeout,
 )
 from django_durable.models import WorkflowStatus
+from django_durable.testing import shift
+from django_durable.workflows.steps import isolated
 from tests.lifecycle.workers import until
 from tests.still_clock import StillClock
 
@@ -585,3 +587,28 @@ def test_the_memory_of_its_children_counts_but_what_they_share_counts_once():
     assert forks(shared=120, each=0) == 120 << 20
     with pytest.raises(StepOutOfMemory):
         forks(shared=0, each=120)
+
+
+@step(isolated=True)
+def converts():
+    return "converted"
+
+
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("broken", ["project", "step"])
+def test_a_run_waits_for_code_that_its_process_can_load(run, drain, monkeypatch, broken):
+    @workflow
+    def body():
+        return converts()
+
+    with monkeypatch.context() as deploy:
+        if broken == "project":
+            deploy.setattr(isolated, "LOSS_BACKOFF", Backoff(0, 0))
+            deploy.setattr(isolated._fork_server, "fork", lambda max_memory, sockets: None)
+        else:
+            deploy.setattr(converts.declaration.function, "__qualname__", "renamed")
+        handle = run(body)
+    assert handle.status == Status.DELAYED
+    shift(3600)
+    drain()
+    assert handle.result() == "converted"

@@ -26,6 +26,7 @@ from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
 from django_durable.exceptions import (
     InvalidOption,
+    StepNotLoaded,
     StepOutOfMemory,
     StepProcessDied,
     StepTimeout,
@@ -90,6 +91,8 @@ async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[st
     async with _wait_for_turn():
         ending = await _repeat_if_interrupted(target, pickled)
     result = ending.result
+    if ending.interruption == NO_FORK_SERVER:
+        raise StepNotLoaded(target.name, NO_FORK_SERVER, target.kind)
     if result is None:
         died = StepProcessDied(target.name, ending.exit_code, target.kind)
         if ending.interruption:

@@ -17,6 +17,7 @@ from contextlib import ExitStack, contextmanager
 from functools import partial
 from importlib import import_module
 from inspect import iscoroutinefunction
+from operator import attrgetter
 from traceback import walk_stack
 from types import FrameType
 from typing import Any, NamedTuple, NoReturn
@@ -31,7 +32,7 @@ from django_durable.core.run import Run
 from django_durable.database import routing, sessions, tenants
 from django_durable.database.errors import discard_connection
 from django_durable.database.retry import is_reachable
-from django_durable.exceptions import ControlFlow, SoftTimeout, StepTimeout
+from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
@@ -43,6 +44,9 @@ from django_durable.workflows.runtime.context import StepContext, WorkflowContex
 NUMBER_SIZE = 8  # bytes of a number on the channel
 SHORTEST_ALARM = 0.001  # seconds
 LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction
+NOT_IN_MODULE = (
+    "is isolated, but its process can't find it in module {!r}. If the code has changed, restart the worker."
+)
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -134,10 +138,11 @@ class Target(NamedTuple):
 
 
 def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
-    step: Any = sys.modules[module]
-    for name in qualname.split("."):
-        step = getattr(step, name)
-    return partial(step.declaration.function, *args, **kwargs)
+    try:
+        function = attrgetter(f"{qualname}.declaration.function")(sys.modules[module])
+    except AttributeError:
+        raise StepNotLoaded(qualname, NOT_IN_MODULE.format(module)) from None
+    return partial(function, *args, **kwargs)
 
 
 class IsolatedCall(NamedTuple):
