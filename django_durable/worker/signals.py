@@ -72,11 +72,15 @@ class StopRequests:
             if not is_under_nohup:
                 self._former[number] = signal.signal(number, self._received)
         arrivals, doorbell = socket.socketpair()
-        self._installed.enter_context(doorbell).setblocking(False)
-        self._installed.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(doorbell.fileno()))
-        threading.Thread(
+        thread = threading.Thread(
             target=self._wake_main_thread, args=[arrivals], name="durable-signals", daemon=True
-        ).start()
+        )
+        thread.start()
+        self._installed.callback(thread.join)
+        self._installed.enter_context(doorbell).setblocking(False)
+        # Closing isn't enough to end the thread, because a forked process may have a copy of the socket.
+        self._installed.callback(doorbell.shutdown, socket.SHUT_WR)
+        self._installed.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(doorbell.fileno()))
 
     def _wake_main_thread(self, arrivals: socket.socket) -> None:
         """Make the main thread run its handlers at once, whichever thread the OS has given a signal to.
