@@ -11,6 +11,7 @@ import threading
 import time
 import traceback
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Any
 
 from asgiref.sync import async_to_sync
@@ -22,6 +23,7 @@ from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.calls.handle import decode_arguments
+from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
@@ -44,12 +46,13 @@ class Body:
     restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the body.
     """
 
-    __slots__ = ("argument_error", "context", "declaration")
+    __slots__ = ("_delay", "argument_error", "context", "declaration")
 
     def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
         self.context = context
         self.declaration = declaration
         self.argument_error: BaseException | None = None
+        self._delay: tuple[BaseException, float | None] | None = None  # an error and its retry delay
 
     def call(self) -> Any:
         """Call the body on this thread and return its result."""
@@ -64,6 +67,8 @@ class Body:
             except BaseException as error:
                 # Close the body's generators now. Outside the run, their final calls would not be recorded.
                 traceback.clear_frames(error.__traceback__)
+                if self.declaration.may_do_without_steps:
+                    self._choose_retry_delay(error)
                 raise
             finally:
                 sync_bodies.pop(thread_id, None)
@@ -84,11 +89,30 @@ class Body:
                 with tasks_as_branches(context):
                     body = self._await_body(args, kwargs)
                     return await (body if context.due is None else _await_until(context.due, body, run.id))
+            except Exception as error:
+                if self.declaration.may_do_without_steps:
+                    await in_thread(partial(self._choose_retry_delay, error))
+                raise
             finally:
                 context.is_over = True
                 await self._cancel_branches()
                 if context.thread_calls:
                     await wait_for_threads(context)
+
+    def get_retry_delay(self, error: BaseException) -> float | None:
+        """Return the seconds until the next attempt after this error, or None if there is none."""
+        if self._delay is not None and self._delay[0] is error:
+            return self._delay[1]
+        return self.declaration.get_retry_delay(self.context.run, error)
+
+    def _choose_retry_delay(self, error: BaseException) -> None:
+        """Call a task's `backoff` function now, while the context hooks of this attempt are still active."""
+        context = self.context
+        if context.is_dry_run or context.broken_by is not None or not isinstance(error, Exception):
+            return
+        if blame(error, context.run, context.using) is Fault.CODE:
+            with running_workflow(None):
+                self._delay = error, self.get_retry_delay(error)
 
     def __enter__(self) -> None:
         watch_connections()

@@ -51,7 +51,6 @@ from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.payloads.classes import get_class_path, type_name
 from django_durable.payloads.error_classes import is_class_missing
-from django_durable.registry import WorkflowDeclaration
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.commands import reset_failed_steps
 from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidence
@@ -125,7 +124,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
             return None
     elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
-    outcome = _handle_error(error, context, body.declaration)
+    outcome = _handle_error(error, body)
     mismatch = _find_mismatch(body, error) if isinstance(outcome, Failed) else None
     if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
         raise mismatch from error
@@ -173,13 +172,12 @@ def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:
     return Waiting(wait, is_written=True)
 
 
-def _handle_error(
-    error: BaseException, context: WorkflowContext, declaration: WorkflowDeclaration
-) -> Outcome:
+def _handle_error(error: BaseException, body: Body) -> Outcome:
     """Return the outcome for an error. Before a retry, drop the failed steps from the history."""
+    context = body.context
     origin = context.get_failure_origin(error)
     try:
-        outcome = _classify(error, context.run, declaration, origin)
+        outcome = _classify(error, body, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.
         substitute = InvalidOption(
             f"the body ended with {type_name(type(error))}, and inspecting that raised "
@@ -195,9 +193,8 @@ def _handle_error(
     return outcome
 
 
-def _classify(
-    error: BaseException, run: Run, declaration: WorkflowDeclaration, origin: FailureOrigin | None
-) -> Outcome:
+def _classify(error: BaseException, body: Body, origin: FailureOrigin | None) -> Outcome:
+    run = body.context.run
     match error:
         case Superseded():
             return NoLongerOwned()
@@ -209,7 +206,7 @@ def _classify(
             return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, error.reason)))
         case Fail() | NotSerializable() | PayloadTooLarge():
             return Failed(_encode(error, origin), error)
-    if (delay := declaration.get_retry_delay(run, error)) is not None:
+    if (delay := body.get_retry_delay(error)) is not None:
         return Deferred(delay, failures=1, forgiven=1, error=_encode(error, origin), cause=error)
     return Failed(_encode(error, origin), error)
 
