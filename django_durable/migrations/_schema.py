@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from importlib import import_module
 from typing import Any
 
-from django.contrib.postgres.operations import AddIndexConcurrently
+from django.contrib.postgres.operations import AddIndexConcurrently, RemoveIndexConcurrently
 from django.db import OperationalError, connections, migrations, router, transaction
 from django.db.migrations.operations.base import Operation
 from django.db.migrations.recorder import MigrationRecorder
@@ -92,6 +92,20 @@ class AddIndexBesideWrites(AddIndexConcurrently):
     def database_backwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
         if schema_editor.connection.vendor == "postgresql":
             super().database_backwards(app_label, schema_editor, from_state, to_state)
+
+
+class RemoveIndexBesideWrites(RemoveIndexConcurrently):
+    """The reverse of `AddIndexBesideWrites`. It can also be repeated after an interruption."""
+
+    def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
+        self._invert(app_label, from_state).database_backwards(app_label, schema_editor, from_state, to_state)
+
+    def database_backwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
+        self._invert(app_label, to_state).database_forwards(app_label, schema_editor, from_state, to_state)
+
+    def _invert(self, app_label: str, state: Any) -> AddIndexBesideWrites:
+        index = state.models[app_label, self.model_name_lower].get_index_by_name(self.name)
+        return AddIndexBesideWrites(self.model_name, index)
 
 
 class RunStatements(Operation):

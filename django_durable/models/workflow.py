@@ -263,7 +263,6 @@ INDEXES = [
         name="durable_group_line",
     ),
     models.Index(fields=["enqueued_xid"], condition=Q(enqueued_xid__isnull=False), name="durable_tail"),
-    models.Index(fields=["arrival"], condition=Q(arrival__isnull=False), name="durable_arrival"),
     models.Index(
         fields=["queue", "claim_seq"],
         include=["partition_key", "limit_key", "group_key", "executor", "status"],
@@ -311,7 +310,8 @@ INDEXES = [
     ),
     models.Index(fields=["completed_at"], condition=Q(completed_at__isnull=False), name="durable_settled"),
     models.Index(fields=["parent"], condition=Q(parent__isnull=False), name="durable_children"),
-    models.Index(models.F("created_at").desc(), models.F("id").desc(), name="durable_newest"),
+    # Lists read this index backward. A descending one would grow at its left edge, and stay half empty.
+    models.Index(fields=["created_at", "id"], name="durable_created"),
     models.Index(
         fields=["status", "-created_at", "-id"],
         condition=Q(status__in=sorted(FINAL - {Status.SUCCESS})),

@@ -57,7 +57,7 @@ def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
     assert plans
     for plan in plans:
         assert "Seq Scan" not in plan, plan
-        assert "durable_newest" not in plan, plan
+        assert "durable_created" not in plan, plan
 
 
 @pytest.mark.parametrize(
@@ -90,7 +90,7 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
             plans.append("\n".join(line for (line,) in cursor.fetchall()))
     for plan in plans:
         assert "Seq Scan on durable_workflow_status" not in plan, plan
-        assert "durable_newest" not in plan, plan
+        assert "durable_created" not in plan, plan
 
 
 def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):

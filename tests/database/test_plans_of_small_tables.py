@@ -38,7 +38,7 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
     for plan in plans.values():
         assert "durable_workflow_status_pkey" in plan, plan
         # Reading another index is cheap only once, not for each row.
-        assert not re.search(r"durable_newest.*\n.*Index Cond: \(id = \w+\.", plan), plan
+        assert not re.search(r"durable_created.*\n.*Index Cond: \(id = \w+\.", plan), plan
     assert "Tid Scan" in plans["update_outcomes"]
 
 
