@@ -8,7 +8,7 @@ import time
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import UTC, datetime, timedelta
+from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 
 from django.db import connections
@@ -21,7 +21,7 @@ from django_durable.models import WorkflowStatus
 
 BATCH = 500
 BUCKETS = 1000  # rate buckets that one batch checks
-FULL_PASS_INTERVAL = 86_400.0  # seconds between passes that read the runs which `keep` holds for longer
+FULL_PASS_INTERVAL = 3600.0  # seconds between the passes that return to the old runs which were kept
 REFERENCED = (
     "Old runs are kept because the foreign key %s refers to them. To let them be deleted, give that field "
     "db_constraint=False and on_delete=models.DO_NOTHING."
@@ -74,9 +74,9 @@ class Pruner:
             if (seconds := retention.get(status)) is not None
         }
         self.batch = batch
-        self._reached: dict[Rule, datetime] = {}  # where each unfinished pass continues
-        self._passed: datetime | None = None  # how far RETENTION has been applied to successful runs
-        self._next_full_pass_at = -math.inf
+        self._reached: dict[Rule, datetime | None] = {}  # where each unfinished pass continues
+        self._cutoffs: dict[Rule, datetime] = {}  # where each rule's latest pass ends
+        self._full_pass_due: dict[Rule, float] = {}
         self._bucket = ""  # cursor: the last rate bucket that was pruned
         self._reported: set[str] = set()  # foreign keys
 
@@ -93,29 +93,32 @@ class Pruner:
 
         The result has `is_cut_short` set if more may be left.
         """
-        done, rules = Pruned(), self.list_rules()
-        for rule in rules:
-            count, reached = self._prune(rule, self._reached.pop(rule, None) or self._begin_pass(rule, rules))
-            if reached is not None:
+        done = Pruned()
+        for rule in self.list_rules():
+            if rule not in self._reached:
+                self._reached[rule] = self._begin_pass(rule)
+            count, reached = self._prune(rule, self._reached[rule])
+            if reached is None:
+                del self._reached[rule]
+            else:
                 self._reached[rule], done.is_cut_short = reached, True
             done.runs[rule.status] += count
         done.starts = self._prune_starts()
         done.is_cut_short = done.is_cut_short or done.starts >= self.batch or self._bucket != ""
         return done
 
-    def _begin_pass(self, rule: Rule, rules: list[Rule]) -> datetime | None:
+    def _begin_pass(self, rule: Rule) -> datetime | None:
         """Return the time at which a new pass starts, or None to start with the oldest run.
 
-        Runs that are kept for longer than RETENTION can pile up for years. While there are any, a pass
-        continues where the last one ended, and only a daily one returns to the runs that it had to skip.
+        A pass has to skip the older runs that are kept. If there are many, it continues where the last one
+        ended, and only an occasional full pass checks whether they can be deleted by now.
         """
-        if rule.is_keep or rule.status != Status.SUCCESS:
-            return None
-        passed, self._passed = self._passed, datetime.now(UTC) - rule.age
-        has_longer = any(each.is_keep and each.age > rule.age for each in rules)
-        if has_longer and time.monotonic() < self._next_full_pass_at:
-            return passed
-        self._next_full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
+        params = {"age": rule.age, "batch": BATCH}
+        ((cutoff, has_many),) = statements.fetch("select_pruning_cutoff", params, self.using)
+        start, self._cutoffs[rule] = self._cutoffs.get(rule), cutoff
+        if has_many and time.monotonic() < self._full_pass_due.get(rule, -math.inf):
+            return start
+        self._full_pass_due[rule] = time.monotonic() + FULL_PASS_INTERVAL
         return None
 
     def _prune(self, rule: Rule, after: datetime | None) -> tuple[int, datetime | None]:

@@ -108,11 +108,12 @@ def test_scheduled_runs_and_forks_have_the_period(drain):
     assert Pruner("default", {}).run_once().runs.total() == 2
 
 
-def test_retention_returns_only_daily_to_the_years_that_are_kept(drain, monkeypatch):
+def test_retention_returns_only_now_and_then_to_the_years_that_are_kept(drain, monkeypatch):
     long, behind = echo.using(keep=YEAR).enqueue(1), echo.enqueue(1)
     drain()
     finish_ago(100 * DAY, long)
     pruner = Pruner("default", {"SUCCESS": 3600.0})
+    monkeypatch.setattr(retention, "BATCH", 1)
     pruner.run_once()
     ahead = echo.enqueue(1)
     drain()
@@ -121,8 +122,8 @@ def test_retention_returns_only_daily_to_the_years_that_are_kept(drain, monkeypa
     pruner.run_once()
     assert stored() == {long.id, behind.id}
 
-    tomorrow = time.monotonic() + retention.FULL_PASS_INTERVAL
-    monkeypatch.setattr(time, "monotonic", lambda: tomorrow)
+    later = time.monotonic() + retention.FULL_PASS_INTERVAL
+    monkeypatch.setattr(time, "monotonic", lambda: later)
     pruner.run_once()
     assert stored() == {long.id}
 

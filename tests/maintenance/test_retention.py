@@ -74,6 +74,40 @@ def test_the_prune_job_deletes_a_backlog_without_pausing_and_then_waits_its_inte
     assert not WorkflowStatus.objects.exists()
 
 
+def count_rows_read():
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_xact_user_tables WHERE relname = %s",
+            [WorkflowStatus._meta.db_table],
+        )
+        return cursor.fetchone()[0]
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(
+    ("kept", "retention"),
+    [
+        (Status.SUCCESS, {"CANCELLED": DAY, "ERROR": DAY}),
+        (Status.ERROR, {"SUCCESS": 7 * DAY, "ERROR": 30 * DAY, "CANCELLED": 30 * DAY}),
+    ],
+)
+def test_a_pass_does_not_read_the_runs_that_are_kept(kept, retention, monkeypatch):
+    monkeypatch.setattr("django_durable.maintenance.retention.BATCH", 10)
+    old = Now() - timedelta(days=9)
+    WorkflowStatus.objects.bulk_create(WorkflowFactory.build_batch(500, status=kept, completed_at=old))
+    with connection.cursor() as cursor:
+        cursor.execute("ANALYZE durable_workflow_status")
+    pruner = Pruner("default", retention)
+    pruner.run_once()
+    before = count_rows_read()
+    assert not pruner.run_once().total
+    assert count_rows_read() - before < 100
+
+    if kept == Status.SUCCESS:  # Not even the first pass reads these.
+        assert not Pruner("default", retention).run_once().total
+        assert count_rows_read() - before < 100
+
+
 @pytest.fixture
 def export_model(db):
     class Export(models.Model):  # noqa: DJ008
