@@ -118,6 +118,19 @@ def test_the_role_of_the_application_gets_its_grants_on_new_tables(migrated):
             connection.execute(f"RESET ROLE; DROP OWNED BY {role}; DROP ROLE {role}")
 
 
+def test_an_upgrade_finds_the_tables_and_keeps_the_functions_callable(migrated):
+    """Since the installation, the owner has got a schema, and has taken new functions away from PUBLIC."""
+    migrated.manage("migrate", "durable", "0026")
+    with migrated.connect() as connection:
+        connection.execute("CREATE SCHEMA AUTHORIZATION CURRENT_USER")
+        connection.execute("ALTER DEFAULT PRIVILEGES REVOKE EXECUTE ON FUNCTIONS FROM PUBLIC")
+        migrated.manage("migrate", "durable")
+        connection.execute("SELECT durable_enqueue('shop.mail', deduplication_id => 'digest')")
+        connection.execute("SET ROLE pg_read_all_data")
+        found = connection.execute("SELECT durable_server_id() > 0, durable_live_version('1', 'default')")
+        assert found.fetchone() == (True, None)
+
+
 def test_the_tables_go_where_the_router_sends_them(empty, migrated):
     elsewhere = {
         "DATABASES": {"default": database(empty.url), "durable": database(migrated.url)},

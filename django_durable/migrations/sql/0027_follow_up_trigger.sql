@@ -2,7 +2,8 @@
 --
 -- A follow-up runs on its run's app version while that has a worker for the queue, and otherwise on the latest version.
 -- Its header `preferred_version` lets maintenance/versions.py move it when workers come and go.
-SELECT set_config('search_path', quote_ident(current_schema()), true);
+SELECT set_config('search_path', relnamespace::regnamespace::text, true)
+FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
 CREATE OR REPLACE FUNCTION durable_live_version(version text, queue text) RETURNS text
 LANGUAGE sql STABLE STRICT SET search_path FROM CURRENT AS $$
     SELECT e.app_version
@@ -11,6 +12,8 @@ LANGUAGE sql STABLE STRICT SET search_path FROM CURRENT AS $$
         AND (e.queues = '[]' OR e.queues ? queue) AND NOT e.excluded_queues ? queue
     LIMIT 1
 $$;
+-- Default privileges may withhold this. The function has only its caller's privileges.
+GRANT EXECUTE ON FUNCTION durable_live_version(text, text) TO PUBLIC;
 CREATE OR REPLACE FUNCTION durable_insert_follow_ups() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit = off AS $$
 DECLARE

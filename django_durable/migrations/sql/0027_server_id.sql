@@ -10,4 +10,5 @@ BEGIN
     END IF;
     RETURN 1;
 END
-$$
+$$;
+GRANT EXECUTE ON FUNCTION durable_server_id() TO PUBLIC

@@ -1,5 +1,6 @@
 -- Replace the function that keeps durable_turn up to date. 0023_turn_triggers explains it.
-SELECT set_config('search_path', quote_ident(current_schema()), true);
+SELECT set_config('search_path', relnamespace::regnamespace::text, true)
+FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
 CREATE OR REPLACE FUNCTION durable_track_turn() RETURNS trigger
 LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit = off AS $$
 DECLARE
