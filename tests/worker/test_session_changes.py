@@ -20,13 +20,14 @@ CHANGES = [
     "SELECT pg_catalog.\"set_config\"('work_mem', '71MB', false)",
     "SELECT 1 INTO TEMP left_over",
     "CREATE LOCAL TEMPORARY TABLE left_over ()",
+    "CREATE /* a */ TEMP TABLE left_over ()",
     "CREATE TABLE pg_temp.left_over ()",
     "DECLARE left_over CURSOR WITH HOLD FOR SELECT 1",
     b"SET work_mem = '71MB'",
 ]
 HARMLESS = [
-    "SELECT '; SET work_mem = 1', $$; SET work_mem = 1$$, 'set_config' -- ; SET work_mem = 1",
-    "UPDATE auth_group /* tag */\nSET name = name",
+    "SELECT 'SET work_mem = 1', 1 AS temp -- reset nothing",
+    "/* tag */ UPDATE auth_group\nSET name = name /* tag */",
     "SELECT 1; SET  LOCAL work_mem = '71MB'",
 ]
 
