@@ -1,7 +1,7 @@
 """Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement.
 
-The first two characters of a code are its class. KINDS lists each class with its usual meaning, and the
-individual codes that differ from their class.
+The first two characters of a code are its class. KINDS lists classes with their usual meaning, and the
+individual codes that differ from their class. Any other code means a bad statement.
 """
 
 from __future__ import annotations
@@ -29,48 +29,29 @@ OLD_TABLES = ("42P01", "42703")  # a table or a column is missing
 OUTAGES = frozenset({ErrorKind.CONNECTION_LOST, ErrorKind.SERVER_FULL})
 
 KINDS = {
-    "02": ErrorKind.BAD_STATEMENT,  # no data
-    "03": ErrorKind.BAD_STATEMENT,  # statement not yet complete
     "08": ErrorKind.CONNECTION_LOST,
     "09": ErrorKind.BAD_VALUE,  # a trigger failed
     "0A": ErrorKind.BAD_VALUE,  # not supported
-    "0B": ErrorKind.BAD_STATEMENT,  # invalid transaction initiation
-    "0F": ErrorKind.BAD_STATEMENT,  # locators
-    "0L": ErrorKind.BAD_STATEMENT,  # grantors
-    "0P": ErrorKind.BAD_STATEMENT,  # roles
-    "0Z": ErrorKind.BAD_STATEMENT,  # diagnostics in PL/pgSQL
     "10": ErrorKind.BAD_VALUE,  # XQuery
     "20": ErrorKind.BAD_VALUE,  # no case of a CASE matched, in PL/pgSQL
     "21": ErrorKind.BAD_VALUE,  # cardinality violation
     "22": ErrorKind.BAD_VALUE,  # data
     "23": ErrorKind.BAD_VALUE,  # constraints
-    "24": ErrorKind.BAD_STATEMENT,  # cursors
-    "25": ErrorKind.BAD_STATEMENT,  # the state of the transaction
     "25006": ErrorKind.READ_ONLY,
     "25P03": ErrorKind.CONNECTION_LOST,  # idle_in_transaction_session_timeout
     "25P04": ErrorKind.CONNECTION_LOST,  # transaction_timeout
-    "26": ErrorKind.BAD_STATEMENT,  # prepared statements
     "27": ErrorKind.BAD_VALUE,  # a trigger changed the same row
-    "28": ErrorKind.BAD_STATEMENT,  # passwords
-    "2B": ErrorKind.BAD_STATEMENT,  # other objects depend on it
-    "2D": ErrorKind.BAD_STATEMENT,  # invalid transaction termination
     "2F": ErrorKind.BAD_VALUE,  # SQL functions
-    "34": ErrorKind.BAD_STATEMENT,  # names of cursors
     "38": ErrorKind.BAD_VALUE,  # external functions
     "39": ErrorKind.BAD_VALUE,  # triggers in other languages
-    "3B": ErrorKind.BAD_STATEMENT,  # savepoints
-    "3D": ErrorKind.BAD_STATEMENT,  # no such database
-    "3F": ErrorKind.BAD_STATEMENT,  # no such schema
     "40": ErrorKind.CONFLICT,
     "40002": ErrorKind.BAD_VALUE,  # a constraint, checked at the commit
     "40003": ErrorKind.CONNECTION_LOST,  # statement completion unknown
-    "42": ErrorKind.BAD_STATEMENT,  # syntax, missing tables and columns, missing privileges
     "44": ErrorKind.BAD_VALUE,  # WITH CHECK OPTION
     "53": ErrorKind.SERVER_FULL,
     "53300": ErrorKind.CONNECTION_LOST,  # too many connections
     "53400": ErrorKind.BAD_STATEMENT,  # a configured limit, such as temp_file_limit
     "54": ErrorKind.BAD_VALUE,  # too large or too complex
-    "55": ErrorKind.BAD_STATEMENT,  # an object in use, or not in the right state
     "55P03": ErrorKind.TIME_LIMIT,  # lock_timeout, or NOWAIT
     "57": ErrorKind.CONNECTION_LOST,  # shutdown, startup or crash; idle_session_timeout
     "57014": ErrorKind.TIME_LIMIT,  # statement_timeout, or pg_cancel_backend()
@@ -79,7 +60,6 @@ KINDS = {
     "58P02": ErrorKind.BAD_STATEMENT,  # a file that the statement names already exists
     "58P03": ErrorKind.BAD_STATEMENT,  # a file name is too long
     "72": ErrorKind.CONFLICT,  # the snapshot is too old
-    "F0": ErrorKind.BAD_STATEMENT,  # configuration files
     "HV": ErrorKind.BAD_VALUE,  # foreign tables
     "P0": ErrorKind.BAD_VALUE,  # raised by PL/pgSQL
     "XX": ErrorKind.BAD_VALUE,  # internal errors, corrupted rows and indexes

@@ -6,7 +6,7 @@ import psycopg.errors
 import pytest
 from django.db import InternalError, OperationalError
 
-from django_durable.database.errors import KINDS, ErrorKind, classify_error, get_sqlstate
+from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 
 CODES = sorted(
     code
@@ -66,10 +66,6 @@ def raised(code: str, kind: type[Exception] = OperationalError) -> Exception:
 def test_every_code_that_the_driver_knows_means_one_thing():
     assert len(CODES) > 200
     assert {code: classify_error(raised(code)) for code in CODES} == {code: expected(code) for code in CODES}
-
-
-def test_every_class_of_error_codes_has_an_explicit_meaning():
-    assert {code[:2] for code in CODES} - KINDS.keys() == set()
 
 
 def test_the_code_decides_the_meaning_whatever_exception_class_the_driver_uses():
