@@ -28,6 +28,7 @@ from django.http import (
     QueryDict,
 )
 from django.template.response import TemplateResponse
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import capfirst
 from django.utils.translation import gettext
@@ -38,7 +39,6 @@ from django_durable.admin.display import (
     LengthField,
     Links,
     RowLinks,
-    fill_html,
     with_dots_restored,
     with_query,
 )
@@ -202,7 +202,7 @@ class DurableAdmin(Admin):
         """Build the checkbox directly, because Django's version renders a template for each row."""
         box = '<input type="checkbox" name="{}" value="{}" class="action-select" aria-label="{}">'
         label = gettext("Select this object for an action - {}").format(obj)
-        return fill_html(box, ACTION_CHECKBOX_NAME, obj.pk, label)
+        return format_html(box, ACTION_CHECKBOX_NAME, obj.pk, label)
 
     def save_model(self, request: HttpRequest, obj: Any, form: Any, change: bool) -> None:
         obj.save(using=self.using)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import html
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
@@ -18,6 +17,7 @@ from django.core.exceptions import ValidationError
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.formats import date_format
+from django.utils.html import format_html
 from django.utils.http import RFC3986_SUBDELIMS, url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone, is_aware, localtime
@@ -67,12 +67,6 @@ def length(span: timedelta | None) -> str:
     return " ".join(part for part in _parts(int(seconds))[:2] if not part.startswith("0 "))
 
 
-def fill_html(template: str, *values: object) -> SafeString:
-    """Work like `format_html()`, which is too slow for hundreds of cells because it supports lazy results."""
-    escaped = [value if isinstance(value, SafeString) else html.escape(str(value)) for value in values]
-    return SafeString(template.format(*escaped))
-
-
 class TimeFormat:
     """Renders datetimes. The active time zone and language are slow to look up, so a page does that once."""
 
@@ -84,7 +78,7 @@ class TimeFormat:
         """Render a datetime, or render `shown` with the datetime as its tooltip."""
         local = aware(instant).astimezone(self._zone)
         full = f"{self._format_date(local.date())}, {local:%H:%M:%S %Z}"
-        return fill_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
+        return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
 
     def render_age(self, instant: datetime, now: datetime) -> SafeString:
         return self.render(instant, self._ago % {"time": format_age(now - instant)})
@@ -168,7 +162,7 @@ TONES: dict[str, str] = {
 
 
 def chip(word: Any, tone: str) -> SafeString:
-    return fill_html('<span class="durable-chip durable-{}">{}</span>', tone, word)
+    return format_html('<span class="durable-chip durable-{}">{}</span>', tone, word)
 
 
 def status_chip(status: str) -> SafeString:
@@ -199,7 +193,7 @@ def describe_follow_up(run: RunFacts, links: Links) -> SafeString | str:
     if run.follows is None:
         return ""
     text = _("Undo of {}") if run.name == UNDO_WORKFLOW else _("Failure handler of {}")
-    return fill_html(text, fill_html('<a href="{}">{}</a>', links.run(run.follows), short(run.follows)))
+    return format_html(text, format_html('<a href="{}">{}</a>', links.run(run.follows), short(run.follows)))
 
 
 def run_chip(run: Any) -> SafeString:
@@ -266,7 +260,7 @@ class LinkedCount:
     @property
     def link(self) -> SafeString:
         css_class = "durable-none" if not self.number else "durable-alarm" if self.alarms else ""
-        return fill_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
+        return format_html('<a href="{}" class="{}">{}</a>', self.url, css_class, self)
 
 
 class Links:
@@ -304,7 +298,7 @@ class Links:
 
     def link(self, model: str, key: object) -> SafeString:
         """Render a key as a link to its row."""
-        return fill_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
+        return format_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
 
 
 class RowLinks(ChangeList):

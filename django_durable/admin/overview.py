@@ -18,6 +18,7 @@ from django.shortcuts import redirect
 from django.urls import path, reverse
 from django.utils.formats import date_format
 from django.utils.functional import cached_property
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone, localtime
 from django.utils.translation import gettext as _
@@ -30,7 +31,6 @@ from django_durable.admin.display import (
     LinkedCount,
     Links,
     TimeFormat,
-    fill_html,
     format_age,
 )
 from django_durable.admin.runs.actions import COMMANDS
@@ -320,7 +320,7 @@ class Overview:
             start, end, height = ticks[index], ticks[index + 1], max(round(100 * count / top), 2)
             address = self.links.runs(**filters, ended_after=start.iso, ended_before=end.iso)
             text = f"{start.label}\N{EN DASH}{end.label}: {Tally(count, index < uncounted)}"
-            return fill_html(bar, address, text, tone, f"M{index}.1 100h.8v-{height}h-.8z")
+            return format_html(bar, address, text, tone, f"M{index}.1 100h.8v-{height}h-.8z")
 
         bars = SafeString("".join(draw_bar(index, count) for index, count in enumerate(counts) if count))
         scale = [f"{value:,}" for value in (top, top // 2, 0)]
@@ -405,7 +405,7 @@ def _draw_sparkline(periods: Sequence[tuple[int, int, int]], top: int) -> SafeSt
         height = max(count / top * SMALL_HEIGHT, 1.5)
         return f"M{position * 5} {SMALL_HEIGHT}h4v-{height:.1f}h-4z" if count else ""
 
-    return fill_html(
+    return format_html(
         '<svg class="durable-bars" viewBox="0 0 {} {}" aria-hidden="true">'
         '<path class="durable-bar-work" d="{}"></path><path class="durable-bar-bad" d="{}"></path></svg>',
         SMALL_BARS * 5,

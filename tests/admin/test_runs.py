@@ -84,18 +84,6 @@ class TestTheList:
         assert f'href="{link}"' in admin_client.get(LIST, {"status": "ERROR"}).text
         assert admin_client.get(link).status_code == 200
 
-    def test_the_rows_are_the_same_as_django_would_render_them(self, admin_client, monkeypatch):
-        monkeypatch.setattr("django_durable.admin.display.format_age", lambda age: "1 s")
-        run_in(Status.ERROR, 7, id="<a>"), run_in(Status.ERROR)
-
-        def read_table():
-            html = admin_client.get(LIST, {"status": "ERROR"}).text
-            return html[html.index('<table id="result_list"') :].partition("</table>")[0]
-
-        own = read_table()
-        monkeypatch.setattr("django_durable.admin.runs.changelist.BoundedList.table", None)
-        assert own == read_table()
-
     def test_the_list_loads_no_payloads(self, admin_client, django_assert_max_num_queries):
         for _ in range(30):
             run_in(Status.ERROR, "x")

@@ -7,20 +7,18 @@ from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cache
 from itertools import islice
-from pathlib import Path
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
 from django.contrib import admin
 from django.contrib.admin.options import IncorrectLookupParameters
-from django.contrib.admin.templatetags.admin_list import ResultList, result_headers
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
 from django.db.models import F, OuterRef, QuerySet, Subquery
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse
-from django.template.loader import get_template
 from django.utils.functional import cached_property
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
 from django.utils.text import Truncator
 from django.utils.timezone import localtime
@@ -35,7 +33,6 @@ from django_durable.admin.display import (
     TimeFormat,
     describe_follow_up,
     explain,
-    fill_html,
     format_age,
     get_label,
     length,
@@ -155,40 +152,6 @@ class BoundedList(RowLinks):
         self.since = instant(self.chosen.filters.get("since", ""))
         self.shown_search = self.chosen.filters.get("q", "")
         return self.chosen.of_these(rows)
-
-    @property
-    def table(self) -> dict[str, Any] | None:
-        """The context for Django's table of results, whose own code for the rows is several times slower.
-
-        This is None for a theme or a subclass, because these may need all that Django's code does.
-        """
-        template: Any = get_template("admin/change_list.html")
-        is_themed = Path(admin.__file__).parent not in Path(template.origin.name).parents
-        if is_themed or self.is_popup or type(self.model_admin).__module__ != f"{__package__}.admin":
-            return None
-        headers = list(result_headers(self))
-        return {
-            "headers": headers,
-            "sorted": sum(bool(header["sortable"] and header["sorted"]) for header in headers),
-            "rows": [ResultList(None, [self._render_row(run)]) for run in self.result_list],
-        }
-
-    def _render_row(self, run: Any) -> SafeString:
-        address = self.url_for_result(run)
-        address = with_query(address, self.preserved_filters) if self.preserved_filters else address
-        values = {name: getattr(self.model_admin, f"{name}")(run) for name in self.list_display}
-        values["run"] = fill_html('<a href="{}">{}</a>', address, values["run"])
-        return fill_html(self._row_template, *values.values())
-
-    @cached_property
-    def _row_template(self) -> str:
-        own = {
-            "action_checkbox": '<td class="action-checkbox">{}</td>',
-            "run": '<th class="field-run">{}</th>',
-        }
-        return "".join(
-            own.get(f"{name}", f'<td class="field-{name}">{{}}</td>') for name in self.list_display
-        )
 
     def load_page(self) -> list[Any]:
         paginator: Any = self.paginator
@@ -369,14 +332,14 @@ class ListRows:
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
         state, title = '{}<span class="durable-below" title="{}">{}</span>', gettext("Queue")
         for run in runs:
-            run.state = fill_html(state, self.render_chip(get_label(run)), title, run.queue)
+            run.state = format_html(state, self.render_chip(get_label(run)), title, run.queue)
             run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
             run.arguments = self._format_arguments(run.name, run.input_start, run.shown_attributes)
             run.time = self._render_time(run, getattr(run, column))
             known = facts.get(run.pk)  # It is missing if the run has just been deleted.
             run.button = self._render_button(run, known) if known else ""
             if known and (notes := self._list_notes(run, known)):
-                run.summary = fill_html(
+                run.summary = format_html(
                     '<span class="durable-notes">{}</span>{}', SafeString(" ".join(notes)), run.summary
                 )
 
@@ -385,7 +348,7 @@ class ListRows:
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
         if run.status != Status.SUCCESS and (percent := parse_percent(run.progress)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
-            notes.append(fill_html(bar, percent, self.gettext("Progress")))
+            notes.append(format_html(bar, percent, self.gettext("Progress")))
         return list(filter(None, notes))
 
     def _render_time(self, run: Any, time: datetime) -> SafeString:
@@ -396,7 +359,7 @@ class ListRows:
             duration = self.gettext("took %(time)s") % {"time": length(run.completed_at - first_start)}
         elif run.started_at is not None and run.status == Status.PENDING:
             duration = self.gettext("running for %(time)s") % {"time": format_age(run.clock - run.started_at)}
-        return fill_html(
+        return format_html(
             '{}<span class="durable-below">{}</span>', self.times.render_age(time, run.clock), duration
         )
 
@@ -406,13 +369,13 @@ class ListRows:
             reason = run.reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
             text = f"{reason.text} {reason.ending}" if has_next else reason.text
-            return fill_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
+            return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
         match run.status:
             case Status.ENQUEUED:
                 return gettext("Waiting for a free worker slot.")
             case Status.ERROR:
                 message = format_message(error, run.name)
-                return fill_html("<strong>{}</strong> {}", format_error_type(cause), message)
+                return format_html("<strong>{}</strong> {}", format_error_type(cause), message)
             case Status.CANCELLED if run.name == STAND_IN:
                 return gettext("Deleted, but its code is still executing")
             case Status.CANCELLED:
@@ -445,12 +408,12 @@ class ListRows:
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
         )
-        return fill_html(button, address, command.label, run.pk)
+        return format_html(button, address, command.label, run.pk)
 
 
 def _render_link(address: str, label: str, run: Any) -> SafeString:
     link = '<a class="durable-button durable-small" href="{}" aria-label="{} {}">{}</a>'
-    return fill_html(link, address, label.rstrip("…"), run.pk, label)
+    return format_html(link, address, label.rstrip("…"), run.pk, label)
 
 
 def _applies_to_list(command: RunCommand, status: str) -> bool:
@@ -527,7 +490,7 @@ class RunListAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("run"))
     def run(self, run: WorkflowStatus) -> SafeString:
-        return fill_html('{}<code class="durable-below">{}</code>', run.name, run.id)
+        return format_html('{}<code class="durable-below">{}</code>', run.name, run.id)
 
     @admin.display(description=_("status"))
     def status_label(self, run: Any) -> Any:
@@ -535,7 +498,7 @@ class RunListAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("details"))
     def summary(self, run: Any) -> SafeString:
-        return fill_html('{}<code class="durable-below">{}</code>', run.summary, run.arguments)
+        return format_html('{}<code class="durable-below">{}</code>', run.summary, run.arguments)
 
     @admin.display(description=_("created"), ordering="created_at")
     def created(self, run: Any) -> Any:

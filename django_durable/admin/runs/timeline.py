@@ -7,9 +7,8 @@ from collections.abc import Iterable
 from datetime import datetime, timedelta
 from typing import NamedTuple
 
+from django.utils.html import format_html
 from django.utils.safestring import SafeString
-
-from django_durable.admin.display import fill_html
 
 FULL_WIDTH = 1000.0
 HEIGHT = 12
@@ -95,8 +94,8 @@ def draw_timeline(scale: TimeScale, bars: Iterable[TimelineBar]) -> SafeString:
         width = max(scale.locate(bar.end) - left, MIN_BAR_WIDTH)
         top, height = (0, HEIGHT) if bar.is_busy else (4, 4)
         left = min(left, FULL_WIDTH - width)
-        shapes.append(fill_html(RECTANGLE, bar.kind, f"{left:.1f}", f"{width:.1f}", top, height))
-    return fill_html(
+        shapes.append(format_html(RECTANGLE, bar.kind, f"{left:.1f}", f"{width:.1f}", top, height))
+    return format_html(
         '<svg class="durable-timeline" viewBox="0 0 {} {}" preserveAspectRatio="none" aria-hidden="true">'
         "{}</svg>",
         f"{FULL_WIDTH:.0f}",
