@@ -165,36 +165,29 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
 
 
 def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
-    if isinstance(begun, FromRecord):
-        return _replay(context, begun)
+    """Run a call from sync code, and return its value or raise its error."""
     if isinstance(begun, OnLoop):
         raise AsyncBodyNeeded
-    operation = begun.operation if isinstance(begun, NonBlocking) else begun
-    answer = None
     try:
-        while not isinstance(turn := _advance(operation, answer), _Finished):
-            answer = _wait(context, turn)
-    except BaseException as error:
-        record_loss(error, context)
-        raise
-    return _unwrap(context, turn.value)
-
-
-def _replay(context: WorkflowContext | None, call: FromRecord) -> Any:
-    try:
-        result = replayed(call.recorded)
+        if isinstance(begun, FromRecord):
+            result = replayed(begun.recorded)
+        else:
+            operation, answer = begun.operation if isinstance(begun, NonBlocking) else begun, None
+            while not isinstance(request := _advance(operation, answer), _Finished):
+                answer = _wait(context, request)
+            result = request.value
     except BaseException as error:
         record_loss(error, context)
         raise
     return _unwrap(context, result)
 
 
-def _wait(context: WorkflowContext | None, turn: Any) -> Any:
-    match turn:
+def _wait(context: WorkflowContext | None, request: Any) -> Any:
+    match request:
         case Pause(seconds):
             time.sleep(seconds)
         case Wait():
-            raise Suspended(turn)
+            raise Suspended(request)
         case AwaitAttempt(begin):
             body = tenants.bind_awaitable(begin())
             if context is None or context.await_on_loop is None:
@@ -229,7 +222,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
     """Run a durable call of an async body."""
     if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
         context.deliveries.delivered(call.order)
-        return _replay(context, begun)
+        return drive(context, begun)
     branches = context.branches
     branches.running += 1
     if context.numbering.has_tasks:
@@ -285,17 +278,17 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
         return replayed(begun.recorded)
     if isinstance(begun, NonBlocking):
         operation = begun.operation
-        turn = _advance(operation, None)
+        request = _advance(operation, None)
     else:
         operation = begun
-        turn = await on_thread(partial(_advance, operation, None), on_cancel)
-    while not isinstance(turn, _Finished):
-        answer = await _await(context, turn, on_cancel)
-        if isinstance(turn, Commit):  # All that's left is to return, which doesn't block.
-            turn = _advance(operation, answer)
+        request = await on_thread(partial(_advance, operation, None), on_cancel)
+    while not isinstance(request, _Finished):
+        answer = await _await(context, request, on_cancel)
+        if isinstance(request, Commit):  # All that's left is to return, which doesn't block.
+            request = _advance(operation, answer)
         else:
-            turn = await on_thread(partial(_advance, operation, answer), on_cancel)
-    return turn.value
+            request = await on_thread(partial(_advance, operation, answer), on_cancel)
+    return request.value
 
 
 async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
@@ -313,20 +306,20 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
         return _unwrap(None, result)
 
 
-async def _await(context: WorkflowContext | None, turn: Any, on_cancel: Callable[[], None]) -> Any:
-    if isinstance(turn, AwaitAttempt):
-        return await turn.begin()
-    if isinstance(turn, Commit):
-        await wait_for_commit(turn.receipt, on_cancel)
+async def _await(context: WorkflowContext | None, request: Any, on_cancel: Callable[[], None]) -> Any:
+    if isinstance(request, AwaitAttempt):
+        return await request.begin()
+    if isinstance(request, Commit):
+        await wait_for_commit(request.receipt, on_cancel)
         if context is not None:
-            context.await_commit(turn.receipt)  # This raises if the write was rejected.
-    elif isinstance(turn, Pause):
-        if turn.seconds:  # Skip sleep(0), which would let later branches reach the thread first.
-            await asyncio.sleep(turn.seconds)
+            context.await_commit(request.receipt)  # This raises if the write was rejected.
+    elif isinstance(request, Pause):
+        if request.seconds:  # Skip sleep(0), which would let later branches reach the thread first.
+            await asyncio.sleep(request.seconds)
     elif context is None:  # Only bodies yield Wait, so this must be a sync body.
         raise AsyncBodyNeeded
     else:
-        await suspend_or_linger(context, turn)
+        await suspend_or_linger(context, request)
     return None
 
 

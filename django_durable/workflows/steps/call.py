@@ -1,9 +1,6 @@
 """Replays a step from its checkpoint, or calls the step and records its result.
 
 An error is a result too. It is recorded and raised, and every replay raises it again.
-
-Most steps succeed at once, so `execute_now` and `execute_on_loop` make the first attempt directly, which is
-cheaper. Anything that may have to wait is an `Operation`, which serves both sync and async bodies.
 """
 
 from __future__ import annotations
@@ -65,7 +62,7 @@ from django_durable.workflows.runtime.context import (
     running_step,
     step_here,
 )
-from django_durable.workflows.runtime.driver import adrive, drive, perform, record_loss, wants_coroutine
+from django_durable.workflows.runtime.driver import adrive, perform, record_loss
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 from django_durable.workflows.steps.limits import check_run, check_writable, wait_in_body
@@ -82,22 +79,8 @@ def call_step(
     context: WorkflowContext, step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
     """Return the step's recorded result, or run the step and record its result."""
-    if (
-        context.is_async
-        or step.is_async
-        or step.isolated
-        or step.limit_key
-        or step.undo
-        or wants_coroutine.get()
-    ):
-        begin = partial(_begin, context, step, args, kwargs)
-        return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
-    number, recorded = context.begin_call(step.name, step.title)
-    if recorded is not None:
-        return drive(context, FromRecord(recorded))
-    return (AtomicStepCall if step.atomic else RecordedStepCall)(
-        context, number, step, args, kwargs
-    ).execute_now()
+    begin = partial(_begin, context, step, args, kwargs)
+    return perform(step.title, begin, is_async=step.is_async, instead=step.async_call)
 
 
 def _begin(
@@ -152,20 +135,6 @@ class RecordedStepCall(StepCall):
         if self.receipt is not None:
             yield Commit(self.receipt)
         return result
-
-    def execute_now(self) -> Any:
-        """Run a sync step of a sync body, and return its value or raise its error."""
-        context = self.context
-        if -self.number in context.history:
-            return drive(context, self.execute())
-        try:
-            value, error = self.attempt()
-            if error is None:
-                return context.unwrap(self.finish(value, None))
-        except BaseException as loss:
-            record_loss(loss, context)
-            raise
-        return drive(context, self.execute((value, error)))
 
     async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
         """Run an async step of an async body, and leave the event loop only if something may block."""
