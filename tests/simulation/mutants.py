@@ -20,7 +20,8 @@ from django_durable.worker.pool import admission
 from django_durable.worker.services import maintenance, poller
 from django_durable.workflows import faults, follow_ups, outcome
 from django_durable.workflows.calls import events
-from django_durable.workflows.calls.base import build_change, write_unrecorded
+from django_durable.workflows.calls.base import build_unrecorded_change
+from django_durable.workflows.calls.events import set_from_step
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.context import current
 from django_durable.workflows.steps import batches, call, limits
@@ -72,11 +73,13 @@ def both(first: Break, second: Break) -> Break:
     return lambda monkeypatch: (first(monkeypatch), second(monkeypatch))
 
 
-def fenced_only_in_steps(context, statement, params, topic):
-    if current() is None:
-        return write_unrecorded(context, statement, params, topic)
-    params = build_change(context, context.numbering.last, None, statement, params).params
-    return statements.fetch(statement, {**params, "id": context.run.id}, context.using)
+def fenced_only_in_steps(key, value):
+    if (context := current()) is None:
+        return set_from_step(key, value)
+    params = build_unrecorded_change(
+        context, "insert_event", events._build_params(context, key, value)
+    ).params
+    return statements.fetch("insert_event", {**params, "id": context.run.id}, context.using)
 
 
 MUTANTS = {
@@ -85,7 +88,7 @@ MUTANTS = {
         in_python(poller, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
     ),
     "unfenced-progress": Mutant(
-        in_python(events, "write_unrecorded", fenced_only_in_steps), "without holding its claim"
+        in_python(events, "set_from_step", fenced_only_in_steps), "without holding its claim"
     ),
     "lost-wake-up": Mutant(in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""), "already happened"),
     "no-token-check": Mutant(

@@ -2,13 +2,8 @@
 
 The effect of a call is committed in the same transaction as its checkpoint, in the run's database.
 
-`commit_alone()` and `guarded()` open a transaction of their own, which commits only if the execution still
-owns its run. They are for work that can't be described as a write of a batch, because it is the project's
-code or may have to wait for a lock: commands such as `cancel()`, and enqueues whose id or deduplication id
-may be in use.
-
-The run's own row is normally locked first, so that a superseded execution does nothing. Other rows are locked
-first if a transaction that holds them may be waiting for this run's row.
+There are four ways to write: `record()`, `commit()` and `joining()` of the context, and `transact()`. The
+page on the architecture says when to use each.
 """
 
 from __future__ import annotations
@@ -21,11 +16,9 @@ from typing import Any, NamedTuple, TypeVar
 from django.db import connections
 
 from django_durable import compat
-from django_durable.core.run import Wait
 from django_durable.database import routing, statements
 from django_durable.database.locks import retry_while_locked, short_lock_waits
-from django_durable.database.retry import retry_on_outage, run_in_transaction, transaction
-from django_durable.database.statements import Rows
+from django_durable.database.retry import retry_on_outage, run_in_transaction
 from django_durable.exceptions import Cancel, Superseded, TransitionRefused, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
@@ -33,7 +26,7 @@ from django_durable.runs import commands as cancels
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Write
 from django_durable.workflows.replay.history import read_step
-from django_durable.workflows.replay.records import Operation, at_once, converted, raised, replayed
+from django_durable.workflows.replay.records import Operation, Raised, at_once, converted, raised, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current,
@@ -116,31 +109,21 @@ def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]
 def recording_errors(
     context: WorkflowContext, number: int, name: str, act: Callable[[], Any], to_write: ToWrite = _unchanged
 ) -> Any:
-    """Return the value of `act`. If it raises an exception, record that and return it as `Raised`."""
+    """Return the value of `act`. If it raises an exception, record that and return it as `Raised`.
+
+    If an earlier attempt has committed although its response was lost, return the result of that instead.
+    """
     try:
         return act()
     except CommittedBefore:
-        return _read_result(context, number)
-    except Exception as error:
-        if error is context.broken_by:  # An earlier write has failed.
+        pass
+    except Exception as failure:
+        if failure is context.broken_by:  # An earlier write has failed.
             raise
-        failure = error
-    return record_error(context, number, name, failure, to_write)
-
-
-def record_error(
-    context: WorkflowContext, number: int, name: str, error: Exception, to_write: ToWrite = _unchanged
-) -> Any:
-    """Record the error and return it as `Raised`, or return the result that an earlier attempt committed."""
-    error = explained(error, context.using)
-    text = serializer.encode_error(error)
-    if context.commit(to_write(Checkpoint.of(context.run, number, name, error=text))):
-        return raised(error, text, number)
-    return _read_result(context, number)
-
-
-def _read_result(context: WorkflowContext, number: int) -> Any:
-    """Return the result of an earlier attempt that committed although its response was lost."""
+        error = explained(failure, context.using)
+        text = serializer.encode_error(error)
+        if context.commit(to_write(Checkpoint.of(context.run, number, name, error=text))):
+            return raised(error, text, number)
     return replayed(retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using))
 
 
@@ -151,10 +134,15 @@ def build_checkpoint(
     return Checkpoint.of(context.run, number, name, output, child=child)
 
 
-def record_value(context: WorkflowContext, number: int, name: str, value: Any) -> Any:
-    """Record and return a value that has no effect to commit with it."""
-    context.record(build_checkpoint(context, number, name, value))
-    return value
+def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:
+    """Record and return a value or a `Raised` that has no effect to commit with it."""
+    if not isinstance(result, Raised):
+        context.record(build_checkpoint(context, number, name, result))
+        return result
+    error = explained(result.error, context.using)
+    text = serializer.encode_error(error)
+    context.record(Checkpoint.of(context.run, number, name, error=text))
+    return raised(error, text, number)
 
 
 def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
@@ -162,7 +150,7 @@ def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Ope
     return record_call(
         context,
         name,
-        lambda number: record_value(context, number, name, retry_on_outage(read, context.using)),
+        lambda number: record_result(context, number, name, retry_on_outage(read, context.using)),
     )
 
 
@@ -177,32 +165,19 @@ def build_change(
         "output": serializer.encode(None, "the result", context.run.serialization),
         "record_serialization": context.run.serialization,
     }
-    return Change(
-        context.fence, statement, {**params, **call}, Evidence.CHECKPOINT if name else Evidence.SERVER
-    )
+    return Change(context.fence, statement, {**params, **call}, Evidence.CHECKPOINT)
 
 
-def read_in_batch(
-    context: WorkflowContext, statement: str, params: Mapping[str, Any], suspension: Wait | None
-) -> Rows:
-    """Look for what the run waits for. With `suspension`, the batch suspends the run if it isn't there."""
-    rows: Rows = context.commit(
-        Change(context.fence, statement, params, Evidence.NONE, is_poll=True), suspension
-    )
-    return rows
-
-
-def write_unrecorded(
-    context: WorkflowContext, statement: str, params: Mapping[str, Any], topic: str | None = None
-) -> Rows:
-    """Write to the run from a step, or report progress. If a transaction is open, the write is part of it."""
+def build_unrecorded_change(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
+    """Build the write of a step, or of a body that reports its progress."""
     change = build_change(context, step_number() or context.numbering.last, None, statement, params)
     # No record depends on the progress that a body reports.
-    change = change._replace(topic=topic, evidence=Evidence.SERVER if current() is None else Evidence.NONE)
-    if not connections[context.using].in_atomic_block:
-        return context.commit(change)  # type: ignore[no-any-return]
-    with context.writer.joining() as write:
-        return write(change)  # type: ignore[no-any-return]
+    return change._replace(evidence=Evidence.SERVER if current() is None else Evidence.NONE)
+
+
+def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
+    """Build a statement that looks for what the run waits for, and changes nothing."""
+    return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
 
 
 @contextmanager
@@ -212,56 +187,57 @@ def outside_body(context: WorkflowContext) -> Iterator[None]:
         yield
 
 
-def commit_alone(
-    context: WorkflowContext, act: Callable[[], tuple[Any, Write]], *, own_row_first: bool = True
-) -> Any:
-    """Call `act` in a transaction of its own. It returns the call's value, and the write that records it.
+def transact(
+    context: WorkflowContext,
+    act: Callable[[], R],
+    record: Callable[[R], Write] | None = None,
+    *,
+    own_row_first: bool = True,
+) -> R:
+    """Call `act` in a transaction of its own, which commits only if the execution still owns its run.
 
-    Raise CommittedBefore if the call is already recorded.
+    The run's row is normally locked first, so that a superseded execution does nothing. Pass
+    `own_row_first=False` if a transaction that holds the rows of `act` may be waiting for it.
+
+    In a body, `record` builds the write that records the value. That makes it safe to repeat the transaction
+    after an outage, because the repetition raises CommittedBefore if the first one did commit.
     """
 
-    def attempt() -> Any:
-        with context.writer.joining() as write, transaction(context.using):
-            if own_row_first:
-                write(Change(context.fence, evidence=Evidence.NONE))
-            with outside_body(context):
-                value, record = act()
-            if not write(record):
-                raise CommittedBefore
-        return value
-
-    context.await_writes()
-    return retry_on_outage(partial(_wait_for_locks, context, attempt), context.using)
-
-
-def _wait_for_locks(context: WorkflowContext, transact: Callable[[], R]) -> R:
-    """Repeat a transaction while another one has locked its rows, unless the run is lost meanwhile."""
-
-    def check_run() -> None:
-        if isinstance(context.broken_by, Superseded):
-            raise context.broken_by
-
-    return retry_while_locked(transact, context.using, context.run.id, check_run)
-
-
-def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
-    """Call `act`. Inside a step, do so in a transaction that raises Superseded if the run is lost."""
-    context = enclosing_workflow()
-    if context is None or current() is not None:
-        return act()
-
-    def transact() -> R:
+    def act_if_owned(write: Callable[[Write], Any]) -> R:
         if own_row_first:
-            write(Change(context.fence))
-        value = act()
-        if not own_row_first:
+            write(Change(context.fence, evidence=Evidence.NONE if record else Evidence.SERVER))
+        with outside_body(context) if record else nullcontext():
+            value = act()
+        if record is not None:
+            if not write(record(value)):
+                raise CommittedBefore
+        elif not own_row_first:
             # What `act` has committed in another database would be repeated after a timeout.
             with short_lock_waits(None) if routing.has_several() else nullcontext():
                 write(Change(context.fence))
         return value
 
-    with context.writer.joining() as write:
-        return _wait_for_locks(context, partial(run_in_transaction, transact, context.using))
+    def attempt() -> R:
+        with context.joining() as write:
+            return run_in_transaction(partial(act_if_owned, write), context.using)
+
+    def check_run() -> None:
+        if isinstance(context.broken_by, Superseded):
+            raise context.broken_by
+
+    until_unlocked = partial(retry_while_locked, attempt, context.using, context.run.id, check_run)
+    if record is None:
+        return until_unlocked()
+    context.await_writes()
+    return retry_on_outage(until_unlocked, context.using)
+
+
+def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
+    """Call `act`, which views and steps share. A step does so through `transact()`."""
+    context = enclosing_workflow()
+    if context is None or current() is not None:
+        return act()
+    return transact(context, act, own_row_first=own_row_first)
 
 
 def depth(using: str) -> int:
@@ -282,13 +258,10 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
         return at_once(lambda: guarded(act))
     name = f"durable.{verb}"
 
-    def command(number: int) -> tuple[Any, Write]:
-        value = act()
-        return value, build_checkpoint(context, number, name, value)
+    def command(number: int) -> Any:
+        return transact(context, act, partial(build_checkpoint, context, number, name), own_row_first=False)
 
-    return record_call(
-        context, name, lambda number: commit_alone(context, partial(command, number), own_row_first=False)
-    )
+    return record_call(context, name, command)
 
 
 def change_each(runs: Sequence[RunAddress], change: Callable[..., list[str]]) -> list[str]:

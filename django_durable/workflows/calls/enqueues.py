@@ -43,9 +43,9 @@ from django_durable.signals import workflow_enqueued
 from django_durable.workflows.calls.base import (
     ToWrite,
     build_checkpoint,
-    commit_alone,
     outside_body,
     recording_errors,
+    transact,
 )
 from django_durable.workflows.replay.records import (
     DEBOUNCE,
@@ -168,10 +168,13 @@ class Enqueue(NamedTuple):
         except NotSerializable:
             return None
 
-    def record(self, context: WorkflowContext, number: int, ids: list[str]) -> tuple[Any, Checkpoint]:
-        """Return the value and the checkpoint of the call, given the ids of its runs."""
-        value, child = (ids, None) if self.step_name == ENQUEUE_MANY else (ids[0], ids[0])
-        return value, build_checkpoint(context, number, self.step_name, value, child)
+    def get_value(self, ids: list[str]) -> Any:
+        """Return the value of the call, given the ids of its runs."""
+        return ids if self.step_name == ENQUEUE_MANY else ids[0]
+
+    def build_checkpoint(self, context: WorkflowContext, number: int, ids: list[str]) -> Checkpoint:
+        child = None if self.step_name == ENQUEUE_MANY else ids[0]
+        return build_checkpoint(context, number, self.step_name, self.get_value(ids), child)
 
 
 def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
@@ -240,10 +243,10 @@ def _start_children(
             runs = build_children(
                 enqueue.name, options, calls, parent, restarts=run.restarts, is_many=is_many
             )
-        value, checkpoint = enqueue.record(context, number, [child["id"] for child in runs])
-        children = Children(to_write(checkpoint), runs)
+        ids = [child["id"] for child in runs]
+        children = Children(to_write(enqueue.build_checkpoint(context, number, ids)), runs)
         if children.size <= CHARACTERS_A_STATEMENT and _submit(context, children):
-            return value
+            return enqueue.get_value(ids)
     return _insert_alone(context, enqueue, number, lambda: enqueue.insert(number, calls), to_write)
 
 
@@ -254,7 +257,7 @@ def _submit(context: WorkflowContext, children: Children) -> bool:
     """
     has_receivers = workflow_enqueued.has_listeners(WorkflowStatus)
     if not (has_receivers or context.is_async or context.writer.blocks or find_task(context.run.name)):
-        context.submit(children)
+        context.record(children)
         return True
     context.await_writes()
     try:
@@ -275,13 +278,13 @@ def _insert_alone(
     insert: Callable[[], list[str]],
     to_write: ToWrite,
 ) -> Any:
-    def act() -> tuple[Any, Write]:
-        value, checkpoint = enqueue.record(context, number, insert())
-        return value, to_write(checkpoint)
+    def record(ids: list[str]) -> Write:
+        return to_write(enqueue.build_checkpoint(context, number, ids))
 
     # These calls lock the run that they change first.
     takes_over = enqueue.options is not None and enqueue.options.follows_or_replaces
-    return commit_alone(context, act, own_row_first=enqueue.step_name != DEBOUNCE and not takes_over)
+    own_row_first = enqueue.step_name != DEBOUNCE and not takes_over
+    return enqueue.get_value(transact(context, insert, record, own_row_first=own_row_first))
 
 
 def _enqueue_in_task(

@@ -21,15 +21,14 @@ from django_durable.runs.ownership import still_owned
 from django_durable.workflows.calls.base import (
     RunAddress,
     build_change,
+    build_poll,
+    build_unrecorded_change,
     find_database,
-    read_in_batch,
     record_call,
-    record_error,
-    record_value,
-    write_unrecorded,
+    record_result,
 )
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import DurableCall, Operation, at_once, replayed
+from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     current,
@@ -70,8 +69,9 @@ def set_event(key: str, value: Any) -> DurableCall:
 def set_from_step(key: str, value: Any) -> None:
     """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
     context = enclosing_workflow() or required("set_event()")
-    params = _build_params(context, key, value)
-    write_unrecorded(context, "insert_event", params, topic=f"event {context.run.id} {key}")
+    change = build_unrecorded_change(context, "insert_event", _build_params(context, key, value))
+    with context.joining() as write:
+        write(change._replace(topic=f"event {context.run.id} {key}"))
 
 
 def _build_params(context: WorkflowContext, key: str, value: Any) -> dict[str, str]:
@@ -123,7 +123,9 @@ def _get(
     wait, until = Wait(events=((publisher, key),), runs=(publisher,) if ends_with_run else ()), None
 
     def poll(suspension: Wait | None) -> Any:
-        rows = read_in_batch(context, "select_event", {"workflow": publisher, "key": key}, suspension)
+        rows = context.commit(
+            build_poll(context, "select_event", {"workflow": publisher, "key": key}), suspension
+        )
         if ends_with_run and not rows:
             raise WorkflowNotFound(publisher)
         return _decode(rows, None if ends_with_run and rows[0][0] else wait)
@@ -131,13 +133,13 @@ def _get(
     if seconds is not None:
         # The timer is recorded only if the run has to wait.
         if timer_number not in context.history and (found := poll(None)) is not wait:
-            return record_value(context, number, GET_EVENT, found)
+            return record_result(context, number, GET_EVENT, found)
         until = start_timer(context, timer_number, GET_EVENT_TIMER, seconds)
     try:
         found = yield from wait_for(context, poll, until, wait)
     except WorkflowNotFound as missing:
-        return record_error(context, number, GET_EVENT, missing)
-    return record_value(context, number, GET_EVENT, None if found is TIMED_OUT else found)
+        found = Raised(missing)
+    return record_result(context, number, GET_EVENT, None if found is TIMED_OUT else found)
 
 
 def _decode(rows: Rows, default: Any) -> Any:

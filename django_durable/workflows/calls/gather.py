@@ -23,8 +23,7 @@ from django_durable.workflows.calls.base import (
     RunAddress,
     by_database,
     find_databases,
-    record_error,
-    record_value,
+    record_result,
 )
 from django_durable.workflows.calls.handle import Handle, get_addresses, get_run_id
 from django_durable.workflows.calls.results import (
@@ -147,7 +146,7 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
             raise context.broken_by
         return winner
     if len(behind := find_runs_behind(context, ids)) == len(ids):
-        return record_error(context, number, WAIT_FIRST, behind[ids[0]])
+        return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
 
     def poll(_: Wait | None) -> str | Wait:
         found = poll_statuses(context, ids)
@@ -157,8 +156,8 @@ def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Op
     try:
         first = yield from wait_for(context, poll, None)
     except WorkflowNotFound as missing:
-        return record_error(context, number, WAIT_FIRST, missing)
-    return record_value(context, number, WAIT_FIRST, first)
+        first = Raised(missing)
+    return record_result(context, number, WAIT_FIRST, first)
 
 
 def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:

@@ -26,7 +26,7 @@ from django_durable.workflows.calls.base import (
     by_database,
     guarded,
     record_call,
-    record_value,
+    record_result,
 )
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.history import read_topics
@@ -140,7 +140,7 @@ def _recv(
             return found
         until = start_timer(context, timer_number, RECV_TIMER, seconds)
     found = yield from wait_for(context, poll, until, wait)
-    return record_value(context, number, RECV, None) if found is TIMED_OUT else found
+    return record_result(context, number, RECV, None) if found is TIMED_OUT else found
 
 
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:

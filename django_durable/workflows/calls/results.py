@@ -36,7 +36,7 @@ from django_durable.models.queue import TURN_HEADER, Turn
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.workflows.calls.base import explained, read_in_batch
+from django_durable.workflows.calls.base import build_poll, explained
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
@@ -118,8 +118,8 @@ def poll_statuses(
     context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
 ) -> dict[str, RunResult]:
     """Read runs in a batch of the writer. Large payloads are left out."""
-    params = _build_params(ids, BYTES_IN_BATCH)
-    return {row[0]: RunResult(*row) for row in read_in_batch(context, "select_results", params, suspension)}
+    poll = build_poll(context, "select_results", _build_params(ids, BYTES_IN_BATCH))
+    return {row[0]: RunResult(*row) for row in context.commit(poll, suspension)}
 
 
 def _count_final_bytes(found: dict[str, RunResult]) -> int:
@@ -269,6 +269,5 @@ def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) 
     for part in batch_slices([checkpoint.size for checkpoint in checkpoints]):
         if part.start:
             context.await_writes()
-        if (receipt := context.submit(*checkpoints[part])) is not None:
-            context.await_commit(receipt)
+        context.record(*checkpoints[part])
     return list(map(decoded, checkpoints))

@@ -15,9 +15,9 @@ from django_durable.payloads import serializer
 from django_durable.workflows.calls.base import (
     RunAddress,
     build_change,
+    build_unrecorded_change,
     find_database,
     record_call,
-    write_unrecorded,
 )
 from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
@@ -60,8 +60,12 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
     def write(number: int) -> None:
         check(context.commit(build_change(context, number, name, "insert_stream_value", params)))
 
+    def write_from_step() -> None:
+        with context.joining() as join:
+            check(join(build_unrecorded_change(context, "insert_stream_value", params)))
+
     if current() is None:
-        return at_once(lambda: check(write_unrecorded(context, "insert_stream_value", params)))
+        return at_once(write_from_step)
     return context.on_loop_if_recorded(record_call(context, name, write))
 
 

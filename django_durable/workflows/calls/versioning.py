@@ -10,7 +10,7 @@ from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.runs.writes import Change, Evidence
-from django_durable.workflows.calls.base import record_value
+from django_durable.workflows.calls.base import record_result
 from django_durable.workflows.replay.records import PATCH, Operation, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
@@ -32,7 +32,7 @@ def patch(name: str) -> Operation:
     number = context.take_number()
     if recorded is not None:
         return at_once(True)
-    return at_once(lambda: record_value(context, number, marker, True))
+    return at_once(lambda: record_result(context, number, marker, True))
 
 
 def deprecate_patch(name: str) -> Operation:

@@ -335,17 +335,11 @@ class WorkflowContext:
         is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
         return NonBlocking(operation) if is_replay else operation
 
-    def record(self, checkpoint: Checkpoint) -> None:
-        """Submit a checkpoint. In an async body, also wait for its commit."""
-        receipt = self.submit(checkpoint)
-        if receipt is not None:
-            self.await_commit(receipt)
+    def record(self, *writes: Checkpoint | Children, waits: bool = True) -> Receipt:
+        """Hand writes that have no answer to the writer. If one fails, the execution ends.
 
-    def submit(self, *writes: Checkpoint | Children) -> Receipt | None:
-        """Hand writes to the writer without waiting for their commit. If one fails, the execution ends.
-
-        For a sync body, keep the last receipt in `in_flight`. For an async body, return it instead, because
-        waiting for `in_flight` would block the body's other tasks.
+        A sync body continues, and its next call waits for the commit. An async body waits here, because its
+        next call can't block the event loop. With `waits=False`, it must await the receipt itself.
         """
         receipts = list(map(Receipt, writes))
         receipt = receipts[-1]
@@ -353,12 +347,11 @@ class WorkflowContext:
             self.writer.submit(*receipts)
         except BaseException as error:
             receipt.finish(error=error)
-        if receipt.error is not None:
+        if receipt.error is not None or (self.is_async and waits):
             self.await_commit(receipt)
-        if self.is_async:
-            return receipt
-        self.in_flight = receipt
-        return None
+        if not self.is_async:
+            self.in_flight = receipt
+        return receipt
 
     def commit(self, write: Write, suspension: Wait | None = None) -> Any:
         """Hand a write to the writer, wait for its commit, and return its answer or raise its error.
@@ -380,8 +373,14 @@ class WorkflowContext:
             raise self.broken_by
         return receipt.wait()
 
+    @contextmanager
+    def joining(self) -> Iterator[Callable[[Write], Any]]:
+        """Yield a function that writes in the open transaction, or commits the write if none is open."""
+        with self.writer.joining() as join:
+            yield lambda write: join(write) if connections[self.using].in_atomic_block else self.commit(write)
+
     def await_writes(self) -> None:
-        """Wait until everything that a sync body has submitted is committed."""
+        """Wait until everything that a sync body has recorded is committed."""
         receipt, self.in_flight = self.in_flight, None
         if receipt is not None:
             self.await_commit(receipt)

@@ -33,7 +33,7 @@ from django_durable.payloads.model_references import Selection
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import CURSOR, Cursor, StepNumber
 from django_durable.runs.writes import Change, Evidence, Write
-from django_durable.workflows.calls.base import outside_body, record_value
+from django_durable.workflows.calls.base import outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
 from django_durable.workflows.replay.records import (
@@ -159,7 +159,7 @@ class BatchLoop:
             if not cursor.is_done:
                 yield from self._wait_between_batches(pause)
         context.check_result_wanted(self.number)
-        return record_value(context, self.number, self.bound.step.name, cursor.rows)
+        return record_result(context, self.number, self.bound.step.name, cursor.rows)
 
     def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
         """Write the cursor, and the progress with it, so that the two agree however the run stops."""
@@ -251,7 +251,7 @@ class BatchCall(RecordedStepCall):
         connection, so the batch is repeated.
         """
         self.context.check_result_wanted(self.number)
-        with self.context.writer.joining() as write, transaction(self.context.using):
+        with self.context.joining() as write, transaction(self.context.using):
             self.write_result(write, None)
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:

@@ -212,7 +212,7 @@ class RecordedStepCall(StepCall):
         context, step = self.context, self.build_context()
         value, output = None, None  # The output is set once only the commit remains.
         try:
-            with context.writer.joining() as write, step_transaction(step, context.using):
+            with context.joining() as write, step_transaction(step, context.using):
                 with running_step(step):
                     value = self.function()
                 context.check_result_wanted(self.number)
@@ -318,10 +318,14 @@ class RecordedStepCall(StepCall):
                 finally:
                     # Record it last. A replay delivers results in the order of their records, and another
                     # task may finish while this result is being decoded.
-                    self.receipt = context.submit(self.build_checkpoint(output, None, attempts, seconds))
+                    self._record(self.build_checkpoint(output, None, attempts, seconds))
         record = serializer.encode_error(error)
-        self.receipt = context.submit(self.build_checkpoint(None, record, attempts, seconds))
+        self._record(self.build_checkpoint(None, record, attempts, seconds))
         return raised(error, record, self.number)
+
+    def _record(self, checkpoint: Checkpoint) -> None:
+        receipt = self.context.record(checkpoint, waits=False)
+        self.receipt = receipt if self.context.is_async else None
 
     def encode(self, value: Any) -> str:
         return serializer.encode(value, f"the result of {self.step.title}", self.context.run.serialization)
