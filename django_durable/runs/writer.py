@@ -12,7 +12,7 @@ from contextlib import contextmanager
 from functools import partial
 from typing import Any
 
-from django.db import connections
+from django.db import Error, connections
 
 from django_durable.core.retry import Backoff
 from django_durable.core.run import Fence, NoLongerOwned, Released, Run
@@ -23,7 +23,7 @@ from django_durable.database.statements import Rows, Statement, batch_slices
 from django_durable.models.transitions import announce, has_receivers, isolate_commit_hooks
 from django_durable.runs.batch import Batch, build_batches
 from django_durable.runs.ownership import Witnesses
-from django_durable.runs.writes import CommittedBefore, Ending, Receipt, Write
+from django_durable.runs.writes import Children, ChildrenRejected, CommittedBefore, Ending, Receipt, Write
 
 # The jitter keeps two workers that need each other's rows from colliding again.
 LOCK_BACKOFF = Backoff(0.005, 0.5, jitter=0.5)
@@ -35,7 +35,6 @@ Send = Callable[[Sequence[Statement]], list[Rows]]
 class Writer:
     """Checks ownership, and retries writes after an outage, a conflict or a locked row."""
 
-    blocks = True  # whether `submit` returns only after the write. If so, don't call it on an event loop.
     has_receivers = staticmethod(has_receivers)
 
     def __init__(self, using: str) -> None:
@@ -50,7 +49,12 @@ class Writer:
             while left:
                 if attempts:
                     time.sleep(LOCK_BACKOFF.delay(attempts))
-                retry_on_outage(partial(self._write, left), self.using)
+                try:
+                    retry_on_outage(partial(self._write, left), self.using)
+                except Error as error:
+                    if type(left[0].write) is Children:
+                        raise ChildrenRejected(error) from error
+                    raise
                 left, attempts = tuple(receipt for receipt in left if not receipt.is_done), attempts + 1
 
     def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
@@ -66,7 +70,7 @@ class Writer:
     def release(self, runs: Iterable[Run], *, is_unstarted: bool = True) -> None:
         """Return runs to their old positions in the queue, without counting their claims.
 
-        Like any other write, this has committed on return only if the writer `blocks`.
+        Like any other write, this may not have committed on return in a worker.
         """
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
 
@@ -121,12 +125,13 @@ class Writer:
 
     def _commit(self, batch: Batch, send: Send | None, *, is_announced: bool) -> None:
         # In the transaction of a test, a savepoint keeps an error from breaking the rest of it.
-        if is_announced or (self.blocks and connections[self.using].in_atomic_block):
+        is_nested = connections[self.using].in_atomic_block
+        if is_announced or is_nested:
             with transaction(self.using):
                 batch.read(statements.fetch_all(batch.statements, self.using))
                 for verb, ids in batch.transitions.items():
                     announce(verb, ids, self.using)
-                if not self.blocks:
+                if not is_nested:
                     isolate_commit_hooks(self.using)
         else:
             batch.read(send(batch.statements) if send else statements.fetch_all(batch.statements, self.using))

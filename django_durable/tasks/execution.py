@@ -320,7 +320,7 @@ class TaskAttempt:
 
     def _may_start_process(self) -> bool:
         """Return False for most tests, because a process would see neither their rows nor their mocks."""
-        if not self.context.writer.blocks:  # This is a worker.
+        if self.context.in_worker:
             return True
         if is_eager.get() or connections[self.context.using].in_atomic_block:
             return False

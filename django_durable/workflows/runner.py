@@ -147,9 +147,12 @@ class Execution:
 class Runner:
     """Executes claimed runs; every write goes through `writer`."""
 
-    def __init__(self, writer: Writer, using: str, await_on_loop: AwaitOnLoop | None = None) -> None:
+    def __init__(
+        self, writer: Writer, using: str, await_on_loop: AwaitOnLoop | None = None, *, in_worker: bool = False
+    ) -> None:
         self.writer = writer
         self.using = using
+        self.in_worker = in_worker or await_on_loop is not None
         self.deferrals = Deferrals()
         self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
         self._await_on_loop = await_on_loop
@@ -214,9 +217,7 @@ class Runner:
         if declaration.is_async:
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
-        # A worker's thread starts with no open atomic block, so it needn't be checked.
-        open_blocks = depth(self.using) if self.writer.blocks else 0
-        context = None
+        context, open_blocks = None, depth(self.using)
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
             context.await_on_loop, context.atomic_depth = self._await_on_loop, open_blocks
@@ -284,7 +285,7 @@ class Runner:
             context.lost_connections = previous.lost_connections
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
-        context.stopping = self.stopping
+        context.stopping, context.in_worker = self.stopping, self.in_worker
         execution.context = context
         return context
 

@@ -57,7 +57,6 @@ class ResultWriter(Writer, Job):
     """
 
     name = "writer"
-    blocks = False
 
     def __init__(
         self,

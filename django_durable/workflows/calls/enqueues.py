@@ -256,7 +256,7 @@ def _submit(context: WorkflowContext, children: Children) -> bool:
     A sync workflow doesn't wait to find out. If they are rejected, its body starts over instead.
     """
     has_receivers = workflow_enqueued.has_listeners(WorkflowStatus)
-    if not (has_receivers or context.is_async or context.writer.blocks or find_task(context.run.name)):
+    if not (has_receivers or context.is_async or find_task(context.run.name)):
         context.record(children)
         return True
     context.await_writes()

@@ -180,7 +180,7 @@ def is_cancelled() -> bool:
     context = enclosing_workflow()
     if context is None or context.is_dry_run:
         return False
-    if context.writer.blocks and not is_on_loop():
+    if not (context.in_worker or is_on_loop()):
         _ask(context)
     if context.broken_by is None and context.is_due:
         context.broken_by = DeadlinePassed(context.run.id)

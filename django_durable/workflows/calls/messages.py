@@ -77,7 +77,7 @@ def send(
         wakes = f"message {row['topic']}" if ids else None
         receivers = context.commit(change._replace(topic=wakes, receivers=ids, queue=context.run.queue))
         _warn_about_ended(receivers, row["topic"])
-        if not (context.is_async or context.writer.blocks):
+        if not context.is_async:
             context.sent_at_call = context.calls
 
     return context.on_loop_if_recorded(record_call(context, SEND, write))

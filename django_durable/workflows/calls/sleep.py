@@ -80,9 +80,9 @@ def database_time(context: WorkflowContext) -> float:
     A worker uses an estimate. Other callers query the database, because tests shift its time by exact
     amounts.
     """
-    if context.writer.blocks:
-        return retry_on_outage(lambda: clock.read(context.using), context.using)
-    return clock.now(context.using)
+    if context.in_worker:
+        return clock.now(context.using)
+    return retry_on_outage(lambda: clock.read(context.using), context.using)
 
 
 def start_timer(context: WorkflowContext, number: int, name: str, seconds: float) -> float:

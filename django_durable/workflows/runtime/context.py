@@ -202,6 +202,8 @@ class WorkflowContext:
     call_step: StepCaller
     due: float | None = None  # the deadline on the monotonic clock
     atomic_depth: int = 0
+    # False in tests, `start()` and isolated processes, where no other thread writes, polls or continues runs.
+    in_worker: bool = False
     is_async: bool = False
     is_isolated: bool = False  # whether this is the process of an isolated step or task
     # The topics that had messages at the last read, or None if they haven't been read yet.
@@ -211,7 +213,7 @@ class WorkflowContext:
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
-    sent_at_call: int | None = None  # the value of `calls` after the last send() of a sync body in a worker
+    sent_at_call: int | None = None  # the value of `calls` after the last send() of a sync body
     refusals: int = 0
     was_told_to_stop: bool = False  # whether cancelled() has returned True
     given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled

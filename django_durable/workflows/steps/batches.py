@@ -204,7 +204,7 @@ class BatchLoop:
             self.is_queue_paused = retry_on_outage(paused.exists, context.using)
         if time.monotonic() >= self._turn_ends:
             # Without a worker, nothing would continue the run after a break.
-            until = database_time(context) + (0 if context.writer.blocks else BREAK)
+            until = database_time(context) + (BREAK if context.in_worker else 0)
             yield Wait(until=from_microseconds(int(until * 1_000_000)))
             self._turn_ends = time.monotonic() + LONGEST_TURN
 

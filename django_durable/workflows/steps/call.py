@@ -143,7 +143,7 @@ class RecordedStepCall(StepCall):
         value, error = await self.attempt_async()
         if (
             error is not None
-            or context.writer.blocks
+            or not context.in_worker  # Other writers block.
             or not serializer.is_plain(value, context.run.serialization)
         ):
             return await adrive(context, self.execute((value, error)), on_cancel)
