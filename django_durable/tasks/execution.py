@@ -142,8 +142,7 @@ def _call_backoff(backoff: TaskBackOff, run: Run, error: BaseException) -> float
     result = retry_on_outage(partial(_read_result, run), routing.current())
     result.errors.append(describe_error(error))
     try:
-        with restored(run.headers, run.id):
-            chosen = backoff(error, result)
+        chosen = backoff(error, result)
     except Exception as failure:
         error.add_note(f"not retried, because backoff raised {failure!r}")
         return None
