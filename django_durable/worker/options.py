@@ -25,7 +25,7 @@ ASYNC_SLOTS = 1000
 # The upper bound for numeric options. A timeout of ten times as many seconds overflows in `threading`.
 LARGEST_NUMBER = 10**9
 # These options affect the whole process, so a worker on a thread can't use them.
-COMMAND_ONLY = {"child", "format", "metrics_port", "processes", "reload"}
+COMMAND_ONLY = {"child", "format", "metrics_port", "preload", "processes", "reload"}
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -129,6 +129,7 @@ GROUPS: dict[str, dict[str, tuple[str, Mapping[str, Any]]]] = {
         "slots": ("How many sync runs each process executes at once (default: %(default)s).", COUNT),
         "async_slots": ("How many async runs each process executes at once (default: %(default)s).", COUNT),
         "processes": ("How many worker processes to start (default: 1).", COUNT | {"default": 1}),
+        "preload": ("Load the project once and fork the processes, which then share its memory.", FLAG),
         "no_maintenance": ("Leave recovery, deadlines and schedules to other workers.", FLAG),
         "no_scheduler": ("Leave schedules to other workers.", FLAG),
     },
@@ -206,7 +207,7 @@ def build_child_arguments(given: Mapping[str, Any], number: int) -> list[str]:
         values[name] = None if given[name] is None else given[name] + number - 1
     values["heartbeat_file"] = given["heartbeat_file"] and get_child_file(given["heartbeat_file"], number)
     values["worker_id"] = given["worker_id"] and f"{given['worker_id']}-{number}"
-    return ["--child", *_format_arguments(values | {"processes": None})]
+    return ["--child", *_format_arguments(values | {"processes": None, "preload": None})]
 
 
 def get_child_file(file: Path, number: int) -> Path:

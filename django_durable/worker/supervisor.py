@@ -9,7 +9,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Sequence
+from collections.abc import Callable, Sequence
 from contextlib import suppress
 from pathlib import Path
 
@@ -17,6 +17,7 @@ from django.apps import apps
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
+from django_durable.worker.forks import ForkedProcess
 from django_durable.worker.options import get_child_file
 from django_durable.worker.signals import StopRequests, log_stacks
 
@@ -30,6 +31,9 @@ BACKOFF = Backoff(1.0, 30.0)  # after the second failed start in a row
 BURST_TRIES = 3  # failed starts after which a burst gives up on a child
 FAILED = 1  # exit code of a process that ended with an error
 STOP, FORCE = b".", b"!"  # the requests that a parent writes to the standard input of its children
+
+# A command line to start, or a function to call in a fork of this process.
+ChildCommand = Sequence[str] | Callable[[], object]
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -104,16 +108,19 @@ def log_change(path: Path) -> None:
 class ChildProcess:
     """One supervised worker process. The object is reused when the process is replaced."""
 
-    def __init__(self, command: Sequence[str]) -> None:
+    def __init__(self, command: ChildCommand) -> None:
         self.command = command
-        self.process: subprocess.Popen[bytes] | None = None
+        self.process: subprocess.Popen[bytes] | ForkedProcess | None = None
         self.starts_at = 0.0
         self._began = 0.0
         self.deaths = 0
 
     def spawn(self) -> None:
         self._began = time.monotonic()
-        self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE)
+        if callable(self.command):
+            self.process = ForkedProcess(self.command)
+        else:
+            self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE)
 
     @property
     def is_running(self) -> bool:
@@ -150,7 +157,7 @@ class ProcessSupervisor:
 
     def __init__(
         self,
-        commands: Sequence[Sequence[str]],
+        commands: Sequence[ChildCommand],
         requests: StopRequests,
         *,
         shutdown_timeout: float,

@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import gc
 import logging
-import os
 import sys
 from contextlib import suppress
+from functools import partial
 from typing import Any
 
 from django.conf import settings as django_settings
@@ -27,9 +27,8 @@ from django_durable.database import routing
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.sessions import close_idle_connections
 from django_durable.exceptions.messages import first_line
-from django_durable.instrumentation import flush_telemetry
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
-from django_durable.worker import supervisor
+from django_durable.worker import forks, supervisor
 from django_durable.worker.options import WorkerOptions, add_arguments, build_child_arguments, build_options
 from django_durable.worker.signals import ExitStatus, StopRequests
 from django_durable.workflows.steps import fork_server
@@ -96,7 +95,7 @@ class Command(BaseCommand):
         self.requests.install()
         _set_connection_timeouts()
         try:
-            is_parent = options["processes"] > 1 or self._reloads(options)
+            is_parent = options["processes"] > 1 or options["preload"] or self._reloads(options)
             exit_status = self._run_supervisor(options) if is_parent else self._run_worker(options)
         finally:
             undo()
@@ -107,6 +106,10 @@ class Command(BaseCommand):
         if options["child"] or options["burst"]:
             return False
         wanted = options["reload"]
+        if options["preload"]:
+            if wanted:
+                raise CommandError("--preload keeps the loaded code, so it can't be combined with --reload.")
+            return False
         return bool(self._may_reload and django_settings.DEBUG) if wanted is None else bool(wanted)
 
     def _run_worker(self, options: dict[str, Any]) -> ExitStatus:
@@ -137,12 +140,18 @@ class Command(BaseCommand):
         self._require_databases(using, waits=not options["burst"])
         close_idle_connections()
         reloads = self._reloads(options)
-        commands = [
-            supervisor.build_command(
-                "run_queues", build_child_arguments({**options, "reload": reloads}, number)
-            )
+        arguments = [
+            build_child_arguments({**options, "reload": reloads}, number)
             for number in range(1, options["processes"] + 1)
         ]
+        commands: list[supervisor.ChildCommand]
+        if options["preload"]:
+            if not fork_server.is_supported():
+                raise CommandError("--preload requires a POSIX system, such as Linux or macOS.")
+            fork_server.prepare_for_forks(["django_durable.worker.worker"])
+            commands = [partial(self._run_forked, each) for each in arguments]
+        else:
+            commands = [supervisor.build_command("run_queues", each) for each in arguments]
         timeout = options["shutdown_timeout"]
         changes = supervisor.CodeChanges() if reloads else None
         parent = supervisor.ProcessSupervisor(
@@ -154,6 +163,10 @@ class Command(BaseCommand):
             heartbeat_file=options["heartbeat_file"],
         )
         return ExitStatus(parent.run(), is_hung=False)
+
+    def _run_forked(self, arguments: list[str]) -> None:
+        self.requests.restore()
+        type(self)().run_from_argv([sys.argv[0], "run_queues", "--skip-checks", *arguments])
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
         """Raise CommandError if a database is misconfigured or not migrated.
@@ -217,12 +230,8 @@ def _require_driver() -> None:
 
 
 def _exit(exit_status: ExitStatus) -> None:
-    """Exit with the status code. Use os._exit() if hung threads would block a normal exit."""
+    """Exit with the status code. Don't wait for hung threads, which would block a normal exit."""
     if exit_status.is_hung:
-        flush_telemetry()
-        logging.shutdown()
-        sys.stdout.flush()
-        sys.stderr.flush()
-        os._exit(exit_status.code)
+        forks.exit_now(exit_status.code)
     if exit_status.code:
         sys.exit(exit_status.code)

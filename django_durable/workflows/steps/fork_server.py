@@ -47,9 +47,9 @@ UNGUARDED = (
     'Move its code under `if __name__ == "__main__":`.'
 )
 PRELOADED = ("django_durable.runs.", "django_durable.tasks.", "django_durable.workflows.")
-FORK_SAFE_THREADS = ("sentry", "otel")  # These SDKs start their threads again after a fork.
+FORK_SAFE_THREADS = ("sentry", "otel", "durable-signals")  # These are started again after a fork.
 LOST_THREADS = (
-    "The project starts these threads while it loads: %s. Isolated steps and tasks are forked afterwards and "
+    "The project starts these threads while it loads: %s. The processes that are forked afterwards "
     "don't have them, so work that they hand to these threads is lost. Start the threads in a receiver of "
     "django_durable.signals.process_started instead."
 )
@@ -160,8 +160,8 @@ def serve(parent: dict[str, Any]) -> NoReturn:
 
 def _fork_on_request(parent: dict[str, Any]) -> NoReturn:
     """Fork a supervisor for each request until the worker is gone."""
-    _warm_up(parent["modules"])
-    _prepare_for_forks()
+    prepare_for_forks(parent["modules"])
+    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
     with _open_socket(parent["requests"]) as requests:
         while True:
             request, descriptors, *_ = socket.recv_fds(requests, NUMBER_SIZE, 3)
@@ -180,8 +180,9 @@ def _open_socket(descriptor: int) -> socket.socket:
     return opened
 
 
-def _prepare_for_forks() -> None:
-    signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
+def prepare_for_forks(modules: list[str]) -> None:
+    """Load the project and these modules, and close what forked processes must not share."""
+    _warm_up(modules)
     # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
     for connection in connections.all(initialized_only=True):
