@@ -12,6 +12,7 @@ import logging
 import sys
 from collections.abc import Iterator
 from contextlib import suppress
+from functools import cache
 from importlib import import_module
 from importlib.util import find_spec
 from pathlib import Path
@@ -70,6 +71,13 @@ def import_all() -> None:
     import_required()
     import_postponed()
     code_loaded.send(None)
+
+
+@cache
+def import_available() -> None:
+    """Import all modules for the admin or a command, which must work with broken code. Only log errors."""
+    import_postponed()
+    code_loaded.send_robust(None)
 
 
 def _find_modules() -> Iterator[str]:

@@ -16,9 +16,9 @@ called again for the other runs in it.
 `process_started` and `process_stopping` are sent with `send_robust()` in a worker, and in each process of
 isolated code. Their argument `isolated` says which of the two it is.
 
-`code_loaded` is sent when a worker or `migrate` has imported the `workflows` and `tasks` modules of all apps.
-A receiver can declare workflows and schedules that come from elsewhere, such as the settings or another
-library's registry. It may be called more than once, and its exception stops the command.
+`code_loaded` is sent when a worker, a command or the admin has imported the `workflows` and `tasks` modules
+of all apps. A receiver can declare workflows and schedules that come from elsewhere, such as the settings or
+another library's registry. It may be called more than once. Its exception stops a worker or `migrate`.
 """
 
 from __future__ import annotations

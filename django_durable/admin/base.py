@@ -34,6 +34,7 @@ from django.utils.text import capfirst
 from django.utils.translation import gettext
 from django.utils.translation import gettext as _
 
+from django_durable import discovery
 from django_durable.admin.display import (
     DATABASE,
     LengthField,
@@ -175,6 +176,7 @@ class DurableAdmin(Admin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def get_queryset(self, request: HttpRequest) -> models.QuerySet[Any]:
+        discovery.import_available()  # The pages show which workflows and schedules the code declares.
         return super().get_queryset(request).using(self.using)
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:

@@ -18,7 +18,7 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, connectio
 from django.db.migrations.loader import MigrationLoader
 from django.db.migrations.recorder import MigrationRecorder
 
-from django_durable import compat
+from django_durable import compat, discovery
 from django_durable.database import routing
 from django_durable.database.errors import OLD_TABLES, get_sqlstate
 from django_durable.exceptions import DurableError
@@ -125,6 +125,7 @@ class DurableCommand(BaseCommand):
 
     def handle(self, *args: Any, **options: Any) -> None:
         self.stdout, self.stderr = EscapedOutput(self.stdout), EscapedOutput(self.stderr)
+        discovery.import_available()
         try:
             with chosen(options.get("database")) as using, exit_on_broken_pipe():
                 self.work(using, options)

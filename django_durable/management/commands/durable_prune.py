@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import Any
 
 from django.core.management.base import CommandError, CommandParser
+from django.db.models import QuerySet
 from django.utils import timezone
 
 from django_durable.conf import settings
@@ -88,7 +89,7 @@ class Command(DurableCommand):
         return age
 
     def _count_runs(self, rule: Rule, using: str) -> int:
-        runs = WorkflowStatus.objects.using(using)
+        runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
         runs = runs.filter(status=rule.status, completed_at__lt=timezone.now() - rule.age)
         if rule.is_keep:
             return runs.filter(headers__has_key="keep", headers__keep=int(rule.age.total_seconds())).count()
