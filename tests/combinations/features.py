@@ -50,6 +50,15 @@ class Task(Feature):
         self.function.using(**options).enqueue()
 
 
+class CeleryTask(Feature):
+    """A task that does its work in its second attempt."""
+
+    variants = (False,)
+
+    def start(self, undoable, options):
+        self.function.apply_async(time_limit=options.get("timeout"))
+
+
 class Batch(Feature):
     items = ("first", "second", "third")
     is_atomic = True
@@ -128,6 +137,7 @@ FEATURES = [
     Feature("async step with a thread", workflows.with_threaded_step),
     Feature("isolated step", workflows.with_isolated_step),
     Task("task", workflows.plain_task),
+    CeleryTask("Celery task", workflows.celery_task),
     Batch("batch", workflows.with_batches),
     Child("child", workflows.parent),
     Message("message", workflows.with_message),

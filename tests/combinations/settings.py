@@ -7,11 +7,15 @@ import os
 from tests.settings import *  # noqa: F403 (settings are read by name)
 
 ALLOWED_HOSTS = ["testserver"]
+CELERY_BROKER_TRANSPORT = "django_durable.contrib.celery.transport:Transport"
+CELERY_RESULT_BACKEND = "django_durable.contrib.celery.results:Backend"
+CELERY_TASK_DEFAULT_QUEUE = "default"
+CELERY_WORKER_POOL = "threads"
 DURABLE = {
     "QUEUES": {"scheduled": {}},
     "LEASE": 6,
     "SUSPEND_AFTER": 0.3,
     "APP_VERSION": os.environ["APP_VERSION"] or None,
 }
-INSTALLED_APPS = [*INSTALLED_APPS[:-1], "tests.combinations"]  # noqa: F405
+INSTALLED_APPS = [*INSTALLED_APPS[:-1], "django_durable.contrib.celery", "tests.combinations"]  # noqa: F405
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

@@ -1,7 +1,7 @@
 """The code of the features. Each run prepares, does some work that waits at a gate, and ends.
 
 With `undoable`, its preparation has an undo. Workers with INCOMPATIBLE in their environment have a later
-version of this code, which adds a step at the start, renames the undo and lacks the task.
+version of this code, which adds a step at the start, renames the undo and lacks the tasks.
 """
 
 from __future__ import annotations
@@ -10,6 +10,7 @@ import asyncio
 import os
 from contextlib import nullcontext
 
+from celery import Celery
 from django.contrib.auth.models import Group
 from django.db import transaction
 
@@ -18,6 +19,9 @@ from django_durable.tasks import task
 from tests.combinations import ledger
 
 IS_INCOMPATIBLE = "INCOMPATIBLE" in os.environ
+
+celery = Celery()
+celery.config_from_object("django.conf:settings", namespace="CELERY")
 
 
 def work(run, *, key=None, item="", atomic=False):
@@ -110,6 +114,13 @@ if not IS_INCOMPATIBLE:
 
     @task
     def plain_task():
+        work(workflow_id())
+
+    @celery.task(name="Celery task", bind=True)
+    def celery_task(self):
+        if not self.request.retries:
+            ledger.note(workflow_id(), "look up")
+            raise self.retry(countdown=0)
         work(workflow_id())
 
 

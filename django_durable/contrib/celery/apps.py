@@ -1,0 +1,25 @@
+"""The app configuration, which gives Celery's workers' duties to `run_queues`."""
+
+from __future__ import annotations
+
+from django.apps import AppConfig
+from django.core.checks import register
+
+from django_durable.signals import code_loaded, process_started, process_stopping
+
+
+class CeleryConfig(AppConfig):
+    name = "django_durable.contrib.celery"
+    label = "durable_celery"
+    default_auto_field = "django.db.models.BigAutoField"
+
+    def ready(self) -> None:
+        from celery.signals import beat_init
+
+        from django_durable.contrib.celery import beat, checks, worker  # These need the models.
+
+        register(checks.check_celery, "durable")
+        code_loaded.connect(worker.load_project)
+        process_started.connect(worker.start_process)
+        process_stopping.connect(worker.stop_process)
+        beat_init.connect(beat.refuse_second_scheduler)

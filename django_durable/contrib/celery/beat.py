@@ -1,0 +1,120 @@
+"""Turns Celery's `beat_schedule` into schedules. Their runs send the tasks, so routes apply as usual."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime
+from hashlib import sha256
+from typing import Any
+
+from celery import current_app, schedules
+from celery.app.defaults import DEFAULTS
+from celery.beat import BeatLazyFunc
+
+from django_durable import schedule, step, workflow
+from django_durable.contrib.celery import runs, transport
+from django_durable.schedules import occurrence
+
+CLEANUP = "celery.backend_cleanup"
+LONGEST_NAME = 150  # bytes. Celery names an unnamed entry after its signature, which can be much longer.
+CRON_FIELDS = {"minute": 60, "hour": 24, "day_of_month": 31, "month_of_year": 12, "day_of_week": 7}
+SECOND_SCHEDULER = (
+    "`run_queues` already starts the tasks of beat_schedule, so they would run twice. Stop `celery beat`, or "
+    "set CELERY_BEAT_SCHEDULER to a scheduler of your own to leave all entries to it."
+)
+
+
+def replaces_beat(app: Any) -> bool:
+    """Return whether `run_queues` fires the entries. A custom scheduler may have others, or change them."""
+    return transport.is_transport_of(app) and app.conf.beat_scheduler == DEFAULTS["beat_scheduler"]
+
+
+def refuse_second_scheduler(sender: Any, **_: Any) -> None:
+    if replaces_beat(sender.app):
+        raise SystemExit(SECOND_SCHEDULER)  # Celery's signals only log other exceptions.
+
+
+def list_entries(app: Any) -> dict[str, dict[str, Any]]:
+    """Return the entries of `beat_schedule`, and the one that beat would add to delete old results."""
+    entries = dict(app.conf.beat_schedule)
+    if app.conf.result_backend and app.conf.result_expires and not app.backend.supports_autoexpire:
+        entries.setdefault(CLEANUP, {"task": CLEANUP, "schedule": schedules.crontab("0", "4")})
+    return entries
+
+
+def get_times(entry: dict[str, Any]) -> dict[str, Any] | None:
+    """Return the arguments of `@schedule` for an entry, or None unless it has an interval or a crontab."""
+    when = schedules.maybe_schedule(entry["schedule"])
+    if type(when) is schedules.schedule:
+        return {"every": when.run_every}
+    if type(when) is not schedules.crontab:
+        return None
+    fields = [
+        "*" if len(values := getattr(when, name)) == size else ",".join(map(str, sorted(values)))
+        for name, size in CRON_FIELDS.items()
+    ]
+    if _has_both_days(when):
+        fields[-1] = "*"
+    return {"cron": " ".join(fields), "timezone": str(current_app.timezone)}
+
+
+def _has_both_days(when: Any) -> bool:
+    """Return whether days of the month and of the week are given. Celery needs both, and cron either."""
+    days = ("day_of_month", "day_of_week")
+    return isinstance(when, schedules.crontab) and all(
+        len(getattr(when, each)) < CRON_FIELDS[each] for each in days
+    )
+
+
+def declare_schedules(app: Any) -> None:
+    """Declare the supported entries. The system checks report the others."""
+    for name, entry in list_entries(app).items():
+        if (times := get_times(entry)) is None:
+            continue
+        options = dict(entry.get("options") or {})
+        task = app.tasks.get(entry["task"])
+        options.setdefault("queue", getattr(task, "queue", None))
+        route = app.amqp.router.route(
+            {key: value for key, value in options.items() if value is not None},
+            entry["task"],
+            entry.get("args") or (),
+            entry.get("kwargs"),
+            task,
+        )
+        # The task's own queue is the only one that is sure to have a worker.
+        expires = options.get("expires")
+        sender = send_entry.using(
+            queue=getattr(route.get("queue"), "name", app.conf.task_default_queue),
+            priority=runs.clamp_priority(route.get("priority") or 0),
+            expires_in=expires if isinstance(expires, int | float) else None,
+        )
+        schedule(name=_shorten(name), args=(name,), **times)(sender)
+
+
+def _shorten(name: str) -> str:
+    text = name.encode()
+    suffix = f" {sha256(text).hexdigest()[:12]}" if len(text) > LONGEST_NAME else ""
+    return text[:LONGEST_NAME].decode(errors="ignore") + suffix
+
+
+@step(name="send", atomic=True)
+def _send_entry(name: str) -> str | None:
+    entry = list_entries(current_app)[name]
+    weekday = (occurrence() or datetime.now(UTC)).astimezone(current_app.timezone).isoweekday() % 7
+    if _has_both_days(entry["schedule"]) and weekday not in entry["schedule"].day_of_week:
+        return None
+    args = [_evaluate(each) for each in entry.get("args") or ()]
+    kwargs = {key: _evaluate(value) for key, value in (entry.get("kwargs") or {}).items()}
+    options = dict(entry.get("options") or {})
+    options["headers"] = {**(options.get("headers") or {}), "celery_beat_task": True}
+    sent = current_app.signature(entry["task"]).apply_async(args, kwargs, **options)
+    return getattr(sent, "id", None)  # A task's own apply_async() may decide to send nothing.
+
+
+def _evaluate(argument: Any) -> Any:
+    return argument() if isinstance(argument, BeatLazyFunc) else argument
+
+
+@workflow(name="celery.beat", keep=runs.KEEP_OWN_RUNS)
+def send_entry(name: str) -> str | None:
+    """Send the task of an entry, and return its id."""
+    return _send_entry(name)

@@ -1,0 +1,102 @@
+"""Converts between Celery's messages and the arguments of a run."""
+
+from __future__ import annotations
+
+import json
+from base64 import b64decode, b64encode
+from dataclasses import dataclass
+from datetime import datetime
+from functools import cached_property
+from typing import Any, Self
+
+from celery import current_app
+from celery.utils.nodenames import gethostname
+from celery.utils.time import maybe_iso8601, maybe_make_aware
+from kombu.compression import decompress
+from kombu.serialization import loads, prepare_accept_content
+from kombu.utils import json as typed_json
+from kombu.utils.encoding import ensure_bytes
+
+
+@dataclass
+class Message:
+    """A task message as plain JSON, so that nothing has to decode it but the attempt that executes it.
+
+    A JSON body is split into `args`, `kwargs` and the canvas, which the admin can show, redact and edit. Any
+    other body is kept whole, and `args` and `kwargs` are only Celery's descriptions of it.
+    """
+
+    args: Any
+    kwargs: Any
+    envelope: dict[str, Any]
+
+    @classmethod
+    def from_kombu(cls, published: dict[str, Any], queue: str) -> Self:
+        envelope = json.loads(typed_json.dumps({**published, "body": None, "queue": queue}))
+        headers, body = envelope["headers"], published["body"]
+        if envelope["content-type"] == "application/json" and not headers.get("compression"):
+            args, kwargs, canvas = json.loads(body)
+            return cls(args, kwargs, envelope | {"canvas": canvas})
+        envelope["body"] = b64encode(ensure_bytes(body)).decode()
+        return cls(headers.get("argsrepr"), headers.get("kwargsrepr"), envelope)
+
+    def as_arguments(self) -> dict[str, Any]:
+        return {"args": self.args, "kwargs": self.kwargs, "envelope": self.envelope}
+
+    @cached_property
+    def headers(self) -> dict[str, Any]:
+        return dict(_restore_types(self.envelope["headers"]))
+
+    @property
+    def id(self) -> str:
+        return str(self.headers["id"])
+
+    @property
+    def name(self) -> str:
+        return str(self.headers["task"])
+
+    @property
+    def queue(self) -> str:
+        return str(self.envelope["queue"])
+
+    @property
+    def priority(self) -> int:
+        return int(self.envelope["properties"].get("priority") or 0)
+
+    def get_time(self, header: str) -> datetime | None:
+        """Return the header "eta" or "expires"."""
+        given = self.headers.get(header)
+        return maybe_make_aware(maybe_iso8601(given), current_app.timezone) if given else None
+
+    def is_retry_of(self, other: Message) -> bool:
+        is_same = (self.id, self.name) == (other.id, other.name)
+        return is_same and self.headers["retries"] > other.headers["retries"]
+
+    def build_request(self) -> dict[str, Any]:
+        """Decode the message for Celery's tracer. Raise an error unless `accept_content` allows its type."""
+        envelope, properties = self.envelope, _restore_types(self.envelope["properties"])
+        if envelope["body"] is None:
+            body = json.dumps([self.args, self.kwargs, envelope["canvas"]]).encode()
+        else:
+            body = b64decode(envelope["body"])
+            if compression := self.headers.get("compression"):
+                body = decompress(body, compression)
+        accept = prepare_accept_content(current_app.conf.accept_content)
+        args, kwargs, canvas = loads(body, envelope["content-type"], envelope["content-encoding"], accept)
+        delivery = {"priority": properties.get("priority"), "redelivered": envelope.get("redelivered", False)}
+        return {
+            **self.headers,
+            **(canvas or {}),
+            "args": args,
+            "kwargs": kwargs,
+            "properties": properties,
+            "reply_to": properties.get("reply_to"),
+            "correlation_id": properties.get("correlation_id"),
+            "hostname": gethostname(),
+            "delivery_info": properties["delivery_info"] | delivery,
+        }
+
+
+def _restore_types(plain: Any) -> Any:
+    """Turn kombu's markers back into dates, decimals and UUIDs."""
+    return typed_json.loads(json.dumps(plain))

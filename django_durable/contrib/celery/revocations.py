@@ -1,0 +1,49 @@
+"""Revokes tasks. Their ids are noted, because a later task of a chain has no run to cancel yet."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+
+from celery import current_app, states
+from celery.backends.base import DisabledBackend
+from celery.worker.state import REVOKE_EXPIRES
+from django.db.models.functions import Now
+
+from django_durable import Status, control
+from django_durable.contrib.celery.blocking import allow_on_event_loop
+from django_durable.contrib.celery.models import Result, get_rows
+from django_durable.exceptions import TransitionRefused
+
+PREFIX = "revoked-"
+REASON = "revoked"
+UNFINISHED = (Status.DELAYED, Status.ENQUEUED, Status.WAITING, Status.PENDING)
+
+
+@allow_on_event_loop
+def revoke(task_ids: object, *, terminate: bool) -> None:
+    """Revoke a task, or a list of them. One that is running is cancelled only with `terminate`."""
+    ids = sorted(set(map(str, task_ids if isinstance(task_ids, list | tuple | set) else [task_ids])))
+    # With another result backend, nothing else would delete the old notes.
+    get_rows(Result).filter(key__startswith=PREFIX, expires_at__lt=Now()).delete()
+    Result.write([PREFIX + each for each in ids], b"", REVOKE_EXPIRES)
+    backend = current_app.backend
+    for task_id in ids:
+        runs = control.list_workflows(ids=task_id, status=UNFINISHED)
+        runs += control.list_workflows(attributes={"task_id": task_id}, status=UNFINISHED)
+        with suppress(TransitionRefused):  # The run has just ended.
+            control.cancel(
+                [run.id for run in runs if terminate or run.status != Status.PENDING], reason=REASON
+            )
+        if isinstance(backend, DisabledBackend) or any(run.status == Status.PENDING for run in runs):
+            continue
+        if backend.get_state(task_id) in (states.PENDING, states.RETRY):
+            backend.mark_as_revoked(task_id, REASON)
+
+
+def is_revoked(task_id: str) -> bool:
+    return bool(Result.read([PREFIX + task_id]))
+
+
+def forget(task_id: str) -> None:
+    """Delete the note once the task's run is cancelled, so that an operator can resume that run."""
+    get_rows(Result).filter(key=PREFIX + task_id).delete()

@@ -1,0 +1,175 @@
+"""Enqueues messages as runs, and executes them. Each task has a workflow of the same name."""
+
+from __future__ import annotations
+
+import math
+from datetime import timedelta
+from functools import cache, partial
+from typing import TYPE_CHECKING, Any
+from uuid import NAMESPACE_OID, uuid4, uuid5
+
+from celery import current_app, signals
+from celery.app.task import Context
+from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
+from celery.utils.time import maybe_timedelta, rate
+from django.db import transaction
+from kombu.exceptions import SerializationError, SerializerNotInstalled
+
+from django_durable import continue_as_new, retrieve, sleep, step, workflow
+from django_durable.contrib.celery import attempts, revocations
+from django_durable.contrib.celery.messages import Message
+from django_durable.exceptions import (
+    ConflictingWorkflow,
+    Fail,
+    StepProcessDied,
+    StepTimeout,
+    UnknownWorkflow,
+    WorkflowCancelled,
+    WorkflowIDInUse,
+    WorkflowParked,
+)
+from django_durable.models import Queue
+
+if TYPE_CHECKING:
+    from django_durable.decorators import Step, Workflow
+    from django_durable.workflows.calls.handle import Handle
+
+HIGHEST_PRIORITY = 100
+RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
+KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its end
+
+known_queues: set[str] = set()
+
+
+def enqueue(message: Message, sender: str | None) -> Handle:
+    """Enqueue a run, with the task's id if that is free. `sender` is the key of the attempt that sends it.
+
+    An attempt that is repeated after a crash finds the run that it has already enqueued.
+    """
+    create_queue(message.queue)
+    sent_by = {} if sender is None else {"sent_by": f"{sender} to {message.queue}"}
+    job = declare(message.name).using(
+        queue=message.queue,
+        priority=clamp_priority(message.priority),
+        run_at=message.get_time("eta"),
+        expires_at=message.get_time("expires"),
+        on_conflict="reject",
+    )
+    try:
+        return job.using(id=message.id, attributes=sent_by).enqueue(**message.as_arguments())
+    except (WorkflowIDInUse, ConflictingWorkflow):  # Celery lets tasks share an id, as replace() does.
+        holder = retrieve(message.id)
+    if sent_by and sent_by.items() <= holder.record.attributes.items():
+        return holder
+    suffix = uuid5(NAMESPACE_OID, sent_by["sent_by"]) if sent_by else uuid4()
+    job = job.using(id=f"{message.id}:{suffix.hex[:12]}", attributes={"task_id": message.id})
+    return job.using(on_conflict="return_existing").enqueue(**message.as_arguments())
+
+
+def clamp_priority(priority: int) -> int:
+    return max(-HIGHEST_PRIORITY, min(priority, HIGHEST_PRIORITY))
+
+
+def create_queue(name: str) -> None:
+    """Create the queue on its first use, as Celery does."""
+    if name not in known_queues:
+        queues = Queue.objects.for_queue(name)
+        queues.bulk_create([Queue(name=name)], ignore_conflicts=True)
+        transaction.on_commit(partial(known_queues.add, name), using=queues.db)
+
+
+@cache
+def declare(name: str) -> Workflow[..., Any]:
+    """Declare the workflow of a task. Its successful runs are kept for as long as its results."""
+    expires = maybe_timedelta(current_app.conf.result_expires)
+    keep = max(expires, timedelta(minutes=1)) if expires else None
+    return workflow(name=name, on_failure=report_ending, keep=keep)(run_task)
+
+
+def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
+    """Make attempts until the task stops retrying. Each can have other arguments and time limits."""
+    message = Message(args, kwargs, envelope)
+    if (task := current_app.tasks.get(message.name)) is None:
+        raise UnknownWorkflow(message.name)  # The run waits for a worker that has the task.
+    for _ in range(RECORDED_ATTEMPTS):
+        ending = _get_step(task, message)(message)
+        if "next" not in ending:
+            return ending["result"]
+        message = Message(**ending["next"])
+        if message.queue != envelope["queue"]:
+            return _move(message)
+        sleep(ending["delay"])
+    continue_as_new(**message.as_arguments())
+
+
+@step(name="move")
+def _move(message: Message, idempotency_key: str = "") -> str:
+    """Continue in a new run, for a retry that names another queue."""
+    return f"retried as {enqueue(message, idempotency_key).id}"
+
+
+def _get_step(task: Any, message: Message) -> Step[..., dict[str, Any]]:
+    """Return the step for an attempt. With a time limit it needs a process, which can be interrupted."""
+    conf, attempt = current_app.conf, attempts.make_attempt
+    hard, soft = message.headers.get("timelimit") or (None, None)
+    hard = hard or task.time_limit or conf.task_time_limit or None
+    soft = soft or task.soft_time_limit or conf.task_soft_time_limit or None
+    if hard or soft:
+        soft = soft if soft and soft < (hard or math.inf) else None
+        error = SoftTimeLimitExceeded
+        attempt = attempt.using(isolated=True, timeout=hard, soft_timeout=soft, soft_timeout_error=error)
+    return attempt.using(limit_key=get_limit_key(task)) if get_rate(task) else attempt
+
+
+def get_rate(task: Any) -> float:
+    """Return how often the task may start in a second, or 0 if it has no limit."""
+    return 0.0 if current_app.conf.worker_disable_rate_limits else float(rate(task.rate_limit))
+
+
+def get_limit_key(task: Any) -> str:
+    return f"celery:{task.name}"
+
+
+@step(name="report")
+def _report_ending(run: Handle) -> None:
+    error = _read_error(run)
+    declare(run.record.name)
+    if isinstance(error, WorkflowCancelled):
+        _report_revoked(Message(**run.arguments()), is_expired=error.reason == attempts.EXPIRED)
+    elif isinstance(error, StepTimeout | StepProcessDied | WorkflowParked | Fail):
+        message = Message(**run.arguments())
+        kind = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
+        if (task := current_app.tasks.get(message.name)) is None:
+            current_app.backend.mark_as_failure(message.id, kind(str(error)))
+        else:
+            attempts.report_failure(task, _build_request(message), kind(str(error)))
+
+
+@workflow(name="celery.report_ending", priority=HIGHEST_PRIORITY, keep=KEEP_OWN_RUNS)
+def report_ending(run: Handle) -> None:
+    """Tell Celery about an end that its tracer can't see: a cancel, expiry, a time limit or a crash."""
+    _report_ending(run)
+
+
+def _read_error(run: Handle) -> BaseException | None:
+    try:
+        run.result(timeout=0)
+    except (Exception, Fail) as error:
+        return error
+    return None
+
+
+def _report_revoked(message: Message, *, is_expired: bool) -> None:
+    task, request = current_app.tasks.get(message.name), Context(_build_request(message))
+    is_stored = task is None or not message.headers.get("ignore_result") or task.store_errors_even_if_ignored
+    reason = attempts.EXPIRED if is_expired else revocations.REASON
+    (task or current_app).backend.mark_as_revoked(message.id, reason, request, is_stored)
+    revocations.forget(message.id)
+    signals.task_revoked.send(task, request=request, terminated=False, signum=None, expired=is_expired)
+
+
+def _build_request(message: Message) -> dict[str, Any]:
+    try:
+        return message.build_request()
+    except (SerializationError, SerializerNotInstalled):  # The task's state can still be stored.
+        return message.headers

@@ -1,0 +1,136 @@
+"""A Celery app with its tasks, which know nothing of this package."""
+
+from __future__ import annotations
+
+import os
+import signal
+import time
+from pathlib import Path
+
+from celery import Celery, Task, signals
+from celery.exceptions import Reject, SoftTimeLimitExceeded
+from django.db import transaction
+
+ADAPTER = "django_durable.contrib.celery"
+CONFIG = {
+    "broker_transport": f"{ADAPTER}.transport:Transport",
+    "result_backend": f"{ADAPTER}.results:Backend",
+}
+
+app = Celery("shop", set_as_current=False)
+app.conf.update(CONFIG)
+
+calls = []
+initialized = []
+
+
+@signals.worker_process_init.connect
+def note_process(**_):
+    initialized.append(os.getpid())
+
+
+class Hooked(Task):
+    def __call__(self, *args, **kwargs):
+        calls.append("__call__")
+        return super().__call__(*args, **kwargs)
+
+    def on_success(self, value, *_):
+        calls.append(("on_success", value))
+
+    def on_retry(self, error, *_):
+        calls.append(("on_retry", type(error)))
+
+    def on_failure(self, error, *_):
+        calls.append(("on_failure", type(error)))
+
+
+@app.task(name="echo")
+def echo(value):
+    calls.append(value)
+    return value
+
+
+@app.task(name="add")
+def add(first, second):
+    return first + second
+
+
+@app.task(name="total")
+def total(numbers):
+    calls.append(numbers)
+    return sum(numbers)
+
+
+@app.task(name="fail")
+def fail(*_):
+    raise ValueError("out of stock")
+
+
+@app.task(name="needs_repair")
+def needs_repair(value):
+    if "repaired" not in calls:
+        raise ValueError("broken")
+    return value
+
+
+@app.task(name="flaky", base=Hooked, bind=True, autoretry_for=[ConnectionError], default_retry_delay=60)
+def flaky(self, failures):
+    if self.request.retries < failures:
+        raise ConnectionError("no route")
+    return self.request.retries
+
+
+@app.task(name="count_down", bind=True, max_retries=None)
+def count_down(self, left, **options):
+    with transaction.atomic():
+        if left:
+            raise self.retry(args=[left - 1], countdown=0, **options)
+    return self.request.retries
+
+
+@app.task(name="double_later", bind=True)
+def double_later(self, number, in_transaction=False):
+    if in_transaction:
+        with transaction.atomic():
+            return self.replace(add.s(number, number))
+    return self.replace(add.s(number, number))
+
+
+@app.task(name="report_progress", bind=True)
+def report_progress(self):
+    self.update_state(state="PROGRESS", meta={"done": 1})
+    calls.append((self.AsyncResult(self.request.id).state, self.AsyncResult(self.request.id).info))
+
+
+@app.task(name="reject", bind=True)
+def reject(self, requeue):
+    if not self.request.delivery_info["redelivered"]:
+        raise Reject("not now", requeue=requeue)
+
+
+@app.task(name="leave")
+def leave():
+    raise SystemExit(3)
+
+
+@app.task(name="limited", rate_limit="2/m")
+def limited(value):
+    calls.append(value)
+
+
+@app.task(name="nap")
+def nap(seconds):
+    try:
+        time.sleep(seconds)
+    except SoftTimeLimitExceeded:
+        return "interrupted"
+    return os.getpid() in initialized
+
+
+@app.task(name="die_once")
+def die_once(folder, value):
+    marker = Path(folder) / "died"
+    if not marker.exists():
+        marker.touch()
+        os.kill(os.getpid(), signal.SIGKILL)
+    return value

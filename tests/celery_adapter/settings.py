@@ -1,0 +1,10 @@
+"""The settings of the workers that run as processes of their own."""
+
+from __future__ import annotations
+
+from tests.celery_adapter import project
+from tests.settings import *  # noqa: F403 (settings are read by name)
+
+DURABLE = {"LEASE": 2}
+INSTALLED_APPS = ["django.contrib.auth", "django.contrib.contenttypes", "django_durable", project.ADAPTER]
+ROOT_URLCONF = None

@@ -1,0 +1,94 @@
+"""Chains, groups, chords and links, also when workers crash and operators retry."""
+
+from __future__ import annotations
+
+import pytest
+from celery import chord, group
+from celery.exceptions import ChordError
+
+from django_durable import control, retrieve
+from django_durable.testing import drain
+from tests.celery_adapter.project import add, calls, double_later, echo, fail, needs_repair, total
+from tests.crashes import die
+
+CANVASES = {
+    "chain": (lambda: add.s(1, 1) | add.s(1) | echo.s(), [3]),
+    "chain to a group": (lambda: add.s(1, 1) | group(echo.s(), echo.s()), [2, 2]),
+    "chord": (lambda: chord([add.s(1, 1), add.s(2, 2)], total.s()), [[2, 4]]),
+    "chain to a chord": (lambda: add.s(1, 1) | chord([add.s(1), add.s(2)], total.s()), [[3, 4]]),
+    "link": (lambda: add.s(1, 1).set(link=[echo.s()]), [2]),
+    "two links": (lambda: add.s(1, 1).set(link=[echo.s(), echo.s()]), [2, 2]),
+    "link to a group": (lambda: add.s(1, 1).set(link=[group(echo.s(), echo.s())]), [2, 2]),
+    "link to a chain": (lambda: add.s(1, 1).set(link=[add.s(1) | echo.s()]), [3]),
+    "errback": (lambda: fail.s().on_error(echo.si("failed")), ["failed"]),
+    "replace": (lambda: double_later.s(4) | echo.s(), [8]),
+}
+
+
+@pytest.mark.parametrize("name", CANVASES)
+def test_the_next_task_is_sent_once_although_each_sender_crashes(name, monkeypatch):
+    from django_durable.contrib.celery import attempts
+
+    trace, crashed = attempts._trace, set()
+
+    def trace_and_crash_once(task, request):
+        ending = trace(task, request)
+        if task.name not in ("echo", "total") and (task.name, request["id"]) not in crashed:
+            crashed.add((task.name, request["id"]))
+            die()
+        return ending
+
+    monkeypatch.setattr(attempts, "_trace", trace_and_crash_once)
+    build, expected = CANVASES[name]
+    build().delay()
+    drain()
+    assert crashed
+    assert calls == expected
+
+
+def test_a_chord_gets_results_in_order_even_if_they_are_ignored():
+    header = [add.s(1, 0).set(priority=1), add.s(2, 0).set(priority=9, ignore_result=True)]
+    result = chord(header, total.s()).delay()
+    drain()
+    assert (result.get(), calls) == (3, [[1, 2]])
+
+
+def test_retrying_a_failed_member_completes_its_chord(app):
+    result = chord([add.s(1, 1), needs_repair.s(5)], total.s()).delay()
+    drain()
+    assert isinstance(result.result, ChordError)
+    calls.append("repaired")
+    control.retry(result.parent.results[1].id)
+    drain()
+    assert app.AsyncResult(result.id).get() == 7
+
+
+def test_retrying_a_failed_task_continues_its_chain(app):
+    result = (needs_repair.s(5) | add.s(1)).delay()
+    drain()
+    assert result.state == "FAILURE"
+    calls.append("repaired")
+    control.retry(result.parent.id)
+    drain()
+    assert app.AsyncResult(result.id).get() == 6
+
+
+def test_a_cancelled_member_fails_its_chord():
+    result = chord([add.s(1, 1), add.s(2, 2)], total.s()).delay()
+    control.cancel(result.parent.results[0].id)
+    drain()
+    assert (type(result.result), calls) == (ChordError, [])
+
+
+def test_a_task_can_be_revoked_before_its_chain_has_sent_it():
+    result = (echo.s(1) | echo.s()).delay()
+    result.revoke()
+    drain()
+    assert (calls, result.state, retrieve(result.id).status) == ([1], "REVOKED", "CANCELLED")
+
+
+def test_a_replacement_that_is_rolled_back_fails_the_task():
+    result = double_later.delay(1, in_transaction=True)
+    drain()
+    with pytest.raises(RuntimeError, match="outside atomic"):
+        result.get()

@@ -1,0 +1,145 @@
+"""Periodic tasks, moving one queue at a time, and the features that are refused."""
+
+from __future__ import annotations
+
+from datetime import UTC, datetime, timedelta
+
+import pytest
+from celery import bootsteps, signals
+from celery.beat import Service
+from celery.schedules import crontab, schedule
+from django.core.checks import run_checks
+from django.core.management import call_command
+from kombu.common import Broadcast
+
+from django_durable import retrieve, schedules
+from django_durable.contrib.celery import gradual
+from django_durable.models import Schedule, WorkflowStatus
+from django_durable.testing import drain
+from tests.celery_adapter.project import calls, echo
+
+
+class Conditional(schedule):
+    pass
+
+
+def migrate():
+    call_command("migrate", "durable_celery", verbosity=0)
+
+
+def check():
+    return [each for each in run_checks(tags=["durable"]) if each.id[-3:-1] == "03"]
+
+
+def test_entries_become_schedules_in_the_queues_of_their_tasks(app):
+    options = {"queue": "mail", "expires": 30}
+    app.conf.timezone = "Europe/Berlin"
+    app.conf.beat_schedule = {
+        "often": {"task": "echo", "schedule": 90, "args": ["tick"], "options": options},
+        "weekdays": {"task": "echo", "schedule": crontab(30, "7,9", "mon-wed"), "kwargs": {"value": 1}},
+    }
+    app.add_periodic_task(60, echo.s("x" * 500))
+    migrate()
+    rows = {row.name: row for row in Schedule.objects.all()}
+    assert len(rows) == 4
+    assert (rows["often"].interval, rows["often"].queue) == (timedelta(seconds=90), "mail")
+    assert (rows["weekdays"].cron, rows["weekdays"].zone) == ("30 7,9 * * 1,2,3", str(app.timezone))
+    assert rows["celery.backend_cleanup"].cron == "0 4 * * *"
+    sender = schedules.run_now("often")
+    drain("mail")
+    assert (calls, retrieve(sender.result()).record.expires_at is not None) == (["tick"], True)
+
+
+def test_a_crontab_with_both_kinds_of_day_needs_both(app):
+    friday_the_13th = crontab(0, 12, day_of_month=13, day_of_week="fri")
+    app.conf.beat_schedule = {"unlucky": {"task": "echo", "schedule": friday_the_13th, "args": [1]}}
+    migrate()
+    schedules.backfill("unlucky", datetime(2025, 1, 1, tzinfo=UTC), datetime(2026, 1, 1, tzinfo=UTC))
+    drain()
+    assert calls == [1]  # in June
+
+
+def test_celerys_own_beat_runs_only_with_a_custom_scheduler(app):
+    app.conf.beat_schedule = {"often": {"task": "echo", "schedule": 90}}
+    with pytest.raises(SystemExit, match="twice"):
+        signals.beat_init.send(Service(app))
+    app.conf.beat_scheduler = "shop.Scheduler"
+    signals.beat_init.send(Service(app))
+    migrate()
+    assert not Schedule.objects.exists()
+
+
+def test_only_the_moved_queues_leave_the_broker(new_app):
+    app = new_app(gradual.Celery, broker_transport=None, broker_url="memory://", durable_queues=["mail"])
+    app.conf.beat_schedule = {"left to beat": {"task": "echo", "schedule": 90}}
+    moved, revoked = (app.send_task("echo", [value], queue="mail") for value in ("moved", "revoked"))
+    left = app.send_task("echo", ["left"], queue="reports")
+    revoked.revoke()
+    migrate()
+    drain()
+    assert (moved.get(), calls, check(), Schedule.objects.count()) == ("moved", ["moved"], [], 0)
+    assert not WorkflowStatus.objects.filter(pk=left.id).exists()
+    with app.connection() as connection:
+        assert connection.default_channel.basic_get("reports", no_ack=True).headers["id"] == left.id
+
+
+def test_a_plain_setup_passes_the_checks():
+    assert check() == []
+
+
+@pytest.mark.parametrize(
+    ("config", "problem"),
+    [
+        ({"broker_transport": None}, "W030"),
+        ({"broker_transport": None, "durable_queues": ["mail"]}, "W030"),
+        ({"task_protocol": 1}, "E030"),
+        ({"task_queues": [Broadcast("all")]}, "E030"),
+        ({"beat_schedule": {"odd": {"task": "echo", "schedule": Conditional(60)}}}, "E031"),
+        ({"beat_scheduler": "shop.Scheduler"}, "W031"),
+        ({"worker_send_task_events": True}, "W032"),
+        ({"worker_max_tasks_per_child": 1}, "W032"),
+    ],
+    ids=str,
+)
+def test_what_would_not_work_is_reported_with_an_alternative(new_app, config, problem):
+    new_app(**config)
+    (message,) = check()
+    assert (message.id, bool(message.hint)) == (f"durable.{problem}", True)
+
+
+def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, caplog):
+    def announce(**_):
+        pass
+
+    def import_tasks(**_):
+        signals.worker_ready.connect(announce)
+        app.steps["worker"].add(bootsteps.Step)
+
+    app = new_app()
+    app.on_after_finalize.connect(import_tasks)
+    migrate()
+    signals.worker_ready.disconnect(announce)
+    assert "worker_ready" in caplog.text
+    assert "bootsteps" in caplog.text
+
+
+@pytest.mark.parametrize(
+    ("call", "alternative"),
+    [
+        (lambda app: app.control.inspect().active(), "durable_status"),
+        (lambda app: app.control.ping(), "durable_health"),
+        (lambda app: app.control.revoke("id", reply=True), "without `reply`"),
+        (lambda app: app.control.purge(), "cancel"),
+        (lambda app: app.amqp.TaskConsumer(app.connection()).consume(), "run_queues"),
+        (lambda app: app.send_task("echo", queue="all"), "its own queue"),
+    ],
+)
+def test_calls_that_cannot_work_name_the_alternative(new_app, call, alternative):
+    with pytest.raises(NotImplementedError, match=alternative):
+        call(new_app(task_queues=[Broadcast("all")]))
+
+
+def test_events_are_dropped_with_a_warning_and_the_task_is_sent(new_app, caplog):
+    result = new_app(task_send_sent_event=True).send_task("echo", [1])
+    assert retrieve(result.id).status == "ENQUEUED"
+    assert "events are dropped" in caplog.text

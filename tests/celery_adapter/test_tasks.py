@@ -1,0 +1,298 @@
+"""Sending and executing single Celery tasks."""
+
+from __future__ import annotations
+
+import asyncio
+import pickle
+from datetime import UTC, datetime, timedelta
+from decimal import Decimal
+from uuid import uuid4
+
+import pytest
+from celery import signals
+from celery.exceptions import Reject, TaskRevokedError, WorkerLostError
+from django.core.management import call_command
+from django.db import transaction
+from django.db.models.functions import Now
+from kombu import Exchange, Queue
+from kombu.exceptions import ContentDisallowed
+
+from django_durable import control, retrieve, step, workflow
+from django_durable.maintenance.retention import Pruner
+from django_durable.models import Limit, WorkflowStatus
+from django_durable.testing import drain, shift
+from tests.celery_adapter import project
+from tests.celery_adapter.project import add, calls, count_down, echo, fail, flaky
+
+
+def runs(name):
+    return WorkflowStatus.objects.filter(name=name)
+
+
+def test_a_task_is_a_run_with_its_name_and_id(app):
+    result, by_name = add.delay(1, 2), app.send_task("add", kwargs={"first": 3, "second": 4})
+    assert (result.state, retrieve(result.id).record.name) == ("PENDING", "add")
+    drain()
+    assert (result.get(), by_name.get(), retrieve(result.id).status) == (3, 7, "SUCCESS")
+
+
+def test_a_rollback_discards_the_task_and_its_new_queue():
+    with transaction.atomic():
+        echo.apply_async(["lost"], queue="mail")
+        transaction.set_rollback(True)
+    echo.apply_async(["sent"], queue="mail")
+    drain("mail")
+    assert calls == ["sent"]
+
+
+@pytest.mark.parametrize("options", [{}, {"compression": "zlib"}], ids=str)
+def test_arguments_keep_the_types_that_celery_keeps(options):
+    value = {"id": uuid4(), "at": datetime.now(UTC), "sum": Decimal("1.10"), "$": [b"\xff", "\0", 0.1]}
+    result = echo.apply_async([value], **options)
+    drain()
+    assert result.get() == value
+
+
+def test_countdown_priority_and_expiry():
+    echo.apply_async(["later"], countdown=60)
+    expired = echo.apply_async(["expired"], countdown=60, expires=90)
+    echo.apply_async(["low"], priority=1)
+    echo.apply_async(["high"], priority=255)
+    drain()
+    assert calls == ["high", "low"]
+    shift(100)
+    drain()
+    assert (calls[2:], expired.state) == (["later"], "REVOKED")
+
+
+def test_routes_and_exchanges_choose_the_queue(new_app):
+    feeds = Queue("feeds", Exchange("events", "topic"), routing_key="feed.#")
+    app = new_app(task_queues=[Queue("celery"), feeds], task_routes={"mail.*": {"queue": "mail"}})
+    sent = [app.send_task("mail.send"), app.send_task("x", exchange="events", routing_key="feed.news")]
+    assert [retrieve(each.id).record.queue for each in sent] == ["mail", "feeds"]
+    with app.connection() as connection:
+        assert connection.default_channel.queue_declare("mail", passive=True).message_count == 1
+    with pytest.raises(LookupError, match="No queue"):
+        app.send_task("x", exchange="events", routing_key="weather")
+
+
+def test_two_tasks_can_share_an_id():
+    echo.apply_async([1], task_id="same")
+    echo.apply_async([2], task_id="same")
+    drain()
+    assert calls == [1, 2]
+
+
+def test_retries_are_attempts_of_one_run_and_call_the_hooks():
+    result = flaky.delay(2)
+    drain()
+    assert (result.state, len(calls)) == ("RETRY", 2)
+    for _ in range(2):
+        shift(60)
+        drain()
+    assert (result.get(), runs("flaky").count()) == (2, 1)
+    assert calls == ["__call__", ("on_retry", ConnectionError)] * 2 + ["__call__", ("on_success", 2)]
+
+
+def test_the_last_error_fails_the_run_and_is_reported_once():
+    result = flaky.delay(9)
+    for _ in range(4):
+        drain()
+        shift(60)
+    for get in (result.get, retrieve(result.id).result):
+        with pytest.raises(ConnectionError, match="no route"):
+            get()
+    assert calls.count(("on_failure", ConnectionError)) == 1
+
+
+def test_endless_retries_change_their_arguments_and_do_not_grow_the_history(monkeypatch):
+    monkeypatch.setattr(f"{project.ADAPTER}.runs.RECORDED_ATTEMPTS", 3)
+    result = count_down.delay(7)
+    drain()
+    assert (result.get(), runs("count_down").count()) == (7, 1)
+    assert [each.name for each in retrieve(result.id).steps()].count("attempt") == 2
+
+
+def test_a_retry_can_move_to_another_queue():
+    result = count_down.delay(1, queue="slow")
+    drain()
+    assert (result.get(), {run.queue for run in runs("count_down")}) == (1, {"celery", "slow"})
+
+
+def test_rejecting_and_exiting():
+    requeued, rejected, left = project.reject.delay(True), project.reject.delay(False), project.leave.delay()
+    drain()
+    shift(1)
+    drain()
+    assert requeued.state == "SUCCESS"
+    assert (type(rejected.result), type(left.result)) == (Reject, WorkerLostError)
+    assert retrieve(rejected.id).status == retrieve(left.id).status == "ERROR"
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_rate_limit_holds_across_workers():
+    for number in range(3):
+        project.limited.delay(number)
+    echo.delay("other")
+    for _ in range(2):
+        call_command("run_queues", "--burst", "--slots=1")
+    assert calls == [0, "other"]
+    shift(30)
+    drain()
+    assert (calls[2:], Limit.objects.get().key) == ([1], "celery:limited")
+
+
+@pytest.mark.parametrize(("before", "after"), [(None, "9/s"), ("9/s", None), ("9/s", "99/s")])
+def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypatch, before, after):
+    monkeypatch.setattr(flaky, "rate_limit", before)
+    result = flaky.delay(1)
+    drain()
+    monkeypatch.setattr(flaky, "rate_limit", after)
+    call_command("durable_replay", "--unfinished")
+    shift(60)
+    drain()
+    assert result.get() == 1
+
+
+def test_progress_ignored_results_and_forgetting():
+    project.report_progress.delay()
+    ignored, forgotten = add.apply_async([1, 2], ignore_result=True), add.delay(1, 2)
+    drain()
+    forgotten.forget()
+    assert calls == [("PROGRESS", {"done": 1})]
+    assert (ignored.state, retrieve(ignored.id).result(), forgotten.state) == ("PENDING", None, "PENDING")
+
+
+def test_results_and_successful_runs_expire(app):
+    from django_durable.contrib.celery.models import Result
+
+    done, failed = add.delay(1, 2), fail.delay()
+    drain()
+    assert Result.objects.filter(expires_at__gt=Now() + timedelta(hours=23)).count() == 2
+    Result.objects.update(expires_at=Now() - timedelta(seconds=1))
+    assert done.state == "PENDING"
+    app.send_task("celery.backend_cleanup")
+    drain()
+    assert not Result.objects.filter(expires_at__lt=Now()).exists()
+    WorkflowStatus.objects.update(completed_at=Now() - timedelta(hours=25))
+    Pruner("default", {}).run_once()
+    assert [run.id for run in WorkflowStatus.objects.all()] == [failed.id]
+
+
+def test_waiting_inside_a_transaction_is_refused():
+    with pytest.raises(RuntimeError, match="inside a transaction"):
+        add.delay(1, 2).get()
+
+
+def test_a_revoked_task_does_not_run_until_an_operator_resumes_it():
+    revoked = []
+    signals.task_revoked.connect(receiver := lambda request, **_: revoked.append(request.id))
+    queued, retrying = echo.delay("queued"), flaky.delay(1)
+    queued.revoke()
+    assert queued.state == "REVOKED"
+    drain()
+    retrying.revoke()
+    shift(60)
+    drain()
+    signals.task_revoked.disconnect(receiver)
+    assert revoked == [queued.id, retrying.id]
+    assert calls == ["__call__", ("on_retry", ConnectionError)]
+    control.resume(queued.id)
+    drain()
+    assert calls[-1] == "queued"
+
+
+def test_a_cancel_from_the_admin_reaches_the_result():
+    result = echo.delay(1)
+    control.cancel(result.id)
+    drain()
+    with pytest.raises(TaskRevokedError):
+        result.get()
+
+
+def test_an_unknown_task_waits_and_its_page_says_why(app, admin_client):
+    result = app.send_task("not.deployed.yet")
+    drain()
+    assert (result.state, retrieve(result.id).status) == ("PENDING", "DELAYED")
+    page = admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
+    assert "No worker has the code" in page
+    control.cancel(result.id)
+    drain()
+    assert result.state == "REVOKED"
+
+
+def test_the_admin_shows_arguments_attempts_and_errors(admin_client):
+    result = flaky.delay(failures=1)
+    drain()
+    page = admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
+    for text in ("flaky", "{&quot;failures&quot;: 1}", "attempt", "ConnectionError(&#x27;no route&#x27;)"):
+        assert text in page
+
+
+def note_unpickling():
+    calls.append("unpickled")
+    return "parcel"
+
+
+class Noted:
+    def __reduce__(self):
+        return note_unpickling, ()
+
+
+def test_only_an_attempt_unpickles_and_only_if_the_project_accepts_that(app, admin_client):
+    assert pickle.loads(pickle.dumps(Noted())) == "parcel"
+    calls.clear()
+    refused = echo.apply_async([Noted()], serializer="pickle")
+    cancelled = echo.apply_async([Noted()], serializer="pickle")
+    cancelled.revoke()
+    drain()
+    assert isinstance(refused.result, ContentDisallowed)
+    assert set(runs("celery.report_ending").values_list("status", flat=True)) == {"SUCCESS"}
+    app.conf.accept_content = ["json", "pickle"]
+    page = admin_client.get(f"/admin/durable/workflowstatus/{refused.id}/change/").text
+    call_command("durable_runs", "show", refused.id)
+    assert "ContentDisallowed" in page
+    assert calls == []
+    control.retry(refused.id)
+    drain()
+    assert calls == ["unpickled", "parcel"]
+
+
+def test_eager_mode_needs_no_query(app, django_assert_num_queries):
+    app.conf.task_always_eager = True
+    with django_assert_num_queries(0):
+        assert add.delay(1, 2).get() == 3
+
+
+def test_workflows_and_celery_tasks_enqueue_each_other(app):
+    @workflow
+    def second(value):
+        calls.append(value)
+
+    @app.task(name="bridge", shared=False)
+    def bridge(value):
+        second.enqueue(value)
+
+    @step(atomic=True)
+    def send():
+        bridge.delay("from a step")
+
+    @workflow
+    def first():
+        send()
+        bridge.delay("from a body")
+
+    run = first.enqueue()
+    drain()
+    assert (run.status, sorted(calls)) == ("SUCCESS", ["from a body", "from a step"])
+
+
+@pytest.mark.django_db(transaction=True)
+def test_async_code_can_send_a_task_and_read_its_state():
+    async def view():
+        result = echo.delay(1)
+        return result, result.state
+
+    result, state = asyncio.run(view())
+    drain()
+    assert (state, result.get()) == ("PENDING", 1)

@@ -1,0 +1,67 @@
+"""Celery tasks on `run_queues`, with its threads and processes."""
+
+from __future__ import annotations
+
+import os
+import signal
+
+import psutil
+import pytest
+from celery import chord
+from celery.exceptions import TaskRevokedError, TimeLimitExceeded
+from django.core.management import CommandError, call_command
+
+from django_durable import retrieve
+from django_durable.models import Executor
+from tests.celery_adapter.project import add, die_once, echo, nap, total
+from tests.lifecycle.workers import LONGEST, until
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.mark.parametrize(
+    ("slots", "pool", "warns"), [(2, "prefork", True), (2, "threads", False), (1, "prefork", False)]
+)
+def test_tasks_that_share_a_process_cause_a_warning_unless_that_was_chosen(app, caplog, slots, pool, warns):
+    app.conf.worker_pool = pool
+    results = [nap.delay(0.3), nap.delay(0.3)]
+    call_command("run_queues", "--burst", f"--slots={slots}")
+    assert [each.get(LONGEST) for each in results] == [True, True]  # worker_process_init was sent
+    assert ("--slots 1" in caplog.text) == warns
+
+
+def test_time_limits_and_terminating(start):
+    worker = start("--slots=4")
+    in_time = nap.apply_async([0], time_limit=LONGEST)
+    soft = nap.apply_async([100], soft_time_limit=1, time_limit=LONGEST)
+    hard = nap.apply_async([100], time_limit=0.5, link_error=echo.si(3).set(task_id="errback"))
+    terminated = nap.apply_async([100], time_limit=100)
+    until(lambda: retrieve(terminated.id).status == "PENDING")
+    terminated.revoke(terminate=True)
+    assert (in_time.get(LONGEST), soft.get(LONGEST)) == (True, "interrupted")
+    with pytest.raises(TimeLimitExceeded):
+        hard.get(LONGEST)
+    with pytest.raises(TaskRevokedError):
+        terminated.get(LONGEST)
+    assert add.AsyncResult("errback").get(LONGEST) == 3
+    assert worker.stop() == 0
+
+
+def test_preloaded_processes_are_replaced_and_end_with_their_parent(start, tmp_path):
+    worker = start("--processes=2", "--slots=1", "--preload")
+    members = [die_once.s(str(tmp_path), 1), add.s(1, 1), add.s(2, 2).set(time_limit=LONGEST)]
+    assert chord(members, total.s()).delay().get(LONGEST) == 7
+    worker.says("died with exit code -9; replacing it")
+    children = until(lambda: len(found := psutil.Process(worker.pid).children()) == 2 and found)
+    assert {tuple(each.cmdline()) for each in children} == {tuple(psutil.Process(worker.pid).cmdline())}
+    until(lambda: Executor.objects.filter(pid__in=[each.pid for each in children]).count() == 2)
+    os.kill(worker.pid, signal.SIGKILL)
+    until(lambda: not worker.backends())
+
+
+def test_a_preloaded_burst_ends_and_reload_is_refused(start):
+    results = [add.delay(number, 1) for number in range(5)]
+    assert start("--processes=2", "--preload", "--burst").wait() == 0
+    assert [each.result for each in results] == [1, 2, 3, 4, 5]
+    with pytest.raises(CommandError, match="--reload"):
+        call_command("run_queues", "--preload", "--reload")
