@@ -17,7 +17,8 @@ if TYPE_CHECKING or find_spec("django.tasks"):
 elif not find_spec("django_tasks"):
     raise ModuleNotFoundError(
         "django.tasks requires Django 6.0 or later. Install its backport: pip install django-tasks",
-        name="django_tasks",
+        # Celery imports the module `tasks` of every installed app, and skips it only if it has this name.
+        name="django_durable.tasks",
     )
 else:
     from django_tasks import task_backends

@@ -98,7 +98,9 @@ def double_later(self, number, in_transaction=False):
 
 @app.task(name="report_progress", bind=True)
 def report_progress(self):
-    self.update_state(state="PROGRESS", meta={"done": 1})
+    with transaction.atomic():
+        self.update_state(state="PROGRESS", meta={"done": 1})
+        transaction.set_rollback(True)
     calls.append((self.AsyncResult(self.request.id).state, self.AsyncResult(self.request.id).info))
 
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import subprocess
+import sys
 from datetime import UTC, datetime, timedelta
 
 import pytest
@@ -81,6 +83,16 @@ def test_only_the_moved_queues_leave_the_broker(new_app):
     assert not WorkflowStatus.objects.filter(pk=left.id).exists()
     with app.connection() as connection:
         assert connection.default_channel.basic_get("reports", no_ack=True).headers["id"] == left.id
+
+
+def test_celery_can_look_for_tasks_in_this_package_without_django_tasks():
+    program = """
+import sys
+sys.modules["django.tasks"] = sys.modules["django_tasks"] = None
+from celery.loaders.base import find_related_module
+assert find_related_module("django_durable", "tasks") is None
+"""
+    subprocess.run([sys.executable, "-c", program], check=True)
 
 
 def test_a_plain_setup_passes_the_checks():

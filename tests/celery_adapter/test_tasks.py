@@ -154,7 +154,8 @@ def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypat
     assert result.get() == 1
 
 
-def test_progress_ignored_results_and_forgetting():
+@pytest.mark.django_db(transaction=True)
+def test_progress_in_a_transaction_ignored_results_and_forgetting():
     project.report_progress.delay()
     ignored, forgotten = add.apply_async([1, 2], ignore_result=True), add.delay(1, 2)
     drain()
@@ -200,6 +201,17 @@ def test_a_revoked_task_does_not_run_until_an_operator_resumes_it():
     control.resume(queued.id)
     drain()
     assert calls[-1] == "queued"
+
+
+def test_terminating_a_task_without_a_time_limit_warns_that_it_runs_on(app, caplog):
+    @app.task(name="stubborn", bind=True, shared=False)
+    def stubborn(self):
+        app.control.revoke(self.request.id, terminate=True)
+
+    result = stubborn.delay()
+    drain()
+    assert retrieve(result.id).status == "CANCELLED"
+    assert "Give it a time_limit" in caplog.text
 
 
 def test_a_cancel_from_the_admin_reaches_the_result():

@@ -6,7 +6,7 @@ import logging
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import cache
 from itertools import count
@@ -21,6 +21,7 @@ from celery.exceptions import Reject, WorkerLostError
 from django_durable import Cancel, control, step
 from django_durable.contrib.celery import revocations
 from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.models import is_in_transaction
 
 EXPIRED = "expired"
 REQUEUE_DELAY = 1.0  # seconds until a task that raised Reject(requeue=True) starts again
@@ -40,6 +41,7 @@ class Attempt:
 
     message: Message
     key: str  # the same if the attempt is repeated after a crash
+    began_in_transaction: bool = field(default_factory=is_in_transaction)  # as in a TestCase
     retry: Message | None = None
     last_sent: str | None = None  # the id of a run
 

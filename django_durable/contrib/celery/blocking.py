@@ -1,4 +1,4 @@
-"""Lets async code call Celery's blocking API, as it can with a broker."""
+"""Gives a call its own thread and connection, where a broker would not be affected by the caller's."""
 
 from __future__ import annotations
 
@@ -6,7 +6,7 @@ import asyncio
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from contextvars import copy_context
-from functools import wraps
+from functools import partial, wraps
 from typing import ParamSpec, TypeVar
 
 from django.db import connections
@@ -15,21 +15,26 @@ P = ParamSpec("P")
 R = TypeVar("R")
 
 
-def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
-    """On an event loop, where Django refuses queries, call the function on a thread and wait for it."""
+def call_on_thread(function: Callable[[], R]) -> R:
+    """Call the function with a new connection, and wait for it."""
 
-    def call_and_disconnect(*args: P.args, **kwargs: P.kwargs) -> R:
+    def call_and_disconnect() -> R:
         try:
-            return function(*args, **kwargs)
+            return function()
         finally:
             connections.close_all()
 
+    with ThreadPoolExecutor(1) as thread:
+        return thread.submit(copy_context().run, call_and_disconnect).result()
+
+
+def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
+    """Let async code call the function, although Django refuses queries on an event loop."""
+
     @wraps(function)
     def wrapper(*args: P.args, **kwargs: P.kwargs) -> R:
-        if not _is_on_event_loop():
-            return function(*args, **kwargs)
-        with ThreadPoolExecutor(1) as thread:
-            return thread.submit(copy_context().run, lambda: call_and_disconnect(*args, **kwargs)).result()
+        call = partial(function, *args, **kwargs)
+        return call_on_thread(call) if _is_on_event_loop() else call()
 
     return wrapper
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from datetime import timedelta
 from typing import Any, TypeVar
 
-from django.db import models, router
+from django.db import connections, models, router
 from django.db.models.functions import Now
 
 M = TypeVar("M", bound=models.Model)
@@ -15,6 +15,10 @@ M = TypeVar("M", bound=models.Model)
 def get_rows(model: type[M]) -> models.QuerySet[M]:
     """Return the rows on the primary database. A replica may not have the latest state of a task."""
     return model._default_manager.using(router.db_for_write(Result))
+
+
+def is_in_transaction() -> bool:
+    return connections[router.db_for_write(Result)].in_atomic_block
 
 
 def expires_after(seconds: float | None) -> Any:

@@ -10,13 +10,21 @@ from celery import states
 from celery.backends.base import KeyValueStoreBackend
 from celery.exceptions import ChordError
 from celery.result import GroupResult, allow_join_result
-from django.db import connections, transaction
+from django.db import transaction
 from django.db.models import F
 from django.db.models.functions import Now
 from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
-from django_durable.contrib.celery.blocking import allow_on_event_loop
-from django_durable.contrib.celery.models import Chord, ChordMember, Result, expires_after, get_rows
+from django_durable.contrib.celery.attempts import current_attempt
+from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
+from django_durable.contrib.celery.models import (
+    Chord,
+    ChordMember,
+    Result,
+    expires_after,
+    get_rows,
+    is_in_transaction,
+)
 
 POLL_INTERVAL = 0.1  # seconds. Code that was written for Redis expects a result without Celery's half second.
 CLEANUP_BATCH = 1000
@@ -28,8 +36,17 @@ WAIT_IN_TRANSACTION = (
 logger = logging.getLogger("django_durable.celery")
 
 
+def _commit_at_once(write: Callable[[], object]) -> None:
+    """Write outside a transaction that a task has opened, or nobody would see its progress until the end."""
+    attempt = current_attempt.get()
+    if attempt is not None and not attempt.began_in_transaction and is_in_transaction():
+        call_on_thread(write)
+    else:
+        write()
+
+
 class Backend(KeyValueStoreBackend):  # type: ignore[misc]
-    """Stores results in the caller's transaction, and sends the body of a chord exactly once."""
+    """Stores states and results, and sends the body of a chord exactly once."""
 
     key_t = staticmethod(bytes_to_str)
     supports_native_join = True
@@ -44,11 +61,11 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
     @allow_on_event_loop
     def set(self, key: str, value: str | bytes) -> None:
-        Result.write([key], ensure_bytes(value), self.expires)
+        _commit_at_once(lambda: Result.write([key], ensure_bytes(value), self.expires))
 
     @allow_on_event_loop
     def delete(self, key: str) -> None:
-        get_rows(Result).filter(key=key).delete()
+        _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
 
     def cleanup(self) -> None:
         """Delete what has expired. Celery's task `celery.backend_cleanup` calls this once a day."""
@@ -83,8 +100,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return super().get_many(task_ids, timeout, min(interval or POLL_INTERVAL, POLL_INTERVAL), **kwargs)
 
     def _check_may_wait(self, task_ids: Iterable[str]) -> None:
-        is_in_transaction = connections[get_rows(Result).db].in_atomic_block
-        if is_in_transaction and any(self.get_state(each) not in states.READY_STATES for each in task_ids):
+        if is_in_transaction() and any(self.get_state(each) not in states.READY_STATES for each in task_ids):
             raise RuntimeError(WAIT_IN_TRANSACTION)
 
     @allow_on_event_loop

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import logging
 from contextlib import suppress
 
 from celery import current_app, states
@@ -11,12 +12,19 @@ from django.db.models.functions import Now
 
 from django_durable import Status, control
 from django_durable.contrib.celery.blocking import allow_on_event_loop
+from django_durable.contrib.celery.limits import get_time_limits
 from django_durable.contrib.celery.models import Result, get_rows
 from django_durable.exceptions import TransitionRefused
 
 PREFIX = "revoked-"
 REASON = "revoked"
 UNFINISHED = (Status.DELAYED, Status.ENQUEUED, Status.WAITING, Status.PENDING)
+RUNS_ON = (
+    "The task %s %s is cancelled, but only a task with a time limit has a process that can be terminated. "
+    "Otherwise its code runs on until it returns. Give it a time_limit, or set CELERY_TASK_TIME_LIMIT."
+)
+
+logger = logging.getLogger("django_durable.celery")
 
 
 @allow_on_event_loop
@@ -34,7 +42,11 @@ def revoke(task_ids: object, *, terminate: bool) -> None:
             control.cancel(
                 [run.id for run in runs if terminate or run.status != Status.PENDING], reason=REASON
             )
-        if isinstance(backend, DisabledBackend) or any(run.status == Status.PENDING for run in runs):
+        running = [run for run in runs if run.status == Status.PENDING]
+        for run in running:
+            if terminate and not any(get_time_limits(current_app.tasks.get(run.name))):
+                logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})
+        if running or isinstance(backend, DisabledBackend):
             continue
         if backend.get_state(task_id) in (states.PENDING, states.RETRY):
             backend.mark_as_revoked(task_id, REASON)

@@ -2,21 +2,20 @@
 
 from __future__ import annotations
 
-import math
 from datetime import timedelta
-from functools import cache, partial
+from functools import cache, lru_cache, partial
 from typing import TYPE_CHECKING, Any
 from uuid import NAMESPACE_OID, uuid4, uuid5
 
 from celery import current_app, signals
 from celery.app.task import Context
 from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
-from celery.utils.time import maybe_timedelta, rate
+from celery.utils.time import maybe_timedelta
 from django.db import transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
 from django_durable import continue_as_new, retrieve, sleep, step, workflow
-from django_durable.contrib.celery import attempts, revocations
+from django_durable.contrib.celery import attempts, limits, revocations
 from django_durable.contrib.celery.messages import Message
 from django_durable.exceptions import (
     ConflictingWorkflow,
@@ -110,24 +109,19 @@ def _move(message: Message, idempotency_key: str = "") -> str:
 
 def _get_step(task: Any, message: Message) -> Step[..., dict[str, Any]]:
     """Return the step for an attempt. With a time limit it needs a process, which can be interrupted."""
-    conf, attempt = current_app.conf, attempts.make_attempt
-    hard, soft = message.headers.get("timelimit") or (None, None)
-    hard = hard or task.time_limit or conf.task_time_limit or None
-    soft = soft or task.soft_time_limit or conf.task_soft_time_limit or None
-    if hard or soft:
-        soft = soft if soft and soft < (hard or math.inf) else None
-        error = SoftTimeLimitExceeded
-        attempt = attempt.using(isolated=True, timeout=hard, soft_timeout=soft, soft_timeout_error=error)
-    return attempt.using(limit_key=get_limit_key(task)) if get_rate(task) else attempt
+    hard, soft = limits.get_time_limits(task, message.headers.get("timelimit"))
+    return _configure_step(hard, soft, limits.get_limit_key(task))
 
 
-def get_rate(task: Any) -> float:
-    """Return how often the task may start in a second, or 0 if it has no limit."""
-    return 0.0 if current_app.conf.worker_disable_rate_limits else float(rate(task.rate_limit))
-
-
-def get_limit_key(task: Any) -> str:
-    return f"celery:{task.name}"
+@lru_cache
+def _configure_step(hard: float | None, soft: float | None, key: str | None) -> Step[..., dict[str, Any]]:
+    return attempts.make_attempt.using(
+        isolated=bool(hard or soft),
+        timeout=hard,
+        soft_timeout=soft,
+        soft_timeout_error=SoftTimeLimitExceeded,
+        limit_key=key,
+    )
 
 
 @step(name="report")

@@ -11,9 +11,7 @@ from celery import current_app, signals
 from celery.fixups.django import DjangoFixup
 from celery.utils.nodenames import gethostname
 
-from django_durable.conf import settings
-from django_durable.contrib.celery import beat, checks, runs
-from django_durable.models import Limit
+from django_durable.contrib.celery import beat, checks, limits, runs
 
 logger = logging.getLogger("django_durable.celery")
 
@@ -46,15 +44,7 @@ def start_process(isolated: bool, **_: Any) -> None:
     current_app.loader.init_worker_process()
     signals.worker_process_init.send(sender=gethostname())
     if not isolated:
-        _write_rate_limits()
-
-
-def _write_rate_limits() -> None:
-    for task in current_app.tasks.values():
-        if per_second := runs.get_rate(task):
-            starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.
-            for limits in (Limit.objects.all(), *map(Limit.objects.using, settings().extra_databases)):
-                limits.set(runs.get_limit_key(task), max_starts=starts, per=starts / per_second)
+        limits.write_rate_limits()
 
 
 def stop_process(**_: Any) -> None:

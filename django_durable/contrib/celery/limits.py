@@ -1,0 +1,38 @@
+"""Finds the time limits and the rate limit that Celery would apply to a task."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Sequence
+from typing import Any
+
+from celery import current_app
+from celery.utils.time import rate
+
+from django_durable.conf import settings
+from django_durable.models import Limit
+
+
+def get_time_limits(
+    task: Any, given: Sequence[float | None] | None = None
+) -> tuple[float | None, float | None]:
+    """Return the hard and the soft limit. Those `given` to a call precede the task's and the app's."""
+    hard, soft = given or (None, None)
+    hard = hard or getattr(task, "time_limit", None) or current_app.conf.task_time_limit or None
+    soft = soft or getattr(task, "soft_time_limit", None) or current_app.conf.task_soft_time_limit or None
+    return hard, soft if soft and soft < (hard or math.inf) else None
+
+
+def get_limit_key(task: Any) -> str | None:
+    """Return the limit key of the task's attempts, if it has a rate limit."""
+    is_limited = rate(task.rate_limit) and not current_app.conf.worker_disable_rate_limits
+    return f"celery:{task.name}" if is_limited else None
+
+
+def write_rate_limits() -> None:
+    for task in list(current_app.tasks.values()):
+        if key := get_limit_key(task):
+            per_second = rate(task.rate_limit)
+            starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.
+            for limits in (Limit.objects.all(), *map(Limit.objects.using, settings().extra_databases)):
+                limits.set(key, max_starts=starts, per=starts / per_second)
