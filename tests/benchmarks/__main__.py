@@ -12,6 +12,7 @@ BENCHMARKS = (
     "admin",
     "agents",
     "backfill",
+    "celery",
     "claim",
     "isolation",
     "load",
