@@ -28,7 +28,7 @@ from tests.simulation.server import AlwaysRepeated, Server, Session
 
 CLOCK_LAG = 0.002  # seconds by which the server's clock may be behind
 LOCK_TIMEOUT = 10.0
-READS = ("select_", "set_", "notify_", "SELECT", "SAVEPOINT", "RELEASE", "COMMIT", "ROLLBACK")
+READS = ("select_", "set_", "notify_", "SELECT", "SAVEPOINT", "RELEASE", "COMMIT", "commit", "ROLLBACK")
 ROLES = ("heartbeat", "poller", "maintenance")
 LEASES = ("INSERT durable_executor", "UPDATE durable_executor")
 BLOCKERS = """
@@ -168,7 +168,7 @@ class Network:
     def send(self, connection: Connection, query: str, execute: Callable[[], Any]) -> Any:
         scheduler, rng = self.scheduler, self.scheduler.rng
         name, may_write = describe(query)
-        is_held_up = rng.random() < self.delays * (3 if name == "COMMIT" else 1)
+        is_held_up = rng.random() < self.delays * (3 if name.upper() == "COMMIT" else 1)
         scheduler.sleep(rng.choice([0.002, 0.03, 0.2]) if is_held_up else 0)
         self._raise_if_cut(connection, name)
         if scheduler.now > self._clock + CLOCK_LAG:

@@ -75,6 +75,23 @@ class Lock:
         self.release()
 
 
+class Event:
+    def __init__(self) -> None:
+        self._is_set = False
+
+    def is_set(self) -> bool:
+        return self._is_set
+
+    def set(self) -> None:
+        self._is_set = True
+
+    def clear(self) -> None:
+        self._is_set = False
+
+    def wait(self, timeout: float | None = None) -> bool:
+        return wait(self.is_set, timeout)
+
+
 class Thread:
     def __init__(self, *, target, name: str, args=(), daemon: bool = False) -> None:
         self.name = name
@@ -155,7 +172,7 @@ _STAND_INS = [
     (time.monotonic, monotonic),
     (
         threading,
-        _altered(threading, Thread=Thread, Lock=Lock, current_thread=current_thread),
+        _altered(threading, Thread=Thread, Lock=Lock, Event=Event, current_thread=current_thread),
     ),
     (queue.SimpleQueue, SimpleQueue),
     (concurrent.futures.Future, Future),

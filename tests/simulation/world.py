@@ -130,11 +130,9 @@ class World(logging.Handler):
         self.model.first_calls.setdefault((run, label), self.scheduler.now)
 
     def get_step(self, label: str, usual: Any) -> Any:
-        return (
-            self.get_family(Deploys).get_step(label, usual)
-            if self.scheduler.current.process.change
-            else usual
-        )
+        if self.scheduler.current.process.change is None:
+            return usual
+        return self.get_family(Deploys).get_step(label, usual)
 
     @contextmanager
     def attempting(self, run: str, token: str, label: str) -> Iterator[int]:
