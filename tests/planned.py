@@ -139,9 +139,6 @@ CLAIM = {
         {"most": 2000, "keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 4000, sorts=True, walks_graves=True
     ),
     "select_capacity_of_limits": Wanted({"keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 50),
-    "select_urgent_elsewhere": Wanted(
-        {"keys": "k1\x1fk2", "ranks": [0, 0], "below": 0, "queue": "other"}, 50, sorts=True
-    ),
     "select_start_counts": Wanted({"buckets": ["limit\x1fk1"], "period": timedelta(seconds=60)}, 50),
     "select_next_start_time": Wanted(
         {"buckets": ["limit\x1fk1"], "starts": [5], "seconds": [60.0], "keys": "k1\x1fk2", "ago": 0.0},

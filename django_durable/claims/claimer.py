@@ -33,7 +33,6 @@ from django_durable.claims.readers import CursorReader, FrontReader, Reader
 from django_durable.claims.usage import (
     ClaimNumbers,
     OldestInFlight,
-    Reservations,
     UsageCounter,
     build_count_params,
     build_counts,
@@ -123,7 +122,6 @@ class Claimer:
         self.hints: defaultdict[str, QueueHints] = defaultdict(QueueHints)
         self.cursors = Cursors(using)
         self.numbers = ClaimNumbers(using)
-        self.reservations = Reservations()
 
     @property
     def identity(self) -> WorkerIdentity:
@@ -376,7 +374,6 @@ class Claimer:
             using=self.using,
             oldest=oldest,
             counts=counts,
-            reservations=self.reservations,
         )
         result = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served).take()
         if limits.fair:

@@ -35,7 +35,7 @@ class ClaimResult:
     runs: list[Run]
     planner: Planner | None = None
     has_more: bool = False  # The slots are full, or the remaining runs need another claim.
-    peer_at_work: bool = False  # Peers have locked limits, or the capacity of a limit is reserved for them.
+    peer_at_work: bool = False  # Peers have locked limits.
     met_peers: bool = False  # Peers have locked limits or rows.
     leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
     held_keys: Set[str] = frozenset()  # the limit keys that peers have locked
@@ -66,7 +66,6 @@ class LimitedClaim:
         self.planner = Planner(capacity, fair=counter.limits.fair, busy=counter.usage.busy, served=served)
         self.keys_held: set[str] = set()
         self.keys_elsewhere: set[str] = set()
-        self.reserves_capacity = False
         self.rows_elsewhere = False
 
     def preview(self) -> Planner:
@@ -79,7 +78,7 @@ class LimitedClaim:
         return ClaimResult(
             self._take_plan() if self.has_capacity else [],
             self.planner,
-            peer_at_work=bool(self.keys_elsewhere) or self.reserves_capacity,
+            peer_at_work=bool(self.keys_elsewhere),
             met_peers=bool(self.keys_elsewhere) or self.rows_elsewhere,
             held_keys=self.keys_elsewhere,
         )
@@ -149,16 +148,11 @@ class LimitedClaim:
     def _lock_limits(self) -> bool:
         """Lock and recount the limits of the planned keys; return False if the plan may change."""
         limited = self.counter.usage.keys
-        wanted: dict[str, int] = {}
-        for row in self.planner.plan:
-            if row.limit_key is not None and row.limit_key in limited:
-                wanted.setdefault(row.limit_key, row.rank)
-        new = {key: wanted[key] for key in sorted(wanted.keys() - self.keys_held)}
+        new = sorted((limited.keys() & {row.limit_key for row in self.planner.plan}) - self.keys_held)
         if not new:
             return True
         held, shrank = self.counter.lock(new)
         self.keys_held |= held
-        self.reserves_capacity |= self.counter.reservations.has_reserved
         elsewhere = [key for key in new if key not in held]
         self.keys_elsewhere.update(elsewhere)
         self.counter.mark_full(elsewhere)

@@ -55,12 +55,6 @@ from django_durable.planner.limits import (
     queue_bucket,
 )
 
-# The seconds for which capacity is reserved. After that, assume that the other queue has no worker with a
-# free slot.
-LONGEST_RESERVATION = 0.5
-# The seconds to wait before reserving capacity again after a reservation went unused.
-BACKOFF_IF_UNUSED = 10.0
-
 # The seconds between polls. A count reads only the dead rows that accumulate in this time.
 POLL_INTERVAL = 1.0
 
@@ -68,31 +62,6 @@ POLL_INTERVAL = 1.0
 MANY_FULL = 20
 # The maximum number of limits to check. Each takes about a microsecond.
 MOST_LIMITS = 2000
-
-
-class Reservations:
-    """Reserves capacity of limit keys for runs of higher priority in other queues.
-
-    Each claimer has one instance, which tracks how long such runs have been waiting for each key.
-    """
-
-    def __init__(self) -> None:
-        self._since: dict[str, float] = {}
-        self.has_reserved = False  # whether the last call of `reserve` reserved anything
-
-    def reserve(self, keys: Iterable[str], urgent: Mapping[str, int]) -> dict[str, int]:
-        """Return how much capacity of each key to reserve; `urgent` counts the runs waiting elsewhere."""
-        now = time.monotonic()
-        for key in keys:
-            if key not in urgent or now - self._since.get(key, now) > BACKOFF_IF_UNUSED:
-                self._since.pop(key, None)
-        left = {
-            key: count
-            for key, count in urgent.items()
-            if now - self._since.setdefault(key, now) < LONGEST_RESERVATION
-        }
-        self.has_reserved = bool(left)
-        return left
 
 
 class ClaimNumbers:
@@ -244,10 +213,8 @@ class UsageCounter:
         using: str,
         oldest: OldestInFlight,
         counts: Sequence[Rows] | None = None,
-        reservations: Reservations | None = None,
     ) -> None:
         """Count the queue's usage. `counts` has the rows of `build_counts`, if they were already read."""
-        self.reservations = reservations or Reservations()
         self.queue = queue
         self.limits = limits
         self.slots = slots
@@ -275,28 +242,19 @@ class UsageCounter:
         counted = self.limits.any_keys and self._meet(new)
         return self._count_partitions(set(partitions)) or counted
 
-    def lock(self, keys: Mapping[str, int]) -> tuple[set[str], bool]:
+    def lock(self, keys: Collection[str]) -> tuple[set[str], bool]:
         """Lock the limits of the keys that no peer holds, and recount these keys under the locks.
 
-        `keys` maps each key to the rank of its first run in this queue. Capacity is briefly reserved for runs
-        of higher priority in other queues. Return the locked keys, and whether any of them has less capacity
-        than before.
+        Return the locked keys, and whether any of them has less capacity than before.
         """
-        ranks = {"ranks": list(keys.values()), "below": max(keys.values()), "queue": self.queue}
         queries: list[Statement] = [
             ("lock_limits", {"keys": SEPARATOR.join(keys)}),
             ("select_capacity_of_limits", self._key_params(keys)),
-            ("select_urgent_elsewhere", {"keys": SEPARATOR.join(keys), **ranks}),
         ]
-        locked, counted, urgent = statements.fetch_all(queries, self.using)
+        locked, counted = statements.fetch_all(queries, self.using)
         held = {key for (key,) in locked}
         before = {key: self.usage.keys.pop(key) for key in held}
-        left = self.reservations.reserve(keys, dict(urgent))
-        now = {
-            key: capacity._replace(free=capacity.free - left.get(key, 0))
-            for key, capacity in self._key_capacities(counted).items()
-            if key in held
-        }
+        now = {key: capacity for key, capacity in self._key_capacities(counted).items() if key in held}
         self.usage.keys.update(now)
         return held, any(now[key].free < before[key].free for key in now)
 
