@@ -25,7 +25,7 @@ from uuid import UUID
 from django.db import OperationalError, connections
 from psycopg.errors import LockNotAvailable
 
-from django_durable.claims.cursors import Cursors, Stopwatch
+from django_durable.claims.cursors import Cursors
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.limited import ClaimResult, LimitedClaim
 from django_durable.claims.rates import uncount_starts
@@ -37,6 +37,7 @@ from django_durable.claims.usage import (
     build_count_params,
     build_counts,
 )
+from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, describe_holders, find_holders
@@ -56,12 +57,6 @@ PEER_TIMEOUT = 0.5  # A longer wait for peers means that one of them hangs, or t
 REJECTED_DELAY = "5 seconds"
 MOST_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
 
-# The duration of a claim decides whether to use cursors, but a batch would distort it. So after this many
-# planned claims with a batch, one is sent alone. Until cursors have proved faster, every other one is.
-MOST_UNTIMED = 15
-# The duration of a larger claim is scaled down to this many runs. Otherwise it would look like a slow read.
-USUAL_CLAIM_SIZE = 20
-
 logger = logging.getLogger("django_durable.worker")
 
 
@@ -76,7 +71,6 @@ class QueueHints:
     served: set[str] = field(default_factory=set)  # the groups that have had their turn in this round
     has_yielded: bool = False  # whether the last claim left the queue to its peers
     last_size: int = 0  # the number of runs that the last claim took
-    untimed: int = 0
     contended_until: float = 0.0
     hurries_until: float = 0.0
     locked_since: dict[str | None, float] = field(default_factory=dict)  # by limit key; None is the queue
@@ -136,7 +130,8 @@ class Claimer:
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
         """Poll in one round trip for the queues that have a run which this worker may start."""
-        found = self.cursors.with_fallback(queues, partial(self._poll, queues))
+        allowed = list(filter(self.cursors.is_allowed_for, queues))
+        found = self.cursors.with_fallback(allowed, partial(self._poll, queues))
         if any((limits := self.hints[queue].limits) and limits.counts for queue in found):
             self.numbers.refresh()  # If a refresh is due, do it now instead of during a claim.
         return [queue for queue in queues if queue in found]
@@ -145,12 +140,12 @@ class Claimer:
         with_cursors = {queue for queue in queues if self.cursors.is_used_for(queue)}
         from_front = [queue for queue in queues if queue not in with_cursors]
         params = {"queues": list(queues), "from_front": from_front, **self.identity.ready}
-        queries = [("select_queue_work", params), *(self.cursors.build_poll() if with_cursors else [])]
-        stopwatch = Stopwatch()
+        is_auto = settings().cursors == "auto" and any(map(self.cursors.is_allowed_for, queues))
+        queries: list[Statement] = [("select_queue_work", params)]
+        queries += self.cursors.build_poll() if with_cursors else []
+        queries += [("select_vacuum_lag", {})] if is_auto else []
         rows, *arrivals = statements.fetch_all(queries, self.using)
-        seconds = stopwatch.seconds
-        for queue in from_front:
-            self.cursors.choice.record_front_read(queue, seconds / len(from_front), "poll")
+        lag = arrivals.pop()[0] if is_auto else (0, 0)
         self.cursors.apply_poll(arrivals)
         found = set(filter(self.cursors.may_have_runs, with_cursors))
         for queue in queues:
@@ -160,6 +155,8 @@ class Claimer:
             hints.has_woken, hints.wakes_in, hints.limits = has_woken, wakes_in, QueueLimits(*limits)
             if has_queued or has_woken:
                 found.add(queue)
+        # A queue that has never had work for this worker is not worth a full pass.
+        self.cursors.choose((queue for queue in queues if self.hints[queue].limits is not None), *lag)
         return found
 
     def expect_work(self, queue: str) -> None:
@@ -173,9 +170,7 @@ class Claimer:
         A claim that waits for its peers can't, because it would hold the locks of the batch meanwhile.
         """
         hints = self.hints[queue]
-        is_timed = hints.untimed >= (1 if self.cursors.choice.is_undecided(queue) else MOST_UNTIMED)
-        is_ready = hints.limits is not None and not is_timed and not hints.waits_for_peers
-        return is_ready and self._commits_by_itself()
+        return hints.limits is not None and not hints.waits_for_peers and self._commits_by_itself()
 
     def can_claim_ahead(self, queue: str) -> bool:
         """Return whether the next claim may take more runs than there are free slots."""
@@ -206,7 +201,8 @@ class Claimer:
             if batch or ahead:
                 result = self._claim_with_batch(queue, request)
             else:
-                result = self.cursors.with_fallback([queue], partial(self._claim_alone, queue, slots))
+                with_cursors = [queue] if self.cursors.is_used_for(queue) else []
+                result = self.cursors.with_fallback(with_cursors, partial(self._claim_alone, queue, slots))
             facts["claimed"] = hints.last_size = len(result.runs)
             facts["peer_at_work"] = result.peer_at_work
         if result.met_peers:
@@ -216,16 +212,13 @@ class Claimer:
 
     def _claim_with_batch(self, queue: str, request: Request) -> ClaimResult:
         try:
-            result = self._claim(queue, request)
+            return self._claim(queue, request)
         except BaseException:
             self.numbers.forget()  # The counts have seen outcomes that may not have been committed.
             raise
-        self.hints[queue].untimed += result.planner is not None
-        return result
 
     def _claim_alone(self, queue: str, slots: int) -> ClaimResult:
         hints = self.hints[queue]
-        hints.untimed = 0
         if hints.limits is None:
             rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
             hints.limits = QueueLimits(*rows[0]) if rows else None
@@ -243,7 +236,6 @@ class Claimer:
     def _claim(self, queue: str, request: Request) -> ClaimResult:
         hints, batch = self.hints[queue], request.batch
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
-        stopwatch = Stopwatch()
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         if self._needs_plan(reader, request):
             result = self._claim_planned(reader, request)
@@ -255,9 +247,6 @@ class Claimer:
             # This must come last, because new arrivals may lie before the cursor that was just advanced.
             self.cursors.apply_poll(arrivals)
             result.has_more |= self.cursors.may_have_runs(queue)
-        if not (batch or request.waits):
-            seconds = stopwatch.seconds / max(1.0, len(result.runs) / USUAL_CLAIM_SIZE)
-            self.cursors.record_claim(queue, seconds, used_cursors=isinstance(reader, CursorReader))
         if hints.limits is not None and hints.limits.paused:
             self.cursors.forget(queue)
         result.has_more |= len(result.runs) >= request.slots
@@ -302,9 +291,9 @@ class Claimer:
         """Plan and claim in one transaction."""
         oldest = self._find_oldest(reader.claim.queue)
         # The planner settings must not stay in force for the queries of signal receivers.
-        settings = statements.setting_once(self.using) if self._commits_by_itself() else nullcontext()
+        once = statements.setting_once(self.using) if self._commits_by_itself() else nullcontext()
         with transaction(self.using, durable=True):
-            with settings:
+            with once:
                 result = self._take_planned(reader, request, oldest)
             self._announce(result)
         return result

@@ -1,9 +1,8 @@
 """Decides when a claim may start at a cursor, and keeps the cursors valid.
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
-front reads them all. Cursors skip them. With CURSORS "auto", a queue gets cursors once several consecutive
-reads have taken more than a few milliseconds, unless a *full pass* over the queue shows that there is nothing
-to skip. The setting can also force or forbid cursors.
+front reads them all. Cursors skip them. With CURSORS "auto", each poll asks the server whether the horizon is
+old and the table has many dead rows. The setting can also force or forbid cursors.
 
 To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
 snapshot of the last poll. So the next poll finds a row of any priority, even if it was committed late. One
@@ -16,10 +15,9 @@ pg_control_checkpoint(), the queue is read from the front.
 from __future__ import annotations
 
 import logging
-import math
 import random
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import NamedTuple, TypeVar
 
 from django.db import Error, connections
@@ -40,22 +38,17 @@ NO_LIMIT = 2**31 - 1
 # With an empty list, PostgreSQL could choose any partial index, so a dummy id is sent instead.
 DUMMY_IDS = (0,)
 
-# Cursors are worth maintaining when a read takes longer than this many seconds.
-SLOW_READ = 0.003
+# Cursors cost a round trip per claim. They pay if the table has this many dead rows, which take about 3 ms to
+# read, and vacuum can't remove them because the xmin horizon is this many transactions behind.
+MANY_DEAD_ROWS = 10_000
+OLD_HORIZON = 100
+# The seconds for which a queue keeps its cursors after that. Autovacuum looks at a table once a minute.
+VACUUM_DELAY = 60.0
 # The maximum number of cursors per queue. With more, one full pass takes a third of a second.
-MOST_CURSORS = 20_000
-# This many consecutive reads must be slow, because a single slow read may be due to a busy machine.
-SLOW_READS = 3
-# The seconds to wait before trying cursors again on a queue where they did not help.
-BACKOFF_IF_NO_GAIN = 60.0
-# The seconds to wait if reads were slow although there were no dead rows, as with a distant server.
-BACKOFF_IF_NO_DEAD_ROWS = 600.0
-# The seconds to wait if the server rejected a statement.
+MAX_CURSORS = 20_000
+# The seconds to wait before trying again, if a queue needed more or the server rejected a statement.
+BACKOFF_IF_TOO_MANY = 60.0
 BACKOFF_IF_REJECTED = 600.0
-# Query planning and the network can account for at most this many seconds of a poll and a claim.
-OVERHEAD = 0.03
-# The back-off ends early if reads from the front become this many times slower than cursors were.
-CLEARLY_SLOWER = 1.5
 # The first claim after a poll can reuse the poll's result for this many seconds.
 POLL_MAX_AGE = 0.02
 # Jitter keeps workers from making their full passes at the same time. It only ever shortens the interval, so
@@ -67,10 +60,6 @@ FULL_PASS_FACTOR = 30
 LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
 
 T = TypeVar("T")
-
-# At most this many seconds are attributed to waiting for the GIL, so that a slow query is noticed even in a
-# process that is never idle.
-LONGEST_GIL_WAIT = 0.03
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -138,24 +127,23 @@ class Cursors:
         self.arrivals = NewArrivals(using)
         self._cursors: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
-        self.choice = CursorChoice()
+        self._needed_until: dict[str, float] = {}
+        self._off_until: dict[str, float] = {}
         self._connection: object = None
         # The time of the last poll, for each queue whose next claim may reuse it.
         self._polled_at: dict[str, float] = {}
         self._has_warned = False
 
     def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
-        """Call `read`. If the server rejects it while these queues use cursors, repeat it without them."""
-        with_cursors = [queue for queue in queues if self.is_used_for(queue)]
+        """Call `read`. If the server rejects it, forbid cursors for these queues, if any, and repeat it."""
         try:
             return read()
         except Error as error:
-            if not with_cursors or get_sqlstate(error) is None or classify_error(error) not in LASTING_ERRORS:
+            if not queues or get_sqlstate(error) is None or classify_error(error) not in LASTING_ERRORS:
                 raise
             reason = first_line(error)
-        for queue in with_cursors:
-            self.choice.back_off(queue, BACKOFF_IF_REJECTED)
-            self.forget(queue)
+        for queue in queues:
+            self._back_off(queue, BACKOFF_IF_REJECTED)
         result = read()
         if not self._has_warned:
             self._has_warned = True
@@ -163,23 +151,30 @@ class Cursors:
             logger.warning("Cannot use cursors, so queues are read from the front: %s", reason, extra=extra)
         return result
 
-    def is_used_for(self, queue: str) -> bool:
-        """Return whether to read the queue from cursors.
+    def is_allowed_for(self, queue: str) -> bool:
+        """Return whether the queue may get cursors.
 
         Cursors are never used inside atomic(), because polls miss the writes of their own transaction.
         """
-        return not connections[self.using].in_atomic_block and self.choice.includes(queue)
+        is_off = settings().cursors == "never" or time.monotonic() < self._off_until.get(queue, 0.0)
+        return not (is_off or connections[self.using].in_atomic_block)
+
+    def is_used_for(self, queue: str) -> bool:
+        """Return whether to read the queue from cursors."""
+        return (queue in self._needed_until or settings().cursors == "always") and self.is_allowed_for(queue)
+
+    def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
+        """Turn cursors on for these queues while vacuum is held back, and off once it has caught up."""
+        now = time.monotonic()
+        if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
+            self._needed_until.update(dict.fromkeys(queues, now + VACUUM_DELAY))
+        for queue in [queue for queue, until in self._needed_until.items() if until < now]:
+            del self._needed_until[queue]
+            self.forget(queue)
 
     def may_have_runs(self, queue: str) -> bool:
         """Return whether the queue has cursors that may lead to runs, or needs a full pass."""
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
-
-    def record_claim(self, queue: str, seconds: float, *, used_cursors: bool) -> None:
-        """Record how long a claim took, and drop the cursors if they do not help."""
-        if not used_cursors:
-            self.choice.record_front_read(queue, seconds)
-        elif self.choice.record_cursor_read(queue, seconds):
-            self.forget(queue)
 
     def build_poll(self) -> list[Statement]:
         """Build the query for the new arrivals of all queues, or nothing if no queue has cursors."""
@@ -246,20 +241,14 @@ class Cursors:
         self.arrivals.start(queue)
         try:
             with instrument("claim.full_pass", queue=queue) as facts:
-                found, seconds = self._read_whole_queue(queue, by_group)
+                found = self._read_whole_queue(queue, by_group)
                 facts["places"] = len(found)
         except BaseException:
             # Otherwise polls would keep using the snapshot taken above, even on a new connection.
             self.forget(queue)
             raise
-        if len(found) > MOST_CURSORS:
-            self.choice.back_off(queue)
-            self.forget(queue)
-            return None
-        # Per-group cursors also skip the runs that limits hold back.
-        skips_only_dead_rows = not (by_group and found)
-        if skips_only_dead_rows and self.choice.record_full_pass(queue, seconds):
-            self.forget(queue)
+        if len(found) > MAX_CURSORS:
+            self._back_off(queue, BACKOFF_IF_TOO_MANY)
             return None
         self._due[queue] = time.monotonic() + self._interval()
         self._cursors[queue] = QueueCursors(found, by_group=by_group)
@@ -278,14 +267,16 @@ class Cursors:
         rows = statements.fetch("select_queue_limits", {"queue": queue}, self.using)
         return not rows or QueueLimits(*rows[0]).paused
 
-    def _read_whole_queue(self, queue: str, by_group: bool) -> tuple[list[Arrival], float]:
-        """Return the first position of each group and rank, and the seconds that the server took."""
+    def _read_whole_queue(self, queue: str, by_group: bool) -> list[Arrival]:
+        """Return the first position of each group and rank."""
         walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
-        clock: Statement = ("select_time", {})
-        queries = [clock, (walk, {"queue": queue, "most": MOST_CURSORS + 1}), clock]
-        [(began,)], rows, [(ended,)] = statements.fetch_all(queries, self.using)
+        rows = statements.fetch(walk, {"queue": queue, "most": MAX_CURSORS + 1}, self.using)
         group = () if by_group else (WHOLE_QUEUE,)
-        return [Arrival(queue, *group, *row) for row in rows], (ended - began).total_seconds()
+        return [Arrival(queue, *group, *row) for row in rows]
+
+    def _back_off(self, queue: str, seconds: float) -> None:
+        self._off_until[queue] = time.monotonic() + seconds
+        self.forget(queue)
 
     def _is_due(self, queue: str) -> bool:
         return time.monotonic() >= self._due.get(queue, 0.0)
@@ -295,99 +286,3 @@ class Cursors:
         if connection is not self._connection:
             self.forget()
             self._connection = connection
-
-
-class CursorChoice:
-    """Decides which queues use cursors: those that are slow to read from the front, and faster with them."""
-
-    def __init__(self) -> None:
-        # The durations of consecutive slow reads, by queue and kind of read.
-        self._slow: dict[tuple[str, str], list[float]] = {}
-        # The latest duration of each kind of read from the front, by queue. A busy worker seldom polls, so
-        # polls count only if they are consistently slow.
-        self._last: dict[str, dict[str, float]] = {}
-        # The sum of those durations at the time when cursors were turned on.
-        self._front_seconds: dict[str, float] = {}
-        # How many claims in a row were slower with cursors. A queue is removed once a claim was faster.
-        self._worse: dict[str, int] = {}
-        self._off_until: dict[str, float] = {}
-        # Reads that are clearly slower than this end the back-off. If cursors were dropped for being slower,
-        # it is the duration of a claim that used them. If they had nothing to skip, it is the duration of the
-        # reads from the front.
-        self._seconds_to_exceed: dict[str, float] = {}
-
-    def includes(self, queue: str) -> bool:
-        mode = settings().cursors
-        if mode == "always":
-            return time.monotonic() >= self._off_until.get(queue, 0.0)
-        return mode == "auto" and queue in self._front_seconds
-
-    def is_undecided(self, queue: str) -> bool:
-        """Return whether the next claims must be timed, to find out if the queue's cursors help."""
-        return queue in self._worse
-
-    def record_front_read(self, queue: str, seconds: float, what: str = "claim") -> None:
-        last = self._last.setdefault(queue, {})
-        if what == "claim":
-            last[what] = seconds
-        costly = SLOW_READ
-        if time.monotonic() < self._off_until.get(queue, 0.0):
-            # Dead rows pile up during the back-off, so cursors that were slower may soon be much faster.
-            costly = CLEARLY_SLOWER * self._seconds_to_exceed.get(queue, math.inf)
-        if seconds <= costly:
-            self._slow.pop((queue, what), None)
-            return
-        slow = self._slow.setdefault((queue, what), [])
-        slow.append(seconds)
-        if len(slow) >= SLOW_READS:
-            last[what] = min(self._slow.pop((queue, what)))
-            self._front_seconds[queue] = sum(last.values())
-            self._worse[queue] = 0
-
-    def record_cursor_read(self, queue: str, seconds: float) -> bool:
-        """Record the duration of a claim that used cursors.
-
-        Return True if such claims are consistently slower than the reads from the front were.
-        """
-        if settings().cursors != "auto" or seconds <= self._front_seconds.get(queue, seconds):
-            self._worse.pop(queue, None)
-            return False
-        self._worse[queue] = self._worse.get(queue, 0) + 1
-        if self._worse[queue] < SLOW_READS:
-            return False
-        self.back_off(queue)
-        self._seconds_to_exceed[queue] = seconds
-        return True
-
-    def record_full_pass(self, queue: str, seconds: float) -> bool:
-        """Record the server's time for a full pass; return True if there are too few dead rows to skip.
-
-        In that case the reads were slow for another reason, such as planning or the network, and cursors
-        would only add a round trip to each claim.
-        """
-        front_seconds = self._front_seconds.get(queue, SLOW_READ)
-        if settings().cursors != "auto" or seconds > SLOW_READ or front_seconds > OVERHEAD:
-            return False
-        self.back_off(queue, BACKOFF_IF_NO_DEAD_ROWS)
-        self._seconds_to_exceed[queue] = front_seconds
-        return True
-
-    def back_off(self, queue: str, seconds: float = BACKOFF_IF_NO_GAIN) -> None:
-        self._last.pop(queue, None)
-        self._front_seconds.pop(queue, None)
-        self._seconds_to_exceed.pop(queue, None)
-        self._worse.pop(queue, None)
-        self._off_until[queue] = time.monotonic() + seconds
-
-
-class Stopwatch:
-    """Times queries, excluding the time for which other threads of this process hold the GIL."""
-
-    def __init__(self) -> None:
-        self._began = time.monotonic()
-        self._others_before = time.process_time() - time.thread_time()
-
-    @property
-    def seconds(self) -> float:
-        others = time.process_time() - time.thread_time() - self._others_before
-        return max(time.monotonic() - self._began - min(others, LONGEST_GIL_WAIT), 0.0)

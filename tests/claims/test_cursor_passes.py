@@ -156,13 +156,13 @@ def test_a_version_that_becomes_the_newest_begins_with_a_pass(poll):
 
 
 def test_a_queue_that_needs_too_many_cursors_is_read_without_them_for_a_while(poll, monkeypatch):
-    monkeypatch.setattr(cursors, "MOST_CURSORS", 2)
+    monkeypatch.setattr(cursors, "MAX_CURSORS", 2)
     Limit.objects.create(key="other", max_running=1)
     for number in range(5):
         runs = [echo.using(limit_key=f"k{key}").enqueue(number).id for key in range(3)]
         assert poll() == runs
     assert poll.passes == 1
-    poll(cursors.BACKOFF_IF_NO_GAIN)
+    poll(cursors.BACKOFF_IF_TOO_MANY)
     assert poll.passes == 2
 
 
@@ -200,14 +200,3 @@ def test_cursors_work_with_server_side_binding(poll, monkeypatch):
         assert poll.passes == 1
     finally:
         connection.close()
-
-
-def test_a_poll_of_many_idle_queues_turns_on_cursors_for_none_of_them():
-    """What it costs is that of all of them: as the cost of each it would have each read on its own."""
-    names = [f"idle{number}" for number in range(2_000)]
-    Queue.objects.bulk_create([Queue(name=name) for name in [*names, "busy"]])
-    echo.using(queue="busy").enqueue()
-    claimer = Claimer(uuid4(), "default")
-    for _ in range(cursors.SLOW_READS + 2):
-        assert claimer.queues_with_work([*names, "busy"]) == ["busy"]
-    assert not [name for name in names if claimer.cursors.is_used_for(name)]

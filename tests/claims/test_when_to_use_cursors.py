@@ -1,162 +1,90 @@
-"""When reading a queue behind positions is tried, and when that is given up again."""
+"""With CURSORS "auto", a queue is read from cursors while the server can't vacuum its dead rows."""
 
 from __future__ import annotations
 
-import time
+from collections.abc import Iterator
+from contextlib import closing, contextmanager
 from uuid import uuid4
 
 import pytest
+from django.db import connection
 
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
-from django_durable.claims.cursors import BACKOFF_IF_NO_GAIN, SLOW_READ, SLOW_READS, CursorChoice
-from django_durable.models import Queue
+from django_durable.models import Queue, WorkflowStatus
+from tests.benchmarks.pinned import hold_snapshot
+from tests.mutants import in_sql
 from tests.testapp.workflows import echo
 
-SLOW, QUICK = SLOW_READ * 2, SLOW_READ / 2
+pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.fixture
-def clock(monkeypatch) -> list[float]:
-    now = [100.0]
-    monkeypatch.setattr(time, "monotonic", lambda: now[0])
-    return now
+def claimer(monkeypatch) -> Claimer:
+    monkeypatch.setattr(cursors, "MANY_DEAD_ROWS", 5)
+    return Claimer(uuid4(), "default")
 
 
-@pytest.fixture
-def engaged(settings, clock) -> CursorChoice:
-    settings.DURABLE = {"CURSORS": "auto"}
-    choice = CursorChoice()
-    for extra in range(SLOW_READS):
-        assert not choice.includes("q")
-        choice.record_front_read("q", SLOW + extra)
-    return choice
+@contextmanager
+def old_horizon(dead_rows: int = 5) -> Iterator[None]:
+    """Hold a snapshot as a report does, without writing anything."""
+    with closing(connection.copy()) as report, connection.cursor() as cursor:
+        hold_snapshot(report)
+        for _ in range(cursors.OLD_HORIZON):
+            cursor.execute("SELECT pg_current_xact_id()")
+        WorkflowStatus.objects.filter(id__in=[echo.enqueue(0).id for _ in range(dead_rows)]).delete()
+        cursor.execute("ANALYZE durable_workflow_status")
+        yield
 
 
-def test_slow_claims_turn_cursors_on_even_if_polls_are_quick(settings, clock):
-    settings.DURABLE = {"CURSORS": "auto"}
-    choice = CursorChoice()
-    for _ in range(SLOW_READS):
-        assert not choice.includes("q")
-        choice.record_front_read("q", QUICK, "poll")
-        choice.record_front_read("q", SLOW)
-    assert choice.includes("q")
-
-
-def test_consecutive_slow_reads_turn_cursors_on_and_a_quick_read_resets_the_count(settings, clock):
-    settings.DURABLE = {"CURSORS": "auto"}
-    choice = CursorChoice()
-    for seconds in [SLOW] * (SLOW_READS - 1) + [QUICK] + [SLOW] * (SLOW_READS - 1):
-        choice.record_front_read("q", seconds)
-    assert not choice.includes("q")
-    choice.record_front_read("q", SLOW)
-    assert choice.includes("q")
-
-
-def test_an_occasional_slow_read_does_not_turn_cursors_off(engaged):
-    for seconds in [SLOW * 99, SLOW, SLOW * 99, SLOW]:
-        assert not engaged.record_cursor_read("q", seconds)
-    assert engaged.includes("q")
-
-
-def test_cursors_that_are_slower_than_front_reads_are_turned_off_for_a_while(engaged, clock):
-    found = [engaged.record_cursor_read("q", SLOW * 1.01) for _ in range(SLOW_READS)]
-    assert found == [False] * (SLOW_READS - 1) + [True]
-    for _ in range(SLOW_READS):
-        engaged.record_front_read("q", SLOW)
-    assert not engaged.includes("q")
-    clock[0] += BACKOFF_IF_NO_GAIN
-    for _ in range(SLOW_READS):
-        engaged.record_front_read("q", SLOW)
-    assert engaged.includes("q")
-
-
-@pytest.mark.parametrize("are_too_many", [False, True])
-def test_cursors_that_were_slower_come_back_as_soon_as_dead_rows_make_them_faster(engaged, are_too_many):
-    for _ in range(SLOW_READS):
-        engaged.record_cursor_read("q", SLOW * 1.01)
-    if are_too_many:
-        engaged.back_off("q")
-    for _ in range(SLOW_READS):
-        assert not engaged.includes("q")
-        engaged.record_front_read("q", SLOW * 2)
-    assert engaged.includes("q") is not are_too_many
-
-
-def test_cursor_reads_are_compared_with_the_time_of_poll_and_claim_together(settings, clock):
-    settings.DURABLE = {"CURSORS": "auto"}
-    choice = CursorChoice()
-    for _ in range(SLOW_READS):
-        choice.record_front_read("q", SLOW, "poll")
-        choice.record_front_read("q", SLOW)
-    assert not any(choice.record_cursor_read("q", SLOW * 1.5) for _ in range(SLOW_READS))
-
-
-def test_one_slow_poll_does_not_excuse_claims_that_are_slower_with_cursors(settings, clock):
-    settings.DURABLE = {"CURSORS": "auto"}
-    choice = CursorChoice()
-    choice.record_front_read("q", SLOW * 10, "poll")
-    for _ in range(SLOW_READS):
-        choice.record_front_read("q", SLOW)
-    for _ in range(SLOW_READS):
-        assert choice.is_undecided("q")
-        choice.record_cursor_read("q", SLOW * 1.5)
-    assert not choice.includes("q")
-    assert not choice.is_undecided("q")
-
-
-def test_the_setting_always_keeps_cursors_however_slow_they_are(settings, clock):
-    settings.DURABLE = {"CURSORS": "always"}
-    choice = CursorChoice()
-    assert not any(choice.record_cursor_read("q", 99.0) for _ in range(SLOW_READS))
-    assert choice.includes("q")
-    choice.back_off("q")
-    assert not choice.includes("q")
-
-
-def test_the_setting_never_keeps_cursors_off_however_slow_reads_are(settings, clock):
-    settings.DURABLE = {"CURSORS": "never"}
-    choice = CursorChoice()
-    for _ in range(SLOW_READS):
-        choice.record_front_read("q", SLOW)
-    assert not choice.includes("q")
-
-
-def test_a_quick_full_pass_ends_cursors_until_reads_become_clearly_slower(engaged, clock):
-    assert engaged.record_full_pass("q", QUICK)
-    clock[0] += BACKOFF_IF_NO_GAIN
-    for _ in range(SLOW_READS):
-        engaged.record_front_read("q", SLOW)
-    assert not engaged.includes("q")
-    for _ in range(SLOW_READS):
-        engaged.record_front_read("q", SLOW * 2)
-    assert engaged.includes("q")
-
-
-def test_cursors_stay_where_reads_were_slower_than_planning_and_the_network_explain(settings, clock):
-    settings.DURABLE = {"CURSORS": "auto"}
-    choice = CursorChoice()
-    for _ in range(SLOW_READS):
-        choice.record_front_read("q", 2 * cursors.OVERHEAD)
-    assert not choice.record_full_pass("q", QUICK)
-
-
-def test_a_slow_full_pass_keeps_cursors(engaged):
-    assert not engaged.record_full_pass("q", SLOW)
-    assert engaged.includes("q")
-
-
-@pytest.mark.django_db(transaction=True)
-@pytest.mark.parametrize(
-    ("fair", "is_quick", "keeps"), [(False, True, False), (False, False, True), (True, True, True)]
-)
-def test_slow_reads_get_cursors_only_where_these_have_something_to_skip(monkeypatch, fair, is_quick, keeps):
-    monkeypatch.setattr(cursors, "OVERHEAD", 100.0)
-    monkeypatch.setattr(cursors, "SLOW_READ", 60.0 if is_quick else 0.0)
-    Queue.objects.set("default", fair=fair)
-    run, claimer = echo.enqueue(1), Claimer(uuid4(), "default")
-    for _ in range(SLOW_READS):
-        claimer.cursors.choice.record_front_read("default", 99.0)
-
+def uses_cursors(claimer: Claimer) -> bool:
+    """Poll for a new run and claim it."""
+    run = echo.enqueue(1)
+    assert claimer.queues_with_work(["default"]) == ["default"]
     assert [each.id for each in claimer.claim("default", 1).runs] == [run.id]
-    assert claimer.cursors.is_used_for("default") is keeps
+    return claimer.cursors.is_used_for("default")
+
+
+def test_cursors_are_used_while_the_horizon_is_old_and_for_a_while_afterwards(claimer):
+    with old_horizon():
+        assert uses_cursors(claimer)
+    assert uses_cursors(claimer)
+
+
+def test_cursors_are_dropped_once_vacuum_has_had_time_to_catch_up(claimer, monkeypatch):
+    monkeypatch.setattr(cursors, "VACUUM_DELAY", 0.0)
+    with old_horizon():
+        assert uses_cursors(claimer)
+        assert uses_cursors(claimer)
+    in_sql("select_vacuum_lag", "age(a.backend_xmin)", "0")(monkeypatch)  # Other tests may share the server.
+    assert not uses_cursors(claimer)
+
+
+def test_an_old_horizon_needs_no_cursors_while_there_are_few_dead_rows(claimer, monkeypatch):
+    monkeypatch.setattr(cursors, "MANY_DEAD_ROWS", 10**9)
+    with old_horizon():
+        assert not uses_cursors(claimer)
+
+
+def test_the_setting_never_forbids_cursors(claimer, settings):
+    settings.DURABLE = {"CURSORS": "never"}
+    with old_horizon():
+        assert not uses_cursors(claimer)
+
+
+def test_a_queue_that_has_never_had_work_gets_no_cursors(claimer):
+    Queue.objects.set("idle")
+    with old_horizon():
+        echo.enqueue(1)
+        for _ in range(2):
+            assert claimer.queues_with_work(["default", "idle"]) == ["default"]
+    assert claimer.cursors.is_used_for("default")
+    assert not claimer.cursors.is_used_for("idle")
+
+
+def test_a_server_that_hides_its_horizon_is_read_from_the_front(claimer, monkeypatch, caplog):
+    in_sql("select_vacuum_lag", "pg_replication_slots", "missing")(monkeypatch)
+    with old_horizon():
+        assert not uses_cursors(claimer)
+        assert not uses_cursors(claimer)
+    assert caplog.text.count("Cannot use cursors") == 1
