@@ -110,6 +110,12 @@ SUSPENDED = {
 }
 VALUE = {"value": "1", "serialization": "json"}
 SCHEDULABLE: dict[str, Any] = {"declared": [], "opened": ["benchmark"], "put_off": ["s1"]}
+KEYS_OF_PLAN = {
+    "keys": "k1\x1fk2",
+    "oldest": "oldest\x1foldest",
+    "wanted": [0, 0],
+    "counts_starts": [None] * 2,
+}
 
 CLAIM = {
     "select_waiting_runs": Wanted({"queue": QUEUE, **READY, **START, "size": 80}, walks_graves=True),
@@ -128,7 +134,7 @@ CLAIM = {
     "lock_unstarted_run": Wanted({"id": IDS[0], "even_if_overdue": True}, 50),
     "lock_run_if_free": Wanted({"id": IDS[0]}, 50),
     "update_claimed_woken": Wanted({"slots": 20, **MINE}, sorts=True),
-    "update_claimed_planned": Wanted({"ids": IDS, **MINE}, 900),
+    "update_claimed_planned": Wanted({"ids": IDS, **MINE, **KEYS_OF_PLAN}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
     "select_still_waiting": Wanted({"ids": IDS, **MINE}),
     "select_running_by_group": Wanted(COUNTED, 50, sorts=True),
@@ -338,6 +344,7 @@ ADMIN = {
 }
 EXPECTED = {**CLAIM, **LINE, **EXECUTION, **WAITS, **MAILBOX, **CONTROL, **MAINTENANCE, **ADMIN, **SCHEDULES}
 NOT_EXPLAINED = {
+    "select_vacuum_lag": "reads only the statistics of the table",
     "select_broken_invariants": "reads all runs, on request",
     "update_turns": "needs a lock and rows of its own; tests/runs/test_turns.py counts what it reads",
     "select_overdue_runs": "reads the runs that are due, for a health check",

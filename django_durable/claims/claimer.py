@@ -30,13 +30,7 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.limited import ClaimResult, LimitedClaim
 from django_durable.claims.rates import uncount_starts
 from django_durable.claims.readers import CursorReader, FrontReader, Reader
-from django_durable.claims.usage import (
-    ClaimNumbers,
-    OldestInFlight,
-    UsageCounter,
-    build_count_params,
-    build_counts,
-)
+from django_durable.claims.usage import ClaimNumbers, UsageCounter, build_count_params, build_counts
 from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import statements
@@ -70,6 +64,7 @@ class QueueHints:
     wakes_in: float | None = None  # seconds until the next run wakes, as of the last poll
     served: set[str] = field(default_factory=set)  # the groups that have had their turn in this round
     has_yielded: bool = False  # whether the last claim left the queue to its peers
+    has_met_peers: bool = False  # whether the last plan had runs or limits that peers got first
     last_size: int = 0  # the number of runs that the last claim took
     contended_until: float = 0.0
     hurries_until: float = 0.0
@@ -102,9 +97,9 @@ class Request:
     count_slots: Callable[[], int] | None = None
     waits: bool = False  # whether it first waits for its peers
 
-    def falls_back(self, unplanned: ClaimResult) -> bool:
-        """Return whether to make a plan now. A claim with a batch, or ahead, leaves that to the next one."""
-        return unplanned.has_more and not (unplanned.runs or self.batch or self.is_ahead)
+    def tries_again(self, result: ClaimResult) -> bool:
+        """Return whether to try again now. A claim with a batch, or ahead, leaves that to the next one."""
+        return result.has_more and not (result.runs or self.batch or self.is_ahead)
 
 
 class Claimer:
@@ -132,8 +127,6 @@ class Claimer:
         """Poll in one round trip for the queues that have a run which this worker may start."""
         allowed = list(filter(self.cursors.is_allowed_for, queues))
         found = self.cursors.with_fallback(allowed, partial(self._poll, queues))
-        if any((limits := self.hints[queue].limits) and limits.counts for queue in found):
-            self.numbers.refresh()  # If a refresh is due, do it now instead of during a claim.
         return [queue for queue in queues if queue in found]
 
     def _poll(self, queues: Sequence[str]) -> set[str]:
@@ -198,24 +191,21 @@ class Claimer:
         """
         hints, request = self.hints[queue], Request(slots + ahead, ahead > 0, batch, count_slots)
         with instrument("claim", queue=queue, slots=request.slots) as facts:
-            if batch or ahead:
-                result = self._claim_with_batch(queue, request)
-            else:
-                with_cursors = [queue] if self.cursors.is_used_for(queue) else []
-                result = self.cursors.with_fallback(with_cursors, partial(self._claim_alone, queue, slots))
+            try:
+                if batch or ahead:
+                    result = self._claim(queue, request)
+                else:
+                    with_cursors = [queue] if self.cursors.is_used_for(queue) else []
+                    result = self.cursors.with_fallback(
+                        with_cursors, partial(self._claim_alone, queue, slots)
+                    )
+            except BaseException:
+                self.numbers.forget()  # The counts may have seen outcomes that were rolled back.
+                raise
             facts["claimed"] = hints.last_size = len(result.runs)
             facts["peer_at_work"] = result.peer_at_work
-        if result.met_peers:
-            hints.contended_until = time.monotonic() + CONTENTION_LASTS
         self._warn_of_long_locks(queue, result)
         return result
-
-    def _claim_with_batch(self, queue: str, request: Request) -> ClaimResult:
-        try:
-            return self._claim(queue, request)
-        except BaseException:
-            self.numbers.forget()  # The counts have seen outcomes that may not have been committed.
-            raise
 
     def _claim_alone(self, queue: str, slots: int) -> ClaimResult:
         hints = self.hints[queue]
@@ -237,10 +227,11 @@ class Claimer:
         hints, batch = self.hints[queue], request.batch
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
-        if self._needs_plan(reader, request):
-            result = self._claim_planned(reader, request)
-        else:
-            result = self._claim_unplanned(reader, request)
+        result = self._take(reader, request)
+        if result.met_peers:
+            hints.contended_until = time.monotonic() + CONTENTION_LASTS
+        if request.tries_again(result):
+            return self._claim(queue, Request(request.slots))
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)
         if arrivals:
@@ -274,34 +265,18 @@ class Claimer:
         has_keys = hints.limits is not None and hints.limits.any_keys
         return has_keys and hints.has_woken is not False and not request.batch
 
-    def _claim_unplanned(self, reader: Reader, request: Request) -> ClaimResult:
-        """Claim the first runs. Fall back to a plan if the statements find that the queue needs one."""
-        if self._commits_by_itself():
-            result = self._take_first(reader, request)
-            return self._claim_planned(reader, request) if request.falls_back(result) else result
-        oldest = self._find_oldest(reader.claim.queue)
-        with transaction(self.using, durable=True):
-            result = self._take_first(reader, request)
-            if request.falls_back(result):
-                result = self._take_planned(reader, request, oldest)
-            self._announce(result)
+    def _take(self, reader: Reader, request: Request) -> ClaimResult:
+        """Claim runs and commit. Make a plan if the hints or the first statements show that it is needed."""
+        self.numbers.forget_if_unreliable()
+        by_itself = self._commits_by_itself()
+        with nullcontext() if by_itself else transaction(self.using, durable=True):
+            result = None if self._needs_plan(reader, request) else self._take_first(reader, request)
+            if result is None or request.tries_again(result):
+                with statements.own_transaction(self.using) if by_itself else nullcontext():
+                    result = self._take_planned(reader, request)
+            if not by_itself:
+                self._announce(result)
         return result
-
-    def _claim_planned(self, reader: Reader, request: Request) -> ClaimResult:
-        """Plan and claim in one transaction."""
-        oldest = self._find_oldest(reader.claim.queue)
-        # The planner settings must not stay in force for the queries of signal receivers.
-        once = statements.setting_once(self.using) if self._commits_by_itself() else nullcontext()
-        with transaction(self.using, durable=True):
-            with once:
-                result = self._take_planned(reader, request, oldest)
-            self._announce(result)
-        return result
-
-    def _find_oldest(self, queue: str) -> OldestInFlight:
-        """Return where the counts of a planned claim start. Call this before its transaction."""
-        limits = self.hints[queue].limits
-        return self.numbers.refresh() if limits and limits.counts else OldestInFlight()
 
     def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs and then the first queued ones, in one round trip."""
@@ -315,32 +290,30 @@ class Claimer:
             hints.has_woken = False
         return ClaimResult([*woken, *(queued or ())], has_more=queued is None)
 
-    def _take_planned(self, reader: Reader, request: Request, oldest: OldestInFlight) -> ClaimResult:
+    def _take_planned(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
-        claim, hints = reader.claim, self.hints[reader.claim.queue]
+        claim, hints, slots = reader.claim, self.hints[reader.claim.queue], request.slots
         if hints.has_woken is not False:
-            claim.add_woken(request.slots)
-            if len(claim.woken) == request.slots:
-                return ClaimResult(claim.woken)
+            claim.add_woken(slots)
         if request.waits and not claim.woken:  # A claim that holds locks must not wait.
             claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
-        result = self._plan(reader, request, oldest, hints.limits or QueueLimits())
+        result = self._plan(reader, request, hints.limits or QueueLimits())
         result.runs[:0] = claim.woken
-        if hints.has_woken:
+        if hints.has_woken and len(claim.woken) < slots:
             hints.has_woken = result.leaves_woken = hints.limits is not None and hints.limits.has_worker_limit
         return result
 
-    def _plan(
-        self, reader: Reader, request: Request, oldest: OldestInFlight, expected: QueueLimits
-    ) -> ClaimResult:
+    def _plan(self, reader: Reader, request: Request, expected: QueueLimits) -> ClaimResult:
         """Lock and count the queue as the `expected` limits require, read the first window, and plan."""
         claim, queue, executor = reader.claim, reader.claim.queue, self.identity.executor
-        hints, taken = self.hints[queue], len(claim.woken)
+        hints, oldest = self.hints[queue], self.numbers.oldest
+        numbers = claim.add_all(self.numbers.build_poll() if expected.counts else [])
         found = claim.add("lock_queue" if expected.has_fleet_budget else "select_queue_limits")
         counts = claim.add_all(build_counts(expected, build_count_params(queue, executor, oldest)))
         if not expected.paused:
             reader.prefetch(max(request.slots, hints.last_size if request.count_slots else 0))
         claim.send()
+        self.numbers.apply_poll(numbers)
         if not found:
             # The queue is either locked or deleted. The next claim reads it again to find out which.
             hints.limits = None
@@ -348,27 +321,31 @@ class Claimer:
                 [], peer_at_work=expected.has_fleet_budget, met_peers=expected.has_fleet_budget
             )
         hints.limits = limits = QueueLimits(*found[0])
-        if limits.paused:
+        if limits.paused or (hints.has_woken is not False and len(claim.woken) == request.slots):
             return ClaimResult([])
-        if limits.opening != expected.opening:
-            return self._plan(reader, request, oldest, limits)
+        if limits.opening != expected.opening or oldest is not self.numbers.oldest:
+            return self._plan(reader, request, limits)
         # If the queue has just got a limit, this also drops the runs that were to be claimed ahead.
         if request.count_slots is not None and not (request.is_ahead and limits.is_only_fair):
             request.slots = request.count_slots()
         counter = UsageCounter(
             queue,
             limits,
-            request.slots - taken,
+            request.slots - len(claim.woken),
             executor=executor,
             using=self.using,
             oldest=oldest,
             counts=counts,
         )
-        result = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served).take()
+        commits = not (hints.has_met_peers or connections[self.using].in_atomic_block)
+        planned = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served)
+        result = planned.take(commits=commits)
         if limits.fair:
             hints.record_turns(get_group(run.partition_key, run.limit_key) for run in result.runs)
         hints.has_yielded = result.peer_at_work and not result.runs
-        hints.has_limited_keys = bool(counter.usage.keys)
+        hints.has_met_peers = result.met_peers
+        if counter.usage.keys or result.runs:  # An empty queue says nothing about its keys.
+            hints.has_limited_keys = bool(counter.usage.keys)
         return result
 
     def _commits_by_itself(self) -> bool:

@@ -10,20 +10,25 @@ another claim (a *peer*) or with a user who edits limits. It always locks in thi
 * The planned rows. A row that another transaction holds keeps its position and is left to that transaction.
 
 The usage of a limit is counted after its lock is taken, in a separate statement at READ COMMITTED. The count
-therefore sees every claim that held the lock before.
+therefore sees every claim that held the lock before. The plan is made with an earlier count of the keys, so
+the statement that takes the runs counts them again, and takes nothing unless the whole plan still fits.
+
+Most plans fit, so COMMIT is sent with that statement. If it then takes nothing, the locks are gone and the
+claim has to start over. The next claim keeps its transaction open, and changes its plan until it fits.
 """
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence, Set
+from collections import Counter
+from collections.abc import Iterable, Mapping, Sequence, Set
 from dataclasses import dataclass
 
 from django_durable.claims.readers import Reader
 from django_durable.claims.usage import UsageCounter
 from django_durable.core.run import Run
 from django_durable.database.statements import Rows
-from django_durable.planner.capacity import get_limit_key, get_partition
-from django_durable.planner.limits import list_starts
+from django_durable.planner.capacity import Candidate, get_limit_key, get_partition
+from django_durable.planner.limits import SEPARATOR, list_starts
 from django_durable.planner.ordering import StoppedBy
 from django_durable.planner.plan import Planner
 
@@ -38,6 +43,7 @@ class ClaimResult:
     peer_at_work: bool = False  # Peers have locked limits.
     met_peers: bool = False  # Peers have locked limits or rows.
     leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
+    has_rates: bool = False  # A rate limit may be holding back a run.
     held_keys: Set[str] = frozenset()  # the limit keys that peers have locked
     batch_rows: Sequence[Rows] = ()  # the rows of each statement of the batch that was sent with the claim
 
@@ -67,6 +73,7 @@ class LimitedClaim:
         self.keys_held: set[str] = set()
         self.keys_elsewhere: set[str] = set()
         self.rows_elsewhere = False
+        self.has_missed = False  # whether it has committed without taking its plan
 
     def preview(self) -> Planner:
         """Compute the final plan without locking or claiming its runs."""
@@ -74,28 +81,52 @@ class LimitedClaim:
             self._read_until_final()
         return self.planner
 
-    def take(self) -> ClaimResult:
+    def take(self, *, commits: bool = False) -> ClaimResult:
+        """Claim the planned runs. With `commits`, try only once, and commit in the same round trip."""
+        runs = self._take_plan(commits) if self.has_capacity else []
         return ClaimResult(
-            self._take_plan() if self.has_capacity else [],
+            runs,
             self.planner,
+            has_more=self.has_missed,
             peer_at_work=bool(self.keys_elsewhere),
-            met_peers=bool(self.keys_elsewhere) or self.rows_elsewhere,
+            met_peers=bool(self.keys_elsewhere) or self.rows_elsewhere or self.has_missed,
+            has_rates=self.counter.has_rates,
             held_keys=self.keys_elsewhere,
         )
 
-    def _take_plan(self) -> list[Run]:
-        """Claim all planned runs or none in one statement. Plan again if some are unavailable."""
+    def _take_plan(self, commits: bool) -> list[Run]:
+        """Claim all planned runs or none in one round trip. Plan again if some are unavailable."""
         counter = self.counter
         while plan := self.preview().plan:
-            if self._lock_limits():
-                starts = list_starts(counter.queue, counter.limits, counter.usage, plan)
-                runs = self.reader.claim.take_planned([row.id for row in plan], starts)
-                if runs or not self.planner.to_lock:
-                    return runs
+            keys = [row.limit_key for row in plan if row.limit_key is not None]
+            wanted = Counter(key for key in keys if key in counter.usage.keys)
+            runs, elsewhere = self._try_plan(plan, wanted, commits)
+            if runs or (elsewhere and self.yields and not self.keys_held):
+                return runs
+            if commits:
+                self.has_missed = True
+                break
+            if not counter.recount_keys(wanted, elsewhere):
+                self.planner.recount(counter.capacity)
+            elif self.planner.to_lock:
                 self._lock_rows()
-            elif self.yields and not self.keys_held:
+            else:
                 break
         return []
+
+    def _try_plan(
+        self, plan: Sequence[Candidate], wanted: Mapping[str, int], commits: bool
+    ) -> tuple[list[Run], set[str]]:
+        """Lock the limits of the `wanted` keys and take the plan. Also return the keys that peers hold."""
+        claim, counter = self.reader.claim, self.counter
+        locked = claim.add("lock_limits", keys=SEPARATOR.join(wanted)) if wanted else []
+        starts = list_starts(counter.queue, counter.limits, counter.usage, plan)
+        ids = [row.id for row in plan]
+        runs = claim.take_planned(ids, starts, counter.build_check(wanted), commits=commits)
+        self.keys_held.update(key for keys, _ in locked for key in keys)
+        elsewhere = wanted.keys() - self.keys_held
+        self.keys_elsewhere |= elsewhere
+        return runs, elsewhere
 
     def _read_until_final(self) -> None:
         while not self.planner.is_final:
@@ -144,18 +175,3 @@ class LimitedClaim:
         if gone and self.counter.limits.fair:
             self.counter.recount_groups()
             self.planner.recount(self.counter.capacity, self.counter.usage.busy)
-
-    def _lock_limits(self) -> bool:
-        """Lock and recount the limits of the planned keys; return False if the plan may change."""
-        limited = self.counter.usage.keys
-        new = sorted((limited.keys() & {row.limit_key for row in self.planner.plan}) - self.keys_held)
-        if not new:
-            return True
-        held, shrank = self.counter.lock(new)
-        self.keys_held |= held
-        elsewhere = [key for key in new if key not in held]
-        self.keys_elsewhere.update(elsewhere)
-        self.counter.mark_full(elsewhere)
-        if elsewhere or shrank:
-            self.planner.recount(self.counter.capacity)
-        return not (elsewhere or shrank)

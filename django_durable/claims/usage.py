@@ -18,8 +18,8 @@ number is in flight, or ever will be. Proof:
 
 The proof needs no lock on a bucket, and does not depend on which limits a claim knew. So a limit may be
 created, changed, deleted and created again, and a fair queue is counted without locking its row. The count of
-a claim is valid even if the claim rolls back, unless the same transaction ended runs. In that case, and on a
-new connection, everything is forgotten. Decreasing numbers would break the proof too, so the next poll
+a claim is valid even if the claim rolls back, unless the same transaction ended runs. So everything is
+forgotten after an error, and on a new connection. Decreasing numbers would break the proof too, so a poll
 detects a sequence that was set back.
 
 A claim counts the usage of a limit when it first reads a run that is subject to it, which is fast if few
@@ -30,6 +30,7 @@ their rows and groups.
 from __future__ import annotations
 
 import time
+from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping, Sequence
 from collections.abc import Set as AbstractSet
 from typing import Any
@@ -38,7 +39,7 @@ from uuid import UUID
 from django.db import connections
 
 from django_durable.database import statements
-from django_durable.database.statements import Rows, Statement, text_array
+from django_durable.database.statements import Rows, Statement, plain_array, text_array
 from django_durable.planner.capacity import FreeCapacity
 from django_durable.planner.limits import (
     SEPARATOR,
@@ -65,45 +66,46 @@ MOST_LIMITS = 2000
 
 
 class ClaimNumbers:
-    """Polls the claim sequence to keep one claimer's `OldestInFlight` current. A reconnect resets it."""
+    """Keeps one claimer's `OldestInFlight` current. Its polls are sent with a claim, before the counts."""
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self._oldest = OldestInFlight()
-        self._due = 0.0
         self._connection: object = None
-
-    def refresh(self) -> OldestInFlight:
-        """Return the numbers at which the next claim starts counting, after a poll if one is due.
-
-        Inside atomic() the counts start at zero, because a rollback could undo the end of a run.
-        """
-        if connections[self.using].in_atomic_block:
-            return OldestInFlight()
-        self._forget_other_connection()
-        if time.monotonic() >= self._due:
-            self._due = time.monotonic() + POLL_INTERVAL
-            self._poll()
-        return self._oldest
-
-    def _poll(self) -> None:
-        """Read the last number drawn, then the open claims. The module docstring's proof needs this order."""
-        ((last,),) = statements.fetch("select_last_claim_number", {}, self.using) or [(None,)]
-        if last is None:
-            self._oldest = OldestInFlight()
-            return
-        in_progress = statements.fetch("select_open_claims", {}, self.using)
-        self._oldest.record_poll(last, {transaction for (transaction,) in in_progress})
+        self.forget()
 
     def forget(self) -> None:
-        self._oldest, self._due = OldestInFlight(), 0.0
+        self.oldest = OldestInFlight()
+        self._due = 0.0
+        self._is_usable = False  # whether the sequence always increases, and this role may read pg_locks
 
-    def _forget_other_connection(self) -> None:
-        connections[self.using].ensure_connection()
-        connection = connections[self.using].connection
-        if connection is not self._connection:
+    def forget_if_unreliable(self) -> None:
+        """Forget the numbers on a new connection, and in atomic(), whose rollback may undo a run's end."""
+        connection = connections[self.using]
+        connection.ensure_connection()
+        if connection.in_atomic_block or connection.connection is not self._connection:
             self.forget()
-            self._connection = connection
+            self._connection = connection.connection
+
+    def build_poll(self) -> list[Statement]:
+        """Build a poll if one is due. The module docstring's proof needs its statements in this order."""
+        if time.monotonic() < self._due:
+            return []
+        last: Statement = ("select_last_claim_number", {})
+        return [last, ("select_open_claims", {})] if self._is_usable else [last]
+
+    def apply_poll(self, results: Sequence[Rows]) -> None:
+        """Record a poll. If this replaces `oldest`, the counts that were sent with it must be repeated."""
+        if not results:
+            return
+        ((last,),) = results[0] or [(None,)]
+        if not self._is_usable:
+            self._is_usable = last is not None
+            self._due = 0.0 if self._is_usable else time.monotonic() + POLL_INTERVAL
+        elif last is None or last < self.oldest.last:
+            self.forget()
+        else:
+            self.oldest.record_poll(last, {transaction for (transaction,) in results[1]})
+            self._due = time.monotonic() + POLL_INTERVAL
 
 
 FROM_START = 0
@@ -113,21 +115,19 @@ MOST_BUCKETS = 20_000
 class OldestInFlight:
     """The lowest claim number that may be in flight in each bucket, as known to one process."""
 
-    __slots__ = ("_in_progress", "_last", "_oldest", "_over")
+    __slots__ = ("_in_progress", "_oldest", "_over", "last")
 
     def __init__(self) -> None:
         self._oldest: dict[str, int] = {}
         self._over = 0
         # The claims up to this number are over once all transactions in `_in_progress` have ended.
-        self._last = 0
+        self.last = 0
         self._in_progress: AbstractSet[str] = frozenset()
 
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
         """Record the last number drawn, and the claim transactions still open after it was read."""
-        if last < self._last:
-            self._oldest, self._over, self._last, self._in_progress = {}, 0, 0, frozenset()
         if self._in_progress.isdisjoint(in_progress):
-            self._over, self._last, self._in_progress = self._last, last, in_progress
+            self._over, self.last, self._in_progress = self.last, last, in_progress
         if not in_progress:
             self._over = last
 
@@ -201,7 +201,7 @@ def build_counts(limits: QueueLimits, counted: Mapping[str, Any]) -> list[Statem
 
 
 class UsageCounter:
-    """Counts the usage of limits for one claim. `read` counts new keys, and `lock` recounts them."""
+    """Counts the usage of limits for one claim. Keys and partitions are counted as the claim reads them."""
 
     def __init__(
         self,
@@ -233,30 +233,46 @@ class UsageCounter:
         return free_capacity(self.limits, self.usage, self.slots)
 
     @property
+    def has_rates(self) -> bool:
+        """Whether any of the limits seen so far may be a rate limit. `FULL_KEY` doesn't tell."""
+        of_keys = any(key.counts_starts or key is FULL_KEY for key in self.usage.keys.values())
+        return of_keys or bool(self.limits.rate_limit or self.limits.partition_rate_limit)
+
+    @property
     def _counted(self) -> dict[str, Any]:
         return build_count_params(self.queue, self.executor, self.oldest)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
         """Count the keys and partitions not seen before; return whether any has a limit."""
-        new = {key for key in keys if key is not None} - self._met
-        counted = self.limits.any_keys and self._meet(new)
-        return self._count_partitions(set(partitions)) or counted
+        new = {key for key in keys if key is not None} - self._met if self.limits.any_keys else set()
+        # The first window is counted as it is, because the shortcuts cost round trips.
+        are_many = bool(self._met) and len(new) > MANY_KEYS
+        self._met |= new
+        learned = are_many and self._learn_full_keys()
+        new -= self.usage.keys.keys()
+        return self._count(self._limited(new) if are_many else new, set(partitions)) or learned
 
-    def lock(self, keys: Collection[str]) -> tuple[set[str], bool]:
-        """Lock the limits of the keys that no peer holds, and recount these keys under the locks.
+    def build_check(self, wanted: Mapping[str, int]) -> dict[str, str]:
+        """Return the SQL parameters for checking that each key has capacity for its `wanted` runs."""
+        counts_starts = plain_array(self.usage.keys[key].counts_starts for key in wanted)
+        return self._key_params(wanted) | {
+            "wanted": plain_array(wanted.values()),
+            "counts_starts": counts_starts,
+        }
 
-        Return the locked keys, and whether any of them has less capacity than before.
+    def recount_keys(self, wanted: Mapping[str, int], elsewhere: AbstractSet[str]) -> bool:
+        """Recount the locked keys, and return whether the check of `build_check` would pass.
+
+        The keys in `elsewhere`, whose limits peers have locked, are treated as full.
         """
-        queries: list[Statement] = [
-            ("lock_limits", {"keys": SEPARATOR.join(keys)}),
-            ("select_capacity_of_limits", self._key_params(keys)),
-        ]
-        locked, counted = statements.fetch_all(queries, self.using)
-        held = {key for (key,) in locked}
-        before = {key: self.usage.keys.pop(key) for key in held}
-        now = {key: capacity for key, capacity in self._key_capacities(counted).items() if key in held}
-        self.usage.keys.update(now)
-        return held, any(now[key].free < before[key].free for key in now)
+        keys = self.usage.keys
+        before = {key: keys.pop(key) for key in wanted}
+        self._count(wanted.keys() - elsewhere, set())
+        keys.update(dict.fromkeys(elsewhere, FULL_KEY))
+        return all(
+            key in keys and keys[key].free >= count and keys[key].counts_starts == before[key].counts_starts
+            for key, count in wanted.items()
+        )
 
     def learn_full(self) -> bool:
         """Fetch all full keys or partitions if many were seen; return whether the usage changed."""
@@ -273,12 +289,7 @@ class UsageCounter:
         self._count_queue()
         before = self.usage.partitions
         self.usage.partitions = {name: use for name, use in before.items() if use is USED_UP}
-        self._count_partitions(set(before))
-
-    def mark_full(self, keys: Iterable[str]) -> None:
-        """Treat the keys as full, because a peer has locked their limits."""
-        for key in keys:
-            self.usage.keys[key] = FULL_KEY
+        self._count((), set(before))
 
     def _count_queue(self, counts: Sequence[Rows] | None = None) -> None:
         if counts is None:
@@ -307,11 +318,6 @@ class UsageCounter:
         uses = self._by_partition.values()
         return sum(use.fleet for use in uses), sum(use.here for use in uses)
 
-    def _meet(self, keys: set[str]) -> bool:
-        learned = len(keys) > MANY_KEYS and self._learn_full_keys()
-        self._met |= keys
-        return self._count_keys(self._limited(keys - self.usage.keys.keys())) or learned
-
     def _is_full(self, key: str) -> bool:
         return key in self.usage.keys and self.usage.keys[key].free <= 0
 
@@ -331,41 +337,37 @@ class UsageCounter:
         may_be_more = len(limited) == MANY_KEYS or any(key.endswith("*") for key in limited)
         return keys if may_be_more else keys.intersection(limited)
 
-    def _count_keys(self, keys: Collection[str]) -> bool:
-        if not keys:
-            return False
-        found = self._key_capacities(
-            statements.fetch("select_capacity_of_limits", self._key_params(keys), self.using)
-        )
-        for key in keys:
-            self.usage.keys.pop(key, None)
-        self.usage.keys.update(found)
-        return bool(found)
+    def _count(self, keys: Collection[str], partitions: set[str | None]) -> bool:
+        """Count these keys and the new partitions in one round trip. Return whether any has a limit."""
+        new = partitions - self.usage.partitions.keys() if self.limits.limits_partitions else set()
+        buckets = {partition_bucket(self.queue, partition): partition for partition in new}
+        queries: dict[str, Mapping[str, Any]] = {}
+        if keys:
+            queries["select_capacity_of_limits"] = self._key_params(keys)
+        if new and self._must_count_partitions:
+            names = text_array(name or "" for name in new)
+            queries["select_running_by_partition"] = {**self._counted, "partitions": names}
+        if new and (rate := self.limits.of_partition.rate):
+            queries["select_start_counts"] = {"buckets": text_array(buckets), "period": rate.period}
+        results = statements.fetch_all(list(queries.items()), self.using) if queries else []
+        rows = defaultdict(list, zip(queries, results, strict=True))
+
+        for key, free, counts_starts, counts_runs, first in rows["select_capacity_of_limits"]:
+            self.usage.keys[key] = KeyCapacity(free, counts_starts)
+            if counts_runs:
+                self.oldest.record(limit_bucket(key), first)
+        counted = {name: ScopeUsage(*counts) for name, *counts in rows["select_running_by_partition"]}
+        in_flight = self._by_partition or counted
+        starts = dict(rows["select_start_counts"])
+        for bucket, partition in buckets.items():
+            fleet, here, _ = in_flight.get(partition, ScopeUsage())
+            self.usage.partitions[partition] = ScopeUsage(fleet, here, starts.get(bucket, 0))
+        return bool(new or rows["select_capacity_of_limits"])
 
     def _key_params(self, keys: Iterable[str]) -> dict[str, str]:
         """Return the keys and the number at which each count starts, as joined SQL parameters."""
         from_each = [str(self.oldest.get(limit_bucket(key))) for key in keys]
         return {"keys": SEPARATOR.join(keys), "oldest": SEPARATOR.join(from_each)}
-
-    def _key_capacities(self, counted: Iterable[tuple[Any, ...]]) -> dict[str, KeyCapacity]:
-        """Return each counted key's capacity, and record its oldest run unless it has only a rate limit."""
-        found = {}
-        for key, free, counts_starts, counts_runs, first in counted:
-            found[key] = KeyCapacity(free, counts_starts)
-            if counts_runs:
-                self.oldest.record(limit_bucket(key), first)
-        return found
-
-    def _count_partitions(self, partitions: set[str | None]) -> bool:
-        new = partitions - self.usage.partitions.keys()
-        if not self.limits.limits_partitions or not new:
-            return False
-        in_flight = self._count_in_flight(new)
-        starts = self._count_starts(new)
-        for partition in new:
-            fleet, here, _ = in_flight.get(partition, ScopeUsage())
-            self.usage.partitions[partition] = ScopeUsage(fleet, here, starts.get(partition, 0))
-        return True
 
     def _learn_full_partitions(self) -> bool:
         """Fetch all full partitions, at most once per claim, unless all partitions are already counted."""
@@ -379,21 +381,11 @@ class UsageCounter:
         self.usage.partitions.update(dict.fromkeys(names, USED_UP))
         return True
 
-    def _count_in_flight(self, partitions: set[str | None]) -> dict[str | None, ScopeUsage]:
+    @property
+    def _must_count_partitions(self) -> bool:
+        """Whether a partition that the claim has not seen may have runs in flight that it doesn't know of."""
         if self._by_partition is not None or not self.limits.counts_in_flight:
-            return self._by_partition or {}
+            return False
         limits = self.limits.of_partition
-        if self._knows_full_partitions and (limits.concurrency or limits.worker_concurrency) == 1:
-            return {}  # Every partition with a run in flight is already known to be full.
-        params = {**self._counted, "partitions": text_array(name or "" for name in partitions)}
-        counted = statements.fetch("select_running_by_partition", params, self.using)
-        return {partition: ScopeUsage(fleet, here) for partition, fleet, here in counted}
-
-    def _count_starts(self, partitions: set[str | None]) -> dict[str | None, int]:
-        rate = self.limits.of_partition.rate
-        if rate is None:
-            return {}
-        buckets = {partition_bucket(self.queue, partition): partition for partition in partitions}
-        params = {"buckets": text_array(buckets), "period": rate.period}
-        starts = statements.fetch("select_start_counts", params, self.using)
-        return {buckets[bucket]: count for bucket, count in starts}
+        # With a limit of one, every partition with a run in flight is among the full ones.
+        return not (self._knows_full_partitions and (limits.concurrency or limits.worker_concurrency) == 1)

@@ -114,7 +114,6 @@ class PreparedStatements:
         self._unusable: list[Prepared] = []  # plans to deallocate along with the next PREPARE
         self._generation = 0
         self._is_direct: bool | None = None if may_keep else False
-        self.keeps_settings = self.has_settings = False  # see `statements.setting_once`
 
     def get_texts(self, names: Iterable[str]) -> dict[str, str]:
         """Return the SQL to send for each statement, after preparing those that are being repeated."""

@@ -26,7 +26,7 @@ from django.utils import timezone
 
 from django_durable import compat, sql
 from django_durable.database.errors import mark_own_errors
-from django_durable.database.prepared import PreparedStatements, get_plans
+from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
 
 Statement = tuple[str, Mapping[str, Any]]  # the name of a statement, and its parameters
 Script = Sequence[tuple[str, Mapping[str, Any] | None]]  # Statements that change settings have None.
@@ -73,6 +73,7 @@ LAST_LETTER = "\u9fa5"
 
 # The database on which statements give up on locks quickly. See `locks.short_lock_waits`.
 impatient_on: ContextVar[str | None] = ContextVar("durable_impatient_on", default=None)
+_own_transaction_on: ContextVar[str | None] = ContextVar("durable_own_transaction_on", default=None)
 
 
 class Result(NamedTuple):
@@ -146,48 +147,71 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     require_postgresql(connection)
     with connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
-        plans = get_plans(connection)
-        is_impatient = is_open and impatient_on.get() == using
-        script = _add_settings(statements, plans, is_open=is_open, is_impatient=is_impatient)
+        if _own_transaction_on.get() == using:
+            opening = [] if _has_begun(connection) else [("begin", None), ("set_plans_and_timeouts", None)]
+            script: Script = [*opening, *_switch_sorts(statements, restore=True)]
+        else:
+            script = _add_settings(statements, is_open=is_open, is_impatient=impatient_on.get() == using)
         if _can_join_statements(connection):
-            return _send_joined(script, plans, cursor)
+            return _send_joined(script, get_plans(connection), cursor)
         with _sync_pipeline(connection), nullcontext() if is_open else transaction.atomic(using):
             return list(_send_separately(script, cursor))
 
 
 @contextmanager
-def setting_once(using: str) -> Iterator[None]:
-    """Send the planner settings only once in the block. Its transaction must not run project queries."""
-    plans = get_plans(connections[using])
-    plans.keeps_settings = True
+def own_transaction(using: str) -> Iterator[None]:
+    """Make the block's statements one transaction, without a round trip for BEGIN.
+
+    BEGIN and the planner settings are sent with the first statements. To save the round trip for COMMIT too,
+    send "commit" with the last ones.
+
+    The connection must be in autocommit mode, and `sends_together` must be true. Django doesn't know about
+    this transaction, so the block must not run the project's code.
+    """
+    connection, token = connections[using], _own_transaction_on.set(using)
     try:
         yield
+        if _has_begun(connection):
+            send([("commit", {})], using)
     finally:
-        plans.keeps_settings = plans.has_settings = False
+        _own_transaction_on.reset(token)
+        try:
+            if _has_begun(connection):
+                connection.rollback()
+        except Error:
+            connection.close()  # The connection is lost. The block's error is raised, as in atomic().
 
 
-def _add_settings(
-    statements: Sequence[Statement], plans: PreparedStatements, *, is_open: bool, is_impatient: bool
-) -> Script:
+def _has_begun(connection: BaseDatabaseWrapper) -> bool:
+    return connection.connection is not None and connection.connection.pgconn.transaction_status != IDLE
+
+
+def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatient: bool) -> Script:
     """Surround statements with the settings they need. These end with the transaction, or are restored."""
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
+    is_impatient &= is_open
     if len(statements) == 1 and statements[0][0] in NEEDS_NO_SETTINGS and not is_impatient:
         return [*script, *statements]
-    if not plans.has_settings:
-        script.append(("set_plans_and_timeouts", None))
+    script.append(("set_plans_and_timeouts", None))
     if is_impatient:
         script.append(("set_short_lock_timeout", None))
-    plans.has_settings = plans.keeps_settings
+    script += _switch_sorts(statements, restore=is_open)
+    if is_open:
+        script.append(("set_plans_as_before", None))
+    return script
+
+
+def _switch_sorts(statements: Sequence[Statement], *, restore: bool) -> Script:
+    """Forbid sorts for the statements in UNSORTED. With `restore`, allow them again at the end."""
+    script: list[tuple[str, Mapping[str, Any] | None]] = []
     may_sort = True
     for statement in statements:
         if may_sort == (statement[0] in UNSORTED) and statement[0] not in IGNORES_SORTS:
             may_sort = not may_sort
             script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
         script.append(statement)
-    if is_open and not may_sort:
+    if restore and not may_sort:
         script.append(("set_sorts_allowed", None))
-    if is_open and not plans.keeps_settings:
-        script.append(("set_plans_as_before", None))
     return script
 
 

@@ -41,6 +41,7 @@ from django_durable.planner.limits import SEPARATOR
 UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
 CALL_HEADER = "unique_call"
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
+NO_KEYS = {"keys": "", "oldest": "", "wanted": "{}", "counts_starts": "{}"}  # for a plan without limited keys
 
 
 if TYPE_CHECKING:
@@ -195,12 +196,24 @@ class Claim:
 
     # Planned claims
 
-    def take_planned(self, ids: list[str], starts: Sequence[tuple[str, str]] = ()) -> list[Run]:
-        """Claim all these runs, or none if one is locked or gone. `starts` pairs ids with rate buckets."""
-        rows = self.add("update_claimed_planned", ids=text_array(ids))
+    def take_planned(
+        self,
+        ids: list[str],
+        starts: Sequence[tuple[str, str]] = (),
+        keys: Mapping[str, str] = NO_KEYS,
+        *,
+        commits: bool = False,
+    ) -> list[Run]:
+        """Claim all these runs, or none if one is locked or gone, or if a limit key has no room for them.
+
+        `starts` pairs ids with rate buckets, and `keys` is the result of `UsageCounter.build_check`.
+        """
+        rows = self.add("update_claimed_planned", ids=text_array(ids), **keys)
         if starts:
             started, buckets = zip(*starts, strict=True)
             self.add("insert_starts_of_claim", ids=text_array(started), buckets=text_array(buckets))
+        if commits:
+            self.add_all([("commit", {})])
         self.send()
         runs = {run.id: run for run in _to_runs(rows)}
         return [runs[run_id] for run_id in ids if run_id in runs]

@@ -5,7 +5,7 @@ from __future__ import annotations
 import random
 
 from django_durable.claims import usage
-from django_durable.claims.usage import FROM_START, OldestInFlight
+from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
 
 BUCKETS = "abc"
 HISTORIES = 400
@@ -17,7 +17,7 @@ class History:
 
     def __init__(self, seed: int) -> None:
         self.dice = random.Random(seed)
-        self.oldest = OldestInFlight()
+        self.numbers = ClaimNumbers("default")
         self.last = 0
         self.claims = 0
         self.open: dict[str, list[tuple[str, int]]] = {}  # by claim: the bucket and number of each row marked
@@ -57,14 +57,14 @@ class History:
     def look(self) -> None:
         last = self.last
         self.dice.choice([self.draw, self.commit, self.begin])()
-        self.oldest.record_poll(last, {claim for claim, rows in self.open.items() if rows})
+        self.numbers.apply_poll([[(last,)], [(claim,) for claim, rows in self.open.items() if rows]])
 
     def count(self) -> None:
         bucket = self.dice.choice(BUCKETS)
         numbers = [number for of_bucket, number in self.in_flight if of_bucket == bucket]
-        found = [number for number in numbers if number >= self.oldest.get(bucket)]
+        found = [number for number in numbers if number >= self.numbers.oldest.get(bucket)]
         self.missed += len(numbers) - len(found)
-        self.oldest.record(bucket, min(found, default=None))
+        self.numbers.oldest.record(bucket, min(found, default=None))
 
     def restore(self) -> None:
         """From a backup: the sequence goes on from a lower number."""

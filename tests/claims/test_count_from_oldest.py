@@ -16,14 +16,15 @@ import psycopg
 import pytest
 from django.db import connection, transaction
 from django.test import override_settings
-from django.test.utils import CaptureQueriesContext
 from django.utils import timezone
 
 from django_durable import sql
 from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
+from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models.workflow import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
 from tests.claims.histories import ALWAYS, History, closing_peers, differences
@@ -86,7 +87,7 @@ class Counted(History):
         in_flight = WorkflowStatus.objects.filter(claim_seq__isnull=False)
         for queue, key, number in in_flight.values_list("queue", "limit_key", "claim_seq"):
             for claimer in self.claimers:
-                oldest = claimer.numbers._oldest
+                oldest = claimer.numbers.oldest
                 if number < oldest.get(queue_bucket(queue)) or (
                     key and number < oldest.get(limit_bucket(key))
                 ):
@@ -136,29 +137,29 @@ def test_a_transaction_that_only_reads_the_sequence_holds_nothing_back():
     with dump.cursor() as cursor:
         cursor.execute("BEGIN ISOLATION LEVEL REPEATABLE READ")
         cursor.execute("SELECT last_value FROM durable_claim_seq")
-        assert known_of_ten().refresh().get("a") > FROM_START + 1
+        assert poll(known_of_ten()).get("a") > FROM_START + 1
     dump.close()
 
 
 def test_nothing_is_learned_inside_a_transaction_that_may_undo_what_ended():
     looked = ClaimNumbers("default")
     with transaction.atomic():
-        looked.refresh().record("a", None)
-        assert looked.refresh().get("a") == FROM_START
+        poll(looked).record("a", None)
+        assert poll(looked).get("a") == FROM_START
 
 
 def test_nothing_is_remembered_from_one_connection_to_the_next():
     known = known_of_ten()
-    assert known.refresh().get("a") > FROM_START
+    assert poll(known).get("a") > FROM_START
     connection.close()
-    assert known.refresh().get("a") == FROM_START
+    assert poll(known).get("a") == FROM_START
 
 
 def test_nothing_is_remembered_of_a_sequence_that_was_set_back():
     known = known_of_ten()
     with connection.cursor() as cursor:
         cursor.execute("SELECT setval('durable_claim_seq', last_value - 1) FROM durable_claim_seq")
-    assert known.refresh().get("a") == FROM_START
+    assert poll(known).get("a") == FROM_START
 
 
 def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_later():
@@ -166,18 +167,28 @@ def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_lat
     with connection.cursor() as cursor:
         cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 5")
         try:
-            assert known.refresh().get("a") == FROM_START
+            assert poll(known).get("a") == FROM_START
         finally:
             cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 1")
 
 
 def test_claim_numbers_are_read_only_once_per_interval(monkeypatch):
     monkeypatch.setattr(usage, "POLL_INTERVAL", 3600.0)
-    known = ClaimNumbers("default")
-    with CaptureQueriesContext(connection) as sent:
-        for _ in range(5):
-            known.refresh()
-    assert len(sent) == 2
+    assert known_of_ten().build_poll() == []
+
+
+def test_a_claim_that_finds_the_sequence_set_back_counts_again_from_the_start():
+    Queue.objects.set(QUEUE, concurrency=1)
+    claimer = Claimer(uuid4(), "default")
+    for _ in range(5):
+        run = echo.enqueue()
+        assert ids(claimer.claim(QUEUE, 1)) == [run.id]
+        end([run.id])
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT setval('durable_claim_seq', last_value - 4) FROM durable_claim_seq")
+    echo.enqueue(), echo.enqueue()
+    assert Claimer(uuid4(), "default").claim(QUEUE, 1).runs
+    assert not claimer.claim(QUEUE, 1).runs
 
 
 SHAPES = {
@@ -236,7 +247,7 @@ def graveyard(limits: dict[str, Any]) -> Iterator[None]:
 def unlimited_claim(chosen: list[str]) -> Iterator[psycopg.Connection[Any]]:
     """A claim that has marked rows without looking at any limit, and is not committed."""
     peer = psycopg.connect(connection.connection.info.dsn, cursor_factory=psycopg.ClientCursor)
-    mine = {"ids": chosen, "queue": QUEUE, "executor": uuid4(), "token": uuid4(), "alone": True}
+    mine = {"ids": chosen, "queue": QUEUE, "executor": uuid4(), "token": uuid4(), "alone": True, **NO_KEYS}
     try:
         peer.execute(
             sql.load("update_claimed_planned"), {**mine, "version": None, "newest": True, "skipped": None}
@@ -251,8 +262,15 @@ def known_of_ten() -> ClaimNumbers:
     known = ClaimNumbers("default")
     with connection.cursor() as cursor:
         cursor.execute("SELECT nextval('durable_claim_seq') FROM generate_series(1, 10)")
-    known.refresh().record("a", None)
+    poll(known)  # The first poll only finds out that the sequence is usable.
+    poll(known).record("a", None)
     return known
+
+
+def poll(numbers: ClaimNumbers) -> OldestInFlight:
+    numbers.forget_if_unreliable()
+    numbers.apply_poll(statements.fetch_all(numbers.build_poll(), "default"))
+    return numbers.oldest
 
 
 def ids(claims: ClaimResult) -> list[str]:

@@ -12,6 +12,7 @@ from django.db.models.functions import Now
 from django_durable import Status, sql
 from django_durable.database import statements
 from django_durable.models import Limit, Queue
+from django_durable.models.workflow import NO_KEYS
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
 from tests.planned import IDS, MINE, QUEUE, READY
@@ -24,7 +25,7 @@ ASKED = {
     "lock_limits": {"keys": "k"},
     "lock_planned_runs": {"ids": IDS[:1], "queue": QUEUE, **READY},
     "lock_queue": {"queue": QUEUE},
-    "update_claimed_planned": {"ids": IDS[:1], **MINE},
+    "update_claimed_planned": {"ids": IDS[:1], **MINE, **NO_KEYS},
     "lock_behind_other_claims": {"queue": QUEUE, "peer_timeout": "1s"},
     "select_queue_limits": {"queue": QUEUE},
 }

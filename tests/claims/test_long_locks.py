@@ -6,6 +6,7 @@ import pytest
 
 from django_durable.claims import claimer as claimer_module
 from django_durable.claims.claimer import Claimer
+from django_durable.database import locks
 from django_durable.models import Limit, Queue
 from tests.factories import ExecutorFactory
 from tests.race import Side
@@ -24,7 +25,8 @@ def edit_queue():
 
 @pytest.fixture
 def claimer(monkeypatch):
-    monkeypatch.setattr(claimer_module, "LONG_LOCK", 0.0)
+    for module in claimer_module, locks:
+        monkeypatch.setattr(module, "LONG_LOCK", 0.0)
     Limit.objects.set("k", max_running=5)
     Queue.objects.set("default", concurrency=5)
     claimer = Claimer(ExecutorFactory.create().id, "default")

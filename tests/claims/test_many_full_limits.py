@@ -135,7 +135,7 @@ class TestKeys:
             claims = claimer_of(world).claim(HERE, world.slots)
         assert [run.id for run in claims.runs] == ["free0", "free1"] == world.expected()
         assert times("WHERE capacity.free <= 0", sent) == 1
-        assert times("AS given (key, oldest)", sent) == 3  # what the first window met, the free one, its lock
+        assert times("AS given (key, oldest)", sent) == 2  # the keys of the first window, and the free one
         assert claims.stopped_by is not None
         assert not claims.stopped_by.queue_ended
 

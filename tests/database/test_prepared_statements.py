@@ -138,7 +138,7 @@ class TestPlansAreKept:
         with CaptureQueriesContext(connection) as sent:
             assert claimer.claim("default", 1).runs
             limits_of("mail")
-        assert sum("force_generic_plan" in text for text in texts(sent)) == 2 < len(sent) - 2
+        assert sum("force_generic_plan" in text for text in texts(sent)) == 2 < len(sent)
         assert planning() == before
 
     def test_plans_do_not_keep_a_closed_connection_in_memory(self, clock):

@@ -35,7 +35,7 @@ class Stage:
         self._crew = crew
         self._changed = threading.Condition()
         self._turn: str | None = None
-        self._next: dict[str, str | None] = {}  # what each actor is about to send; None: it ended
+        self._next: dict[str, list[str] | None] = {}  # what each actor is about to send; None: it ended
         self._threads: dict[str, threading.Thread] = {}
         self._closed = False
         self.results: dict[str, Any] = {}
@@ -68,8 +68,8 @@ class Stage:
             self._await(lambda: self._turn is None, name)
 
     def run_to(self, name: str, statement: str) -> None:
-        """Let the actor come to this statement, or to its end."""
-        while self._next[name] not in (statement, None):
+        """Let the actor come to the round trip with this statement, or to its end."""
+        while (names := self._next[name]) is not None and statement not in names:
             self.step(name)
 
     def finish(self, *names: str) -> None:
@@ -101,7 +101,7 @@ class Stage:
 
     def _send(self, name: str, execute: Callable[..., Any], text: str, *rest: Any) -> Any:
         with self._changed:
-            self._next[name] = statement_name(text)
+            self._next[name] = statement_names(text)
             self._turn = None if self._turn == name else self._turn
             self._changed.notify_all()
             self._changed.wait_for(lambda: self._turn == name or self._closed)

@@ -110,8 +110,7 @@ def test_a_lock_timeout_outside_the_wait_for_a_peer_is_raised(monkeypatch):
 
     def times_out(*_: object, **__: object) -> None:
         with connection.cursor() as cursor:
-            cursor.execute("SET LOCAL lock_timeout = '1ms'")
-            cursor.execute("SELECT FROM durable_queue WHERE name = %s FOR UPDATE", ["there"])
+            cursor.execute("SELECT FROM durable_queue WHERE name = %s FOR UPDATE NOWAIT", ["there"])
 
     monkeypatch.setattr(Claimer, "_take_planned", times_out)
     with (

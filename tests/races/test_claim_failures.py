@@ -34,12 +34,12 @@ def ids(claimer: Claimer, slots: int = 2) -> list[str]:
 
 @contextmanager
 def failing_at(number: int) -> Iterator[list[str]]:
-    """Let the statement of this number fail after it ran, as a lost connection would."""
+    """Let the round trip of this number fail after it ran, but without its COMMIT."""
     sent: list[str] = []
 
     def fail(execute: Any, text: str, *rest: Any) -> Any:
         sent.append(text)
-        answer = execute(text, *rest)
+        answer = execute(text.replace("COMMIT\n", "") if len(sent) == number else text, *rest)
         if len(sent) == number:
             raise OperationalError("the connection is lost")
         return answer
@@ -61,7 +61,7 @@ def test_a_claim_that_fails_at_any_statement_takes_nothing_and_holds_nothing(cla
         assert not WorkflowStatus.objects.exclude(status=Status.ENQUEUED).exists()
         assert not RateStart.objects.exists()
     assert taken == ["w1", "w2"]
-    assert failures > 5
+    assert failures > 3
 
 
 @pytest.mark.parametrize("limits", [{}, {"rate_limit": 9, "rate_period": timedelta(minutes=1)}])

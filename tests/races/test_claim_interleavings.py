@@ -78,9 +78,9 @@ class StoredCheckpoint(LimitedClaim):
 
     of_thread = threading.local()
 
-    def take(self) -> ClaimResult:
+    def take(self, *, commits: bool = False) -> ClaimResult:
         StoredCheckpoint.of_thread.claim = self
-        return super().take()
+        return super().take(commits=commits)
 
 
 class Peer:
@@ -177,7 +177,8 @@ def claim(world: QueueWorld, executor: int = 1) -> Account:
 def claim_once(claimer: Claimer, world: QueueWorld) -> Account:
     StoredCheckpoint.of_thread.claim = None
     claims = claimer.claim(HERE, world.slots)
-    return Account(claims, StoredCheckpoint.of_thread.claim)
+    # A claim that started over and found the queue locked has no plan.
+    return Account(claims, claims.planner and StoredCheckpoint.of_thread.claim)
 
 
 def interleave(stage: Stage, world: QueueWorld, rng: random.Random) -> list[Account]:

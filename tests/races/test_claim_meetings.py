@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import threading
 from collections.abc import Iterator
 from contextlib import closing
 from datetime import timedelta
@@ -25,6 +26,21 @@ LOCK_QUEUE = "SELECT name FROM durable_queue WHERE name = %s FOR UPDATE"
 
 def running(**filters: object) -> int:
     return WorkflowStatus.objects.filter(status=Status.PENDING, **filters).count()
+
+
+def claim_and_pause() -> ClaimResult:
+    """Claim with a signal receiver, whose query lets the stage stop the claim while it holds its locks."""
+    thread = threading.current_thread()
+
+    def pause(**_: object) -> None:
+        if threading.current_thread() is thread:
+            connection.cursor().execute("SELECT 'before the commit'")
+
+    transition.connect(pause)
+    try:
+        return claim()
+    finally:
+        transition.disconnect(pause)
 
 
 @pytest.fixture(autouse=True)
@@ -71,14 +87,25 @@ def test_a_key_under_a_pattern_is_counted_again_under_its_lock(stage, limit):
     assert ids(stage.results["late"]) == []
 
 
+def test_a_rate_that_a_key_gains_between_count_and_lock_counts_the_starts_of_that_claim(stage):
+    QueueFactory(name=HERE)
+    Limit.objects.set("k", max_running=5)
+    line("k", "k")
+    stage.enter("late", claim)
+    stage.run_to("late", "lock_limits")
+    Limit.objects.set("k", max_running=5, max_starts=9, per=60)
+    stage.finish()
+    assert (ids(stage.results["late"]), RateStart.objects.count()) == (["w1", "w2"], 2)
+
+
 @pytest.mark.parametrize("gets_a_row", [False, True])
 def test_a_claim_locks_its_key_under_a_pattern_against_other_queues_but_no_other_key(stage, gets_a_row):
     QueueFactory(name=HERE), QueueFactory(name="other")
     Limit.objects.set("k:*", max_running=1, pattern=True)
     line("k:1")
     line("k:1", "k:2", queue="other", first=2)
-    stage.enter("early", claim)
-    stage.run_to("early", "update_claimed_planned")
+    stage.enter("early", claim_and_pause)
+    stage.run_to("early", "SELECT 'before the commit'")
     if gets_a_row:
         Limit.objects.set("k:1", max_running=1)
     claims = claim("other")

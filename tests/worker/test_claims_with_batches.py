@@ -65,9 +65,8 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
     worker.end_run()
     with CaptureQueriesContext(connection) as captured:
         worker.job.tick()
-    sent = [query["sql"] for query in captured]
-    assert sent[0] == "BEGIN"
-    assert sent.index("COMMIT") - 1 <= {"key": 4, "partition": 3}.get(limit, 2)
+    commits = ["COMMIT\n" in query["sql"] for query in captured]
+    assert commits.index(True) + 1 == (3 if limit == "key" else 2)
     assert (count(Status.SUCCESS), count(Status.PENDING), len(worker.taken)) == (1, 1, 1)
     with connection.cursor() as cursor:
         cursor.execute("SELECT DISTINCT xmin::text FROM durable_workflow_status WHERE status <> 'ENQUEUED'")

@@ -3,14 +3,15 @@
 -- have locked the key before the row was created.
 --   rides on   durable_limit_pkey, durable_limit_patterns
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; if there are patterns, the keys' advisory locks, without waiting
---   returns    the locked keys
+--   returns    the locked keys as an array, and whether that is all of them, which update_claimed_planned reads too
 WITH bounded AS MATERIALIZED (SELECT {{idle_timeout}}), locked AS MATERIALIZED (
     SELECT l.key
     FROM durable_limit AS l
     WHERE l.key = ANY(string_to_array(%(keys)s, E'\x1f')) AND EXISTS (SELECT FROM bounded)
     FOR NO KEY UPDATE SKIP LOCKED
 )
-SELECT given.key
+SELECT coalesce(array_agg(given.key), '{}'),
+    set_config('durable.limits_locked', (count(*) = cardinality(string_to_array(%(keys)s, E'\x1f')))::text, true)
 FROM unnest(string_to_array(%(keys)s, E'\x1f')) AS given (key)
 WHERE CASE
     WHEN NOT {{any_patterns}} THEN given.key IN (SELECT locked.key FROM locked)
