@@ -323,7 +323,9 @@ MAINTENANCE = {
     ),
     "lock_old_runs": Wanted({"status": "SUCCESS", "after": None, "age": timedelta(30), "batch": 100}, 500),
     "lock_runs_past_keep": Wanted({"after": None, "age": timedelta(30), "batch": 100}, 500),
-    "select_pruning_cutoff": Wanted({"age": timedelta(30), "batch": 100}, 500),
+    "select_pruning_range": Wanted(
+        {"status": "SUCCESS", "age": timedelta(30), "resume_at": None, "many": 100}, 500
+    ),
     "select_keep_periods": Wanted({}, 50),
     "delete_old_starts": Wanted({"after": "", "buckets": 100, "batch": 100}, 1500),
 }

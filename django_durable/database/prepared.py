@@ -79,8 +79,10 @@ LONG_LIVED = frozenset(
         "update_woken_by_batch",
     }
 )
-# The best index for lock_old_runs depends on the status, which a generic plan does not know.
-NEVER_PREPARED = frozenset({"begin", "commit", "listen", "lock_old_runs", "set_read_committed"})
+# The best index for pruning depends on the status, which a generic plan does not know.
+NEVER_PREPARED = frozenset(
+    {"begin", "commit", "listen", "lock_old_runs", "select_pruning_range", "set_read_committed"}
+)
 _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 

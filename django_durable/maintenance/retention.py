@@ -3,12 +3,11 @@
 from __future__ import annotations
 
 import logging
-import math
 import time
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from datetime import datetime, timedelta
+from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
 from django.db import connections
@@ -74,9 +73,9 @@ class Pruner:
             if (seconds := retention.get(status)) is not None
         }
         self.batch = batch
-        self._reached: dict[Rule, datetime | None] = {}  # where each unfinished pass continues
+        self._reached: dict[Rule, datetime] = {}  # where each unfinished pass continues
         self._cutoffs: dict[Rule, datetime] = {}  # where each rule's latest pass ends
-        self._full_pass_due: dict[Rule, float] = {}
+        self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
         self._bucket = ""  # cursor: the last rate bucket that was pruned
         self._reported: set[str] = set()  # foreign keys
 
@@ -93,14 +92,14 @@ class Pruner:
 
         The result has `is_cut_short` set if more may be left.
         """
+        if time.monotonic() >= self._full_pass_at:
+            self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
+            self._cutoffs.clear()
         done = Pruned()
         for rule in self.list_rules():
-            if rule not in self._reached:
-                self._reached[rule] = self._begin_pass(rule)
-            count, reached = self._prune(rule, self._reached[rule])
-            if reached is None:
-                del self._reached[rule]
-            else:
+            start = self._reached.pop(rule, None) or self._begin_pass(rule)
+            count, reached = self._prune(rule, start) if start else (0, None)
+            if reached is not None:
                 self._reached[rule], done.is_cut_short = reached, True
             done.runs[rule.status] += count
         done.starts = self._prune_starts()
@@ -108,20 +107,17 @@ class Pruner:
         return done
 
     def _begin_pass(self, rule: Rule) -> datetime | None:
-        """Return the time at which a new pass starts, or None to start with the oldest run.
+        """Return the time at which a new pass starts, or None if it has nothing to delete.
 
         A pass has to skip the older runs that are kept. If there are many, it continues where the last one
         ended, and only an occasional full pass checks whether they can be deleted by now.
         """
-        params = {"age": rule.age, "batch": BATCH}
-        ((cutoff, has_many),) = statements.fetch("select_pruning_cutoff", params, self.using)
-        start, self._cutoffs[rule] = self._cutoffs.get(rule), cutoff
-        if has_many and time.monotonic() < self._full_pass_due.get(rule, -math.inf):
-            return start
-        self._full_pass_due[rule] = time.monotonic() + FULL_PASS_INTERVAL
-        return None
+        params = {"status": rule.status, "age": rule.age, "resume_at": self._cutoffs.get(rule), "many": BATCH}
+        ((start, cutoff),) = statements.fetch("select_pruning_range", params, self.using)
+        self._cutoffs[rule] = cutoff.replace(tzinfo=UTC)
+        return start.replace(tzinfo=UTC) if start else None
 
-    def _prune(self, rule: Rule, after: datetime | None) -> tuple[int, datetime | None]:
+    def _prune(self, rule: Rule, after: datetime) -> tuple[int, datetime | None]:
         """Delete one batch of runs; return their number and, if more may be left, the time to continue at.
 
         The next batch starts at that time, so it skips the older runs that are kept.
