@@ -1,10 +1,10 @@
 from django.db import migrations, models
 
-from django_durable.migrations._schema import AddIndexBesideWrites, RemoveIndexBesideWrites
+from django_durable.migrations._schema import AddIndexBesideWrites, RemoveIndexBesideWrites, RunStatements
 
 
 class Migration(migrations.Migration):
-    """Replace a descending index, whose pages stay half empty, and drop an unused one."""
+    """Replace a descending index, whose pages stay half empty, drop an unused one, and analyze less often."""
 
     atomic = False
 
@@ -19,4 +19,5 @@ class Migration(migrations.Migration):
         ),
         RemoveIndexBesideWrites(model_name="workflowstatus", name="durable_newest"),
         RemoveIndexBesideWrites(model_name="workflowstatus", name="durable_arrival"),
+        RunStatements("0030_analyze_threshold", "0030_analyze_threshold_reverse"),
     ]
