@@ -30,7 +30,7 @@ from django_durable.registry import workflows
 from django_durable.runs.headers import default_context
 from django_durable.runs.writer import Writer
 from django_durable.worker.options import ASYNC_SLOTS
-from django_durable.worker.pool.admission import LoopLoad, Throughput
+from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.threads import ThreadPool, refresh_connections, reset_connections
 from django_durable.workflows.replay.history import read_short_histories
@@ -138,7 +138,6 @@ class Slots:
         self.event_loop = EventLoop(using)
         self.runner = Runner(writer, using, self.event_loop.await_step)
         self._defaults = default_context(using)
-        self._load = LoopLoad(lambda: self.active.in_state["async"], on_slot_free)
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
         self._stuck_since: dict[Execution, float] = {}
@@ -208,9 +207,8 @@ class Slots:
         `written` is the number of outcomes that will be committed with the claim.
         """
         kinds = self._predict_kinds(queue)
-        # The loop's load limits only queues without sync runs, so that a busy loop doesn't hold those up.
         if all(kinds):
-            return min(self.free_async_slots, self._load.capacity)
+            return self.free_async_slots
         free = self._count_free_slots(written)
         return min(free, self.free_async_slots) if any(kinds) else free
 
@@ -342,7 +340,6 @@ class Slots:
     def _start_tasks(self, executions: list[Execution]) -> None:
         for execution in executions:
             self.event_loop.start_task(self._aexecute(execution))
-        self._load.watch()
 
     async def _aexecute(self, execution: Execution) -> None:
         try:
@@ -351,7 +348,6 @@ class Slots:
             self.runner.defer_crashed(execution, error)
         finally:
             self.active.move(execution, "async ended")
-            self._load.ended += 1
 
     def _stop_all(self) -> None:
         for execution in self.active.copy():
