@@ -234,9 +234,9 @@ def get_commit_hooks(connection: BaseDatabaseWrapper) -> list[Any]:
     return connection.run_on_commit
 
 
-def has_commit_hook(connection: BaseDatabaseWrapper, kind: type) -> bool:
-    """Return whether the open transaction has an `on_commit()` callback of this type."""
-    return any(isinstance(hook, kind) for _, hook, *_ in connection.run_on_commit)
+def list_commit_hooks(connection: BaseDatabaseWrapper) -> Iterator[object]:
+    """Return the `on_commit()` callbacks of the open transaction."""
+    return (hook for _, hook, *_ in connection.run_on_commit)
 
 
 def runs_commit_hooks(connection: Any) -> bool:

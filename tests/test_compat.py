@@ -11,7 +11,6 @@ import threading
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from contextvars import ContextVar
-from functools import partial
 from io import StringIO
 
 import pytest
@@ -239,8 +238,8 @@ def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_f
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (0, False)
         transaction.atomic().__enter__()
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (1, True)
-        transaction.on_commit(partial(print))
-        assert (compat.has_commit_hook(own, partial), compat.has_commit_hook(own, int)) == (True, False)
+        transaction.on_commit(print)
+        assert list(compat.list_commit_hooks(own)) == [print]
         compat.forget_connection(own)
         assert (own.connection, connections["default"] is own) == (None, False)
 

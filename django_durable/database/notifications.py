@@ -1,5 +1,9 @@
 """Notifies listening workers that there may be work. Without a notification, their next poll finds it.
 
+The payload is a *subject*, which tells workers what to read. Workers of releases before 0.4 react only to an
+empty payload, so one follows each subject. An empty payload without a subject comes from such a release, or
+from a SQL function, and may mean anything.
+
 PostgreSQL takes one lock for the whole commit of every transaction that has sent a notification, including
 the wait for the disk and for replicas. If all transactions notified, they would commit one at a time. So a
 notification is normally sent after the commit, in a transaction of its own that has nothing to flush.
@@ -18,7 +22,7 @@ from __future__ import annotations
 import logging
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from typing import Any, NamedTuple
 
 from django.db import Error, connections
@@ -27,11 +31,17 @@ from django_durable import compat, sql
 from django_durable.conf import settings
 from django_durable.database import statements
 
+READY = "ready "  # This is followed by the name of a queue, which has new runs to claim.
+RUNS = "runs"  # Runs of any queue may be able to start, or may have woken.
+TIMERS = "timers"  # A delay, a deadline or a turn may be due earlier than planned.
+RUNS_AND_TIMERS = "runs and timers"
+ANYTHING = "anything"  # This includes the settings of queues.
+
 PER_SECOND = 10
 # Notifications are dropped when fewer than this many permits are left. An enqueue needs only one, so a permit
 # that is refilled during an enqueue is saved for the next enqueue, which uses it without a round trip.
 RESERVE = 2
-LONGEST_SILENCE = (RESERVE + 1) / PER_SECOND  # seconds after a burst in which notifications may be dropped
+MAX_SILENCE = (RESERVE + 1) / PER_SECOND  # seconds after a burst in which notifications may be dropped
 
 logger = logging.getLogger("django_durable")
 
@@ -58,51 +68,64 @@ class Throttle:
 _throttle = Throttle(PER_SECOND)
 
 
-def notify_workers(using: str) -> None:
+def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
     """Notify the workers when the caller's transaction commits, or now if there is none."""
     if settings().notify:
-        _notify_on_commit(using, is_sent=False)
+        _call_on_commit(_AfterCommit(using, subject))
 
 
-def fetch_and_notify(name: str, params: Mapping[str, Any], using: str) -> statements.Rows:
+def fetch_and_notify(name: str, params: Mapping[str, Any], using: str, subject: str) -> statements.Rows:
     """Run a statement whose last column is `notify_at_commit`. Notify the workers if it returns a row."""
     is_enabled = settings().notify
-    rows = statements.fetch(name, {**params, "notify": is_enabled and _throttle.permits >= 1}, using)
+    may_notify = is_enabled and _throttle.permits >= 1
+    rows = statements.fetch(name, {**params, "notify": subject if may_notify else None}, using)
     if is_enabled and rows:
-        _notify_on_commit(using, is_sent=rows[0][-1])
+        _call_on_commit(_AfterCommit(using, None if rows[0][-1] else subject))
     return rows
 
 
+def parse_subjects(payloads: Sequence[str]) -> set[str]:
+    """Return the subjects of notifications that arrived in this order. Unknown payloads are ignored."""
+    subjects, follows_subject = set(), False
+    for payload in payloads:
+        if not payload and not follows_subject:
+            subjects.add(ANYTHING)
+        follows_subject = payload.startswith(READY) or payload in (RUNS, TIMERS, RUNS_AND_TIMERS, ANYTHING)
+        if follows_subject:
+            subjects.add(payload)
+    return subjects
+
+
 class _AfterCommit(NamedTuple):
-    """A commit hook that sends a notification, or only counts it if the transaction already sent one."""
+    """A commit hook that sends a notification. Without a subject, it counts one that the transaction sent."""
 
     using: str
-    is_sent: bool
+    subject: str | None
 
     def __call__(self) -> None:
-        if self.is_sent:
+        if self.subject is None:
             _throttle.take()
         elif _throttle.permits >= RESERVE:
             _throttle.take()
             try:
-                _send(self.using)
+                _send(self.using, self.subject)
             except Error as error:  # The work is committed, so the caller must not see a failure.
                 extra = {"event": "notify_failed", "database": self.using}
                 logger.warning("Could not notify the workers, which will poll: %s", error, extra=extra)
 
 
-def _notify_on_commit(using: str, *, is_sent: bool) -> None:
-    connection: Any = connections[using]
+def _call_on_commit(hook: _AfterCommit) -> None:
+    connection: Any = connections[hook.using]
     if not connection.in_atomic_block and connection.get_autocommit():
-        _AfterCommit(using, is_sent)()
+        hook()
     elif not compat.runs_commit_hooks(connection):
-        if not is_sent:
-            _send(using)
-    elif not compat.has_commit_hook(connection, _AfterCommit):
-        connection.on_commit(_AfterCommit(using, is_sent))
+        if hook.subject is not None:
+            _send(hook.using, hook.subject)
+    elif hook not in compat.list_commit_hooks(connection):
+        connection.on_commit(hook)
 
 
-def _send(using: str) -> None:
+def _send(using: str, subject: str) -> None:
     """Send the bare statement. It reads no table, so it needs none of the usual planner settings."""
     with connections[using].cursor() as cursor:
-        cursor.execute(sql.load("notify_workers"))
+        cursor.execute(sql.load("notify_workers"), {"notify": subject})

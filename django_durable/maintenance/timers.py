@@ -8,7 +8,7 @@ from dataclasses import dataclass
 
 from django_durable.core.states import Status
 from django_durable.database import statements
-from django_durable.database.notifications import notify_workers
+from django_durable.database.notifications import READY, RUNS, notify_workers
 from django_durable.exceptions import WorkflowCancelled
 from django_durable.models.transitions import announce, skipping_refused_runs
 from django_durable.payloads.errors import describe
@@ -89,8 +89,8 @@ def _enqueue(verb: str, statement: str, using: str, batch: int) -> Counter[str]:
     def move(refused: list[str]) -> list[tuple[str, str, str]]:
         rows = statements.fetch(statement, {"batch": batch, "refused": refused}, using)
         announce(verb, [workflow_id for workflow_id, _, status in rows if status == Status.ENQUEUED], using)
-        if rows:
-            notify_workers(using)
+        if queues := {queue for _, queue, _ in rows}:
+            notify_workers(using, READY + queues.pop() if len(queues) == 1 else RUNS)
         return rows
 
     return Counter(queue for _, queue, _ in skipping_refused_runs(move, using))

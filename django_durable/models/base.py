@@ -16,7 +16,7 @@ from django_durable import compat
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.validators import check_boolean, check_duration, check_integer, check_number
 from django_durable.database import routing
-from django_durable.database.notifications import notify_workers
+from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
 from django_durable.exceptions.messages import suggestion
 
@@ -34,12 +34,12 @@ class Settable(models.Model):
     def save(self, *, using: str | None = None, **options: Any) -> None:
         using = using or self._state.db or routing.current()
         super().save(using=using, **options)
-        notify_workers(using)
+        notify_workers(using, ANYTHING)
 
     def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
-        notify_workers(using)
+        notify_workers(using, ANYTHING)
         return deleted
 
 
@@ -58,7 +58,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     def update(self, **values: Any) -> int:
         changed = super().update(**values)
         if changed:
-            notify_workers(self.db)
+            notify_workers(self.db, ANYTHING)
         return changed
 
     update.alters_data = True  # type: ignore[attr-defined]
@@ -66,7 +66,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
     def delete(self) -> tuple[int, dict[str, int]]:
         deleted = super().delete()
         if deleted[0]:
-            notify_workers(self.db)
+            notify_workers(self.db, ANYTHING)
         return deleted
 
     delete.queryset_only = True  # type: ignore[attr-defined] # As in Django, the manager has no delete().

@@ -22,7 +22,7 @@ from django_durable import compat
 from django_durable.conf import settings
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, statements
-from django_durable.database.notifications import notify_workers
+from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.models import DEFAULT_QUEUE, Queue
@@ -63,7 +63,7 @@ def create_missing_queues(using: str) -> None:
         missing.append(Queue(name=DEFAULT_QUEUE))
     Queue.objects.using(using).bulk_create(missing, ignore_conflicts=True)
     if missing:
-        notify_workers(using)
+        notify_workers(using, ANYTHING)
 
 
 def find_queue_mismatches(using: str) -> Iterator[str]:
@@ -145,7 +145,7 @@ def register() -> None:
 def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
     """Call `adopt_loaded_runs()` on commit if the run was loaded from a fixture (`raw`)."""
     connection = transaction.get_connection(using)
-    if raw and not compat.has_commit_hook(connection, _AdoptOnCommit):
+    if raw and not any(isinstance(hook, _AdoptOnCommit) for hook in compat.list_commit_hooks(connection)):
         transaction.on_commit(_AdoptOnCommit(adopt_loaded_runs, using), using=using)
 
 
@@ -157,4 +157,4 @@ def adopt_loaded_runs(using: str) -> None:
     """Advance the sequences past the loaded runs, update their transaction ids and notify the workers."""
     statements.fetch("select_raised_sequences", {}, using)
     statements.change("update_enqueued_xids", {}, using)
-    notify_workers(using)
+    notify_workers(using, ANYTHING)

@@ -21,7 +21,14 @@ from django_durable.core.states import ACTIVE
 from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
 from django_durable.database.locks import short_lock_waits
-from django_durable.database.notifications import fetch_and_notify, notify_workers
+from django_durable.database.notifications import (
+    READY,
+    RUNS,
+    RUNS_AND_TIMERS,
+    TIMERS,
+    fetch_and_notify,
+    notify_workers,
+)
 from django_durable.database.statements import ClockTimestamp, Rows, batch_slices, text_array
 from django_durable.exceptions import (
     ConflictingWorkflow,
@@ -380,7 +387,7 @@ def insert_many(
 
 def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
     if params["parent"] is None:
-        answer = fetch_and_notify("insert_runs_with_new_ids", params, using)
+        answer = fetch_and_notify("insert_runs_with_new_ids", params, using, _choose_subject(params))
         _announce(ids, params, queue_exists=answer[0][0])
     elif taken := set(ids) - _insert("insert_runs", params, using).keys():
         raise WorkflowIDInUse(min(taken))
@@ -399,7 +406,7 @@ def _insert(
     statement: str, params: dict[str, Any], using: str, *, makes_queue: bool = False
 ) -> dict[str, int]:
     """Insert the runs whose ids are free. Map each id to its creation time in microseconds since 1970."""
-    answer = fetch_and_notify(statement, params, using)
+    answer = fetch_and_notify(statement, params, using, _choose_subject(params))
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
     if not queue_exists and makes_queue:
@@ -409,6 +416,18 @@ def _insert(
     if inserted:
         _announce(list(inserted), params, queue_exists=queue_exists or makes_queue)
     return inserted
+
+
+def _choose_subject(params: dict[str, Any]) -> str:
+    """Return what workers have to read because of these new runs."""
+    has_time = any(params[name] is not None for name in ("run_at", "expires_at", "expires_in", "deadline"))
+    if not has_time and params["delay"] not in (None, _in_seconds(0)):
+        return TIMERS
+    is_scheduled = isinstance(params.get("starts"), list)
+    if has_time or is_scheduled or f'"{TURN_HEADER}":' in params["headers"]:
+        return RUNS_AND_TIMERS
+    # A parent locks its child to wait for it. A claim would skip the child then, but a poll sees it.
+    return READY + params["queue"] if params["parent"] is None else RUNS
 
 
 def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> None:

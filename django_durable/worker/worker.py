@@ -28,18 +28,17 @@ from django_durable.conf import Settings, settings
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
-from django_durable.database.notifications import notify_workers
+from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, notify_workers
 from django_durable.database.retry import record_disruption
 from django_durable.database.sessions import close_idle_connections
 from django_durable.maintenance.retention import Pruner
 from django_durable.models.queue import TURN_HEADER
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
-from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread, OutageLog
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
-from django_durable.worker.services.listener import CapacityNotifier, Listener
+from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.maintenance import (
     MaintenanceTimer,
     MoveFollowUps,
@@ -56,7 +55,7 @@ from django_durable.worker.services.monitors import (
     ReportUnservedQueues,
     Watchdog,
 )
-from django_durable.worker.services.poller import AdoptStrayRuns, Poller, WriteAndClaim
+from django_durable.worker.services.poller import Poller, WriteAndClaim
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, log_stacks
@@ -92,7 +91,6 @@ class WorkerThreads:
         self.using = using = options.using
         self.wakeup = wakeup
         self.listener = Listener(routing.for_listening(using), on_notification=self._notified)
-        self.notifier = CapacityNotifier(using)
         self.failover = LeaveFrozenServer(using, settings.lease)
         self.writer = ResultWriter(using, self._wake_poller, lambda *work: self.poller.expect_work(*work))
         self.slots = Slots(
@@ -103,51 +101,38 @@ class WorkerThreads:
             max_runs=options.max_tasks,
             on_slot_free=lambda: self.poller.slot_freed(),
             on_end=self._run_ended,
-            on_superseded=lambda: self.stray_runs.search_soon(),
+            on_superseded=lambda: self.poller.stray_runs.search_soon(),
         )
         self.ownership = CheckOwnership(self.slots, using)
         self.heartbeat = Heartbeat(
             _build_registration(options, settings),
             options.heartbeat_file,
             on_change=self._wake_poller,
-            on_worker_count=self._set_worker_count,
             is_stuck=lambda: self.ownership.stuck_since is not None or bool(self.watchdog.hung),
             can_write=lambda: self.can_write,
             list_steps=self.slots.list_long_steps,
         )
         self.served_queues = ServedQueues(
             using,
+            self.listener,
             options.poll_interval,
             options.queues,
             options.exclude,
             lease=settings.lease,
             on_change=self._wake_poller,
-            is_listening=lambda: self.listener.is_listening,
-        )
-        self.suspects = Suspects(
-            self.writer,
-            lambda: self.slots.owned,
-            flush=self.writer.write,
-            on_deferred=lambda: self.maintenance_timer.wake(),
         )
         self.poller: Poller = Poller(
             self.served_queues,
             self.slots,
+            self.writer,
             self.heartbeat,
             wake=self._wake_poller,
-            admit=self.suspects.admit,
             on_claimed=self._claimed,
-            on_lost_answer=lambda: self.stray_runs.search_soon(),
-            on_ready=self.notifier.queue_freed,
             may_begin=self._may_begin,
         )
-        self.stray_runs: AdoptStrayRuns = AdoptStrayRuns(self.poller, using, settings.lease)
         self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.slots)
-        self.maintenance_timer: MaintenanceTimer = MaintenanceTimer(
-            using,
-            schedules=options.schedules,
-            on_work=self.poller.notify,
-            is_listening=self.served_queues.is_listening,
+        self.maintenance_timer = MaintenanceTimer(
+            using, self.listener, schedules=options.schedules, on_work=self.poller.notify
         )
         self.job_threads = {thread.name: thread for thread in self._build_threads()}
         self.watchdog: Watchdog = Watchdog(
@@ -204,7 +189,7 @@ class WorkerThreads:
         jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
         pause = lease / PAUSES_PER_LEASE
         yield thread("heartbeat", *jobs, longest_pause=pause, on_outage=self._heartbeat_interrupted)
-        jobs = [self.write_and_claim, self.served_queues, self.notifier, self.stray_runs]
+        jobs = [self.write_and_claim, self.served_queues, self.poller.notifier, self.poller.stray_runs]
         yield thread("poller", *jobs, longest_pause=1.0)
         if self.options.maintains:
             jobs = [
@@ -226,8 +211,6 @@ class WorkerThreads:
         self.write_and_claim.request_tick()
 
     def _may_begin(self) -> bool:
-        if not self.suspects.allows_claims:
-            return False
         maintenance = self.job_threads.get("maintenance")
         return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
 
@@ -238,42 +221,38 @@ class WorkerThreads:
         # may be the very limit that a step keeps exceeding.
         record_disruption(self.using)
 
-    def _claimed(self, runs: list[Run]) -> None:
-        self.notifier.record_claimed(runs)
-        # Tell maintenance, in this worker or in others, about the deadlines that the claim has set.
-        timeouts = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
-        if timeouts and self.options.maintains:
-            self.maintenance_timer.expect(min(timeouts) / 1_000_000)
-        elif timeouts:
-            notify_workers(self.using)
-
-    def _notified(self) -> None:
-        self.poller.notify()
-        self.maintenance_timer.notify()
-        self.served_queues.notify()
+    def _notified(self, subject: str) -> None:
+        if subject.startswith(READY):
+            return self.poller.notify(subject.removeprefix(READY))
+        if subject != TIMERS:
+            self.poller.notify()
+        if subject != RUNS:
+            self.maintenance_timer.notify()
+        if subject == ANYTHING:
+            self.served_queues.notify()
 
     def _recovered(self) -> None:
         self.poller.notify()
         self.maintenance_timer.wake()
 
-    def _set_worker_count(self, workers: int) -> None:
-        self.poller.backoff.workers = workers
-        self.maintenance_timer.set_worker_count(workers)
+    def _expect_timer(self, seconds: float = 0.0) -> None:
+        """Report a new timer to this worker's maintenance, and to other workers if they may have to act."""
+        self.maintenance_timer.wake_by(time.monotonic() + seconds)
+        if self._is_closing or self.slots.is_spent or not self.options.maintains:
+            notify_workers(self.using)
+
+    def _claimed(self, runs: list[Run]) -> None:
+        if timeouts := [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]:
+            self._expect_timer(min(timeouts) / 1_000_000)
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
-        if self.poller.has_shared_limit(run.queue):
-            self.notifier.queue_freed(run.queue)
-        if run.limit_key is not None:
-            self.notifier.limit_freed(run.limit_key)
         has_timer = isinstance(outcome, Waiting) and outcome.wait.until is not None
         if outcome is None or has_timer:
             self.poller.run_suspended(run.queue)
         frees_turn = outcome is not None and f'"{TURN_HEADER}":' in run.headers
         if has_timer or frees_turn or isinstance(outcome, Deferred):
-            self.maintenance_timer.wake()
-        if frees_turn and (self._is_closing or self.slots.is_spent or not self.options.maintains):
-            notify_workers(self.using)
+            self._expect_timer()
         if self.slots.is_idle and (self._is_closing or self.slots.is_spent):
             self.wakeup.set()
 

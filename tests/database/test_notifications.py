@@ -5,13 +5,15 @@ from __future__ import annotations
 import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from datetime import UTC, datetime
 
 import pytest
 from django.db import connection, connections, transaction
 
 from django_durable import control, workflow
 from django_durable.database import notifications
-from django_durable.maintenance.timers import cancel_overdue
+from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIMERS, TIMERS
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
 from django_durable.models import Queue
 from django_durable.testing import drain, shift
 from tests.testapp.workflows import echo
@@ -26,22 +28,33 @@ def throttle(monkeypatch):
 
 
 @pytest.fixture
-def received():
-    """A function that returns how many notifications have arrived since its last call."""
+def payloads():
+    """A function that returns the payloads that have arrived since its last call."""
     Queue.objects.get_or_create(name="default")
     with closing(connections.create_connection("default")) as listener:
         listener.ensure_connection()
-        payloads = []
-        listener.connection.add_notify_handler(lambda notification: payloads.append(notification.payload))
+        arrived = []
+        listener.connection.add_notify_handler(lambda notification: arrived.append(notification.payload))
         listener.connection.execute("LISTEN durable_line")
 
-        def count():
+        def take():
             listener.connection.execute("NOTIFY durable_line, 'end'")  # They arrive in commit order.
-            found = payloads.count("")
-            payloads.clear()
+            found = arrived.copy()
+            arrived.clear()
             return found
 
-        yield count
+        yield take
+
+
+@pytest.fixture
+def received(payloads):
+    """A function that counts the notifications that workers of any release would react to."""
+    return lambda: payloads().count("")
+
+
+@pytest.fixture
+def subjects(payloads):
+    return lambda: notifications.parse_subjects(payloads())
 
 
 def on_another_connection(function):
@@ -57,6 +70,51 @@ def test_an_enqueue_notifies_in_its_own_statement(received, django_assert_num_qu
     with django_assert_num_queries(1):
         echo.enqueue()
     assert received() == 1
+
+
+@pytest.mark.parametrize(
+    ("options", "expected"),
+    [
+        ({}, READY + "default"),
+        ({"queue": "two words", "timeout": 60, "limit_key": "key", "delay": 0}, READY + "two words"),
+        ({"delay": 60}, TIMERS),
+        ({"run_at": datetime(2020, 1, 1, tzinfo=UTC)}, RUNS_AND_TIMERS),
+        ({"expires_in": 60}, RUNS_AND_TIMERS),
+        ({"ordered": True, "limit_key": "key"}, RUNS_AND_TIMERS),
+    ],
+)
+def test_an_enqueue_says_what_workers_have_to_read(subjects, options, expected):
+    echo.using(**options).enqueue()
+    assert subjects() == {expected}
+    echo.using(**options).enqueue_many([((), {})] * 2)
+    assert subjects() == {expected}
+
+
+def test_delayed_runs_that_become_due_are_announced_with_their_queue(subjects):
+    echo.using(delay=60).enqueue()
+    shift(61)
+    subjects()
+    enqueue_delayed("default")
+    assert subjects() == {READY + "default"}
+
+
+@pytest.mark.parametrize("autocommit", [True, False])
+def test_a_transaction_announces_each_of_its_subjects(subjects, autocommit):
+    transaction.set_autocommit(autocommit)
+    with transaction.atomic():
+        echo.enqueue()
+        echo.using(queue="other").enqueue()
+        Queue.objects.update(concurrency=5)
+    transaction.commit()
+    transaction.set_autocommit(True)
+    assert subjects() == {READY + "default", READY + "other", ANYTHING}
+
+
+def test_the_empty_payload_of_an_older_release_may_mean_anything(subjects):
+    echo.enqueue()
+    with connection.cursor() as cursor:
+        cursor.execute("NOTIFY durable_line")
+    assert subjects() == {READY + "default", ANYTHING}
 
 
 def test_a_transaction_notifies_once_without_another_statement(received, django_assert_num_queries):
@@ -87,7 +145,7 @@ def test_a_transaction_that_began_in_a_burst_notifies_at_its_commit(received, th
         throttle.take()
     with transaction.atomic():
         echo.enqueue()
-        time.sleep(notifications.LONGEST_SILENCE)
+        time.sleep(notifications.MAX_SILENCE)
     assert received() == 1
 
 

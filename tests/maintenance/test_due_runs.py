@@ -10,7 +10,8 @@ from django.contrib.postgres.functions import TransactionNow
 from django_durable import Status
 from django_durable.maintenance.timers import enqueue_delayed
 from django_durable.models import WorkflowStatus
-from django_durable.worker.services.maintenance import LONGEST_SLEEP, MaintenanceTimer
+from django_durable.worker.services.maintenance import MaintenanceTimer
+from django_durable.worker.services.timing import REREAD_INTERVAL
 from tests.factories import WorkflowFactory
 from tests.mutants import in_sql
 from tests.still_clock import StillClock
@@ -21,7 +22,7 @@ from tests.testapp.workflows import echo
 def clock(monkeypatch) -> StillClock:
     """For the timer no time passes: neither here, nor in the database while a transaction lasts."""
     in_sql("select_next_due_times", "statement_timestamp()", "transaction_timestamp()")(monkeypatch)
-    return StillClock(monkeypatch, "worker.services.maintenance")
+    return StillClock(monkeypatch, "worker.services.maintenance", "worker.services.timing")
 
 
 def delayed(seconds: float, **more: object) -> WorkflowStatus:
@@ -83,7 +84,7 @@ def test_a_due_run_that_a_peer_has_locked_is_skipped(transactional_db):
         assert in_line() == [free.id]
         maintenance_timer = MaintenanceTimer("default")
         assert (
-            0 < maintenance_timer.tick() < LONGEST_SLEEP
+            0 < maintenance_timer.tick() < REREAD_INTERVAL
         )  # overdue, and not to be had: neither spin nor oversleep
     finally:
         peer.close()

@@ -6,6 +6,7 @@ import psycopg
 import pytest
 from django.db import connection
 
+from django_durable.database.notifications import RUNS
 from django_durable.models import Limit
 from django_durable.worker.services.listener import CapacityNotifier
 from tests.factories import ExecutorFactory
@@ -24,7 +25,7 @@ def notifications():
 
         def heard() -> int:
             ears.execute("SELECT 1")  # what was sent is there with the answer
-            return len(list(ears.notifies(timeout=0)))
+            return [each.payload for each in ears.notifies(timeout=0)].count(RUNS)
 
         yield heard
 

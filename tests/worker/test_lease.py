@@ -196,11 +196,3 @@ def test_a_file_that_cannot_be_written_stops_no_heartbeat(tmp_path):
     assert heartbeat.executor is not None
 
 
-def test_each_renewal_reports_the_number_of_live_workers(heartbeat):
-    told = []
-    heartbeat.on_worker_count = told.append
-    heartbeat.tick()
-    ExecutorFactory.create()
-    ExecutorFactory.create(lost=True)
-    heartbeat.tick()
-    assert told == [1, 2]

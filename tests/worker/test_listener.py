@@ -26,7 +26,7 @@ class Ear:
     def __init__(self) -> None:
         self.listener = Listener("default")
         self.notifications = threading.Semaphore(0)
-        self.listener.on_notification = self.notifications.release
+        self.listener.on_notification = lambda subject: self.notifications.release()
         self.job_thread = JobThread(
             "listener", self.listener, using="default", interrupt=self.listener.interrupt
         )
@@ -83,7 +83,7 @@ def test_an_enqueue_that_is_rolled_back_is_not_heard(ear):
 def test_a_burst_of_notifications_is_followed_by_one_more_poll():
     """Its sender may have dropped the notifications of later enqueues."""
     calls = []
-    listener = Listener("default", lambda: calls.append("poll"))
+    listener = Listener("default", lambda subject: calls.append("poll"))
     listener.tick()
     with connection.cursor() as cursor:
         for _ in range(notifications.PER_SECOND):
@@ -96,7 +96,7 @@ def test_a_burst_of_notifications_is_followed_by_one_more_poll():
 def test_a_connect_is_followed_by_one_more_poll():
     """A sender may still be dropping notifications after a burst that the listener didn't hear."""
     calls = []
-    listener = Listener("default", lambda: calls.append("poll"))
+    listener = Listener("default", lambda subject: calls.append("poll"))
     until(lambda: listener.tick() == 0 and len(calls) == 2, 3)
     listener.finish()
 
@@ -164,7 +164,7 @@ def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
 
 
 def test_a_connection_that_went_quiet_is_probed_again(monkeypatch):
-    monkeypatch.setattr(listener_module, "LONGEST_WAIT", 0.01)
+    monkeypatch.setattr(listener_module, "MAX_WAIT", 0.01)
     monkeypatch.setattr(listener_module, "PROBE_AFTER", 0.0)
     listener = Listener("default")
     listener.tick()

@@ -3,15 +3,13 @@
 from __future__ import annotations
 
 import random
-from statistics import mean
 
 import pytest
 from django.db import connection
 
 from django_durable.models import Queue
-from django_durable.worker.services.timing import FOLLOW_UP, LISTENING_INTERVAL, SLOWEST, SOON
+from django_durable.worker.services.timing import LISTENING_INTERVAL, MAX_PAUSE, SOON
 from tests.factories import QueueFactory
-from tests.faults import CLAIMS, fault
 from tests.races.stage import held, statement_names
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
@@ -21,7 +19,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.fixture(autouse=True)
 def clock(monkeypatch) -> StillClock:
-    monkeypatch.setattr("django_durable.worker.services.timing.random", random.Random(1))
+    monkeypatch.setattr("django_durable.core.retry.chance", random.Random(1).random)
     monkeypatch.setattr("django_durable.worker.services.poller.random", random.Random(2))
     return StillClock(monkeypatch, *POLLING)
 
@@ -31,17 +29,15 @@ class Fleet:
 
     def __init__(self, clock: StillClock, size: int = 1) -> None:
         self.clock = clock
-        self.due = {Watch(slots=5, is_listening=lambda: True): clock.now for _ in range(size)}
-        for worker in self.due:
-            worker.poller.backoff.workers = size
+        self.due = {Watch(slots=5, listens=True): clock.now for _ in range(size)}
         self.starts: list[float] = []
-        self.polls = 0
+        self.polls = self.claims = 0
         self.run_for(1.0)
-        self.polls = 0
+        self.polls = self.claims = 0
 
-    def notify(self) -> None:
+    def notify(self, queue: str | None = "default") -> None:
         for worker in self.due:
-            worker.poller.notify()
+            worker.poller.notify(queue)
             self.due[worker] = self.clock.now
 
     def run_for(self, seconds: float) -> None:
@@ -67,6 +63,7 @@ class Fleet:
 
     def _count(self, execute, text, *rest):
         self.polls += "select_queue_work" in statement_names(text)
+        self.claims += "update_claimed_from_front" in statement_names(text)
         return execute(text, *rest)
 
 
@@ -77,36 +74,48 @@ def test_an_idle_worker_polls_all_its_queues_together_once_per_interval(clock):
     assert 9 <= fleet.polls <= 11
 
 
-def test_a_single_worker_starts_each_run_of_a_trickle_at_once(clock):
-    fleet = Fleet(clock)
+@pytest.mark.parametrize("size", [1, 16])
+def test_each_worker_answers_a_run_of_a_trickle_with_one_claim(clock, size):
+    fleet = Fleet(clock, size)
+    fleet.pick_up(1.0)
+    fleet.polls = fleet.claims = 0
     assert [fleet.pick_up(1.0) for _ in range(5)] == [0.0] * 5
-    assert fleet.polls <= 5 * 5
+    assert (fleet.claims, fleet.polls) == (5 * size, 0)
 
 
-@pytest.mark.parametrize(("pause", "most_polls"), [(1.0, 20), (0.2, 16)])
-def test_a_fleet_starts_the_runs_of_a_trickle_promptly_with_few_polls(clock, pause, most_polls):
-    fleet = Fleet(clock, 16)
-    for _ in range(6):
-        fleet.pick_up(pause)
-    fleet.polls = 0
-    assert mean(fleet.pick_up(pause) for _ in range(10)) < SOON
-    assert fleet.polls <= 10 * most_polls
+def test_a_run_starts_at_once_when_the_worker_that_took_all_earlier_ones_has_died(clock):
+    fleet = Fleet(clock, 3)
+    while fleet.due:
+        assert [fleet.pick_up(0.5) for _ in range(5)] == [0.0] * 5
+        del fleet.due[next(iter(fleet.due))]
 
 
 def test_runs_whose_notifications_were_dropped_are_found_by_follow_up_polls(clock):
     fleet = Fleet(clock)
+    for worker in fleet.due:
+        worker.listener.is_in_burst = True
     fleet.pick_up(0.05)
     assert max(fleet.pick_up(0.05, notify=False) for _ in range(10)) < 0.05
 
 
-def test_notifications_about_other_work_cause_few_polls_and_a_short_delay(clock):
+@pytest.mark.parametrize("queue", ["default", None])
+def test_notifications_about_the_work_of_others_cause_few_queries_and_a_short_delay(clock, queue):
     fleet = Fleet(clock)
     for _ in range(200):
-        fleet.notify()
+        fleet.notify(queue)
         fleet.run_for(0.01)
-    assert fleet.polls < 30
-    assert fleet.pick_up(1.0) <= FOLLOW_UP
+    assert fleet.polls + fleet.claims < 20
+    assert fleet.pick_up(1.0) <= MAX_PAUSE
     assert fleet.pick_up(1.0) == 0.0
+
+
+def test_a_single_notification_in_vain_hardly_delays_the_next_run(clock):
+    fleet = Fleet(clock)
+    for _ in range(10):
+        fleet.run_for(1.0)
+        fleet.notify()
+    fleet.run_for(0.001)
+    assert fleet.pick_up(1.0) <= SOON
 
 
 def test_a_queue_at_its_limit_is_not_polled_again_and_again(clock):
@@ -118,26 +127,15 @@ def test_a_queue_at_its_limit_is_not_polled_again_and_again(clock):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_run_that_was_locked_at_its_notification_is_found_by_one_extra_poll(clock):
+@pytest.mark.parametrize("queue", ["default", None])
+def test_a_run_that_was_locked_at_its_notification_is_found_by_one_extra_poll(clock, queue):
     fleet = Fleet(clock)
-    fleet.notify()
-    fleet.run_for(1.0)
+    fleet.pick_up(1.0)
+    fleet.starts.clear()
     ready(1)
     with held("SELECT FROM durable_workflow_status FOR UPDATE"):
-        fleet.notify()
+        fleet.notify(queue)
         fleet.run_for(0.1)
     assert not fleet.starts
-    fleet.run_for(FOLLOW_UP)
+    fleet.run_for(MAX_PAUSE)
     assert fleet.starts
-
-
-def test_conflicts_slow_the_polls_down_to_a_limit_and_they_recover_afterwards(clock):
-    ready(1)
-    watch, pauses = Watch(slots=2), []
-    with fault("40001", times=12, condition=CLAIMS):
-        for _ in range(80):
-            pauses.append(watch.tick())
-            clock.now += pauses[-1] + 1e-9
-    assert pauses[:12] == sorted(pauses[:12], key=round)
-    assert max(pauses) == pytest.approx(SLOWEST, rel=0.05)
-    assert pauses[-1] == pytest.approx(1.0, rel=0.06)

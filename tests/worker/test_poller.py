@@ -8,19 +8,23 @@ from datetime import timedelta
 from uuid import UUID
 
 import pytest
+from django.db import connection
 from django.db.models.functions import Now
+from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.core.run import Completed, Run
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.pool.slots import Slots
+from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.poller import Poller
-from django_durable.worker.services.timing import FOLLOW_UP, LISTENING_INTERVAL, SOON, ServedQueues
+from django_durable.worker.services.timing import LISTENING_INTERVAL, MAX_PAUSE, SOON, ServedQueues
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
+from tests.races.stage import statement_names
 from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
 
@@ -38,6 +42,16 @@ class Lease:
     """What the poller asks of a heartbeat."""
 
     executor: UUID | None = None
+
+
+class StillListener(Listener):
+    """A listener without a connection. The test says whether it listens, and whether a burst is going on."""
+
+    is_in_burst = False
+
+    @property
+    def is_reliable(self) -> bool:
+        return self.is_listening and not self.is_in_burst
 
 
 class StillThreads:
@@ -102,12 +116,14 @@ class StillPool(Slots):
 class Watch:
     """One poller at a standstill: each `tick` is what it would do by itself."""
 
-    def __init__(self, slots: int, interval: float = 1.0, **queues: object) -> None:
+    def __init__(self, slots: int, interval: float = 1.0, *, listens: bool = False, **queues: object) -> None:
         self.lease = Lease()
         self.lease.executor = ExecutorFactory.create().id
         self.pool = StillPool(slots, ResultWriter("default"), "default")
-        self.served_queues = ServedQueues("default", interval, **queues)
-        self.poller = Poller(self.served_queues, self.pool, self.lease, wake=self._wake)
+        self.listener = StillListener("default")
+        self.listener.is_listening = listens
+        self.served_queues = ServedQueues("default", self.listener, interval, **queues)
+        self.poller = Poller(self.served_queues, self.pool, self.pool.writer, self.lease, wake=self._wake)
         self.wakes = 0
         self.pool.on_slot_free = self.poller.slot_freed
         self.pool.on_end = lambda run, outcome: self.poller.run_ended(run.queue, run.limit_key)
@@ -163,17 +179,12 @@ def test_a_freed_slot_does_not_wake_a_poller_that_already_has_free_slots():
     assert watch.wakes == 0
 
 
-def test_a_change_of_queues_right_after_they_were_read_is_read_within_a_second(monkeypatch):
-    monkeypatch.setattr("django_durable.worker.services.timing.REREAD_INTERVAL", 3600.0)
-    served = ServedQueues("default", 1.0, is_listening=lambda: True)
-    assert served.tick() == LISTENING_INTERVAL
-    QueueFactory.create(name="new")
-    served.notify()
-    assert 3000 < served.tick() <= 3600
-    assert "new" not in served.queues
-    monkeypatch.setattr("django_durable.worker.services.timing.REREAD_INTERVAL", 0.0)
-    assert served.tick() == LISTENING_INTERVAL
-    assert "new" in served.queues
+def test_a_notification_for_an_unknown_queue_has_the_queues_reread_within_a_second(clock):
+    watch, wanted = Watch(slots=1, listens=True, exclude=("excluded",)), []
+    watch.served_queues.wake_by = wanted.append
+    for queue in ("default", "excluded", "new"):
+        watch.poller.notify(queue)
+    assert wanted == [clock.now + 1]
 
 
 def test_without_a_lease_it_claims_nothing():
@@ -213,6 +224,16 @@ def test_runs_that_closed_slots_refuse_are_released():
     assert len(given_back) == 2
 
 
+def test_runs_that_are_being_released_are_not_mistaken_for_strays(caplog, clock):
+    ready(1)
+    watch = Watch(slots=1)
+    watch.pool.close()
+    watch.tick()
+    clock.now += 60
+    watch.poller.stray_runs.tick()
+    assert (WorkflowStatus.objects.get().status, caplog.records) == (Status.ENQUEUED, [])
+
+
 def test_one_poll_covers_all_queues(django_assert_max_num_queries):
     for _ in range(50):
         QueueFactory.create()
@@ -231,8 +252,7 @@ def test_an_idle_poller_polls_once_per_interval(django_assert_num_queries):
 
 
 def test_the_poller_polls_less_often_while_it_listens_for_notifications():
-    watch = Watch(slots=1, interval=0.1)
-    watch.served_queues.is_listening = lambda: True
+    watch = Watch(slots=1, interval=0.1, listens=True)
     assert LISTENING_INTERVAL * 0.95 <= watch.tick() <= LISTENING_INTERVAL * 1.05
 
 
@@ -245,19 +265,38 @@ def test_a_queue_has_an_interval_of_its_own():
     assert 90 < watch.tick() <= 105
 
 
-def test_no_poll_competes_with_a_run_that_was_claimed_at_a_notification():
-    watch = Watch(slots=2, interval=100.0)
+def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock):
+    QueueFactory.create(name="other")
+    watch = Watch(slots=2, listens=True)
     watch.tick()
+    clock.now += 1
+    ready(1, "other")
+    watch.poller.notify("other")
+    with CaptureQueriesContext(connection) as sent:
+        assert watch.tick() > 8
+    names = [name for query in sent.captured_queries for name in statement_names(query["sql"])]
+    assert [name for name in names if not name.startswith("set_")] == ["update_claimed_from_front"]
+    assert watch.taken == ["other"]
+
+
+def test_a_notification_that_arrives_while_the_slots_are_full_is_answered_when_one_is_free():
+    QueueFactory.create(name="other")
     ready(1)
-    watch.poller.notify()
-    assert watch.tick() == pytest.approx(SOON)
-    assert watch.taken == ["default"]
+    watch = Watch(slots=1, listens=True)
+    watch.tick()
+    ready(1, "other")
+    watch.poller.notify("other")
+    watch.tick()
+    watch.pool.end(watch.pool.owned[0])
+    for _ in range(2):
+        watch.tick()
+    assert watch.taken == ["other"]
 
 
 def test_the_poller_returns_to_its_interval_when_it_finds_nothing(clock):
     watch = Watch(slots=1, interval=100.0)
     watch.poller.notify()
-    while (rest := watch.tick()) <= FOLLOW_UP:
+    while (rest := watch.tick()) <= MAX_PAUSE:
         clock.now += max(rest, SOON)
         assert clock.now < LONGEST
     assert rest > 90
@@ -418,21 +457,11 @@ def test_a_run_that_suspends_here_wakes_on_time_despite_a_long_poll_interval(mon
     assert watch.tick() <= 50
 
 
-def test_a_conflict_makes_the_poller_poll_less_often(caplog):
-    ready(1)
-    watch = Watch(slots=1, interval=1.0)
-    with fault("40001", times=1, condition=CLAIMS):
-        assert 1.9 <= watch.tick() <= 2.1
-    assert caplog.records == []
-    watch.poller.poll_all()
-    watch.tick()
-    assert watch.taken == ["default"]
-
-
-def test_a_lock_that_a_peer_holds_is_tried_again_soon(caplog, clock):
+@pytest.mark.parametrize("code", ["55P03", "40001"])
+def test_a_claim_that_meets_a_lock_or_a_conflict_is_tried_again_soon(code, caplog, clock):
     ready(1)
     watch = Watch(slots=1, interval=100.0)
-    with fault("55P03", times=1, condition=CLAIMS):
+    with fault(code, times=1, condition=CLAIMS):
         assert watch.tick() <= SOON
     assert caplog.records == []
     clock.now += SOON

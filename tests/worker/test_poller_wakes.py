@@ -10,7 +10,7 @@ from django.db.models.functions import Now
 
 from django_durable import Status
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.worker.services.timing import FOLLOW_UP
+from django_durable.worker.services.timing import MAX_PAUSE
 from tests.factories import QueueFactory, WorkflowFactory
 from tests.worker.test_poller import LONGEST, Watch, ready
 
@@ -84,7 +84,7 @@ def test_a_run_that_wakes_behind_a_run_of_a_full_partition_is_claimed_when_it_wa
     watch = Watch(slots=5, interval=100.0)
     watch.tick()
     sleeper(partition_key="p")
-    later = sleeper(4 * FOLLOW_UP, partition_key="another")
+    later = sleeper(4 * MAX_PAUSE, partition_key="another")
     watch.poller.notify()
     until = time.monotonic() + 10
     while later.id not in {run.id for run in watch.pool.owned} and time.monotonic() < until:
@@ -120,13 +120,3 @@ def test_a_woken_run_that_a_peer_suspended_is_found_within_an_interval_despite_a
         watch.tick()
         took += 1
     assert took < 10
-
-
-def test_a_worker_that_finds_a_woken_run_does_not_back_off_from_the_next_one():
-    sleeper()
-    sleeper(60)
-    watch = Watch(slots=5, interval=100.0)
-    watch.poller.backoff.misses = 1
-    watch.poller.backoff.between = lambda shortest, longest: pytest.fail("drew a delay")
-    watch.tick()
-    assert len(watch.taken) == 1

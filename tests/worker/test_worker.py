@@ -313,10 +313,7 @@ def test_a_deadline_that_counts_from_the_start_is_kept_to_the_second():
     thread = threading.Thread(target=supervisor.run)
     thread.start()
     try:
-        maintenance_timer = supervisor.threads.maintenance_timer
-        until(
-            lambda: maintenance_timer._next_check_at - time.monotonic() > LISTENING_INTERVAL / 2
-        )  # it hears, and is idle
+        until(lambda: supervisor.threads.listener.is_reliable)  # Its polls are now ten seconds apart.
         run = timed.enqueue()
         until(lambda: run.status == Status.CANCELLED)
         assert time.monotonic() - times[0] < LISTENING_INTERVAL / 2

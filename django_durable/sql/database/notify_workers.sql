@@ -1,5 +1,5 @@
--- Notify workers that a run was enqueued. The notification has no payload.
+-- Notify workers that there may be work.
 --   rides on   nothing
 --   locks      the notification queue, at commit
 --   returns    an unused value
-SELECT pg_notify('durable_line', '')
+SELECT {{send_notification}}

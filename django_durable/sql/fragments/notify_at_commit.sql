@@ -2,8 +2,8 @@
 -- wait for each other. The value says whether it notifies. See database/notifications.py.
 (
         SELECT CASE
-            WHEN NOT %(notify)s::boolean THEN false
+            WHEN %(notify)s::text IS NULL THEN false
             WHEN NOT pg_try_advisory_xact_lock(hashtext('django_durable notifies'), 0) THEN false
-            ELSE pg_notify('durable_line', '') IS NOT NULL
+            ELSE {{send_notification}}
         END
     )

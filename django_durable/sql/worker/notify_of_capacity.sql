@@ -3,7 +3,7 @@
 --   rides on   durable_limit_pkey, durable_limit_patterns
 --   locks      the notification queue, at commit
 --   returns    an unused value; no row if only keys without a concurrency limit were freed, or there is only one worker
-SELECT {{commit_without_disk}}, pg_notify('durable_line', '')
+SELECT {{commit_without_disk}}, {{send_notification}}
 WHERE (
         %(of_queue)s::boolean
         OR EXISTS (

@@ -60,12 +60,10 @@ class Suspects:
         running: Callable[[], list[Run]],
         *,
         flush: Callable[[], None],
-        on_deferred: Callable[[], None],
     ) -> None:
         self.writer = writer
         self.flush = flush  # commits what has been submitted to the writer
         self.running = running
-        self.on_deferred = on_deferred
         self._full_at = 0  # how many suspects were running when the group became full
         self._patient_until = -math.inf
 
@@ -104,7 +102,7 @@ class Suspects:
             return self.writer.release(runs)
         later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
         for run in runs:
-            self.writer.end(Ending(run.fence, later), lambda was_owned: self.on_deferred())
+            self.writer.end(Ending(run.fence, later), lambda was_owned: None)
 
 
 def _is_suspect(run: Run) -> bool:

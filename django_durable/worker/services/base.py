@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import math
 import socket
 import threading
 import time
@@ -116,7 +117,9 @@ class Job:
     """Work that a `JobThread` does periodically."""
 
     name = "job"
-    wake: Callable[[], None] = staticmethod(lambda: None)  # asks for a tick now; set by the job's thread
+    # These ask for a tick now, and by a monotonic time. The job's thread sets them.
+    wake: Callable[[], None] = staticmethod(lambda: None)
+    wake_by: Callable[[float], None] = staticmethod(lambda instant: None)
 
     def tick(self) -> float:
         """Do one unit of work. Return the seconds until the next tick, or infinity to wait for a wake-up."""
@@ -132,12 +135,13 @@ class JobTimer:
     def __init__(self, job: Job) -> None:
         self.job = job
         self.failure_log = FailureLog(job.name)
-        self.due = 0.0
-        self.woken = False
+        self.planned_at = 0.0  # as the last tick asked
+        self.wanted_at = math.inf  # as others have asked since that tick began
 
-    def is_due(self, now: float) -> bool:
-        """Return whether the job should run now. A wake-up doesn't shorten the back-off after a failure."""
-        return now >= self.due or (self.woken and not self.failure_log.failures)
+    @property
+    def due(self) -> float:
+        """When the job should run next. A wake-up doesn't shorten the back-off after a failure."""
+        return self.planned_at if self.failure_log.failures else min(self.planned_at, self.wanted_at)
 
 
 class JobThread:
@@ -165,7 +169,7 @@ class JobThread:
         self._backoff = BACKOFF._replace(longest=min(longest_pause, BACKOFF.longest))
         self._timers = [JobTimer(job) for job in jobs]
         for job in jobs:
-            job.wake = partial(self.wake, job)
+            job.wake = job.wake_by = partial(self.wake, job)
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._shares_connection = shares_connection
@@ -183,7 +187,7 @@ class JobThread:
                 thread = self._thread
                 if thread is None or not thread.is_alive():
                     for timer in self._timers:
-                        timer.due, timer.woken = 0.0, False
+                        timer.planned_at = 0.0
                     self.rounds, self.is_stopping = 0, False
                     thread = self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
                     thread.start()
@@ -203,11 +207,12 @@ class JobThread:
             self.is_stopping = True
         self.wake()
 
-    def wake(self, job: Job | None = None) -> None:
-        """Wake one job, or all jobs."""
-        for timer in self._timers:
-            if job is None or timer.job is job:
-                timer.woken = True
+    def wake(self, job: Job | None = None, instant: float = 0.0) -> None:
+        """Make one job, or all jobs, tick no later than the monotonic `instant`."""
+        with self._lock:
+            for timer in self._timers:
+                if job is None or timer.job is job:
+                    timer.wanted_at = min(timer.wanted_at, instant)
         self._wakeup.set()
         self._interrupt()
 
@@ -241,11 +246,8 @@ class JobThread:
         try:
             while not self.is_stopping:
                 self._round()
-                now = time.monotonic()
                 if not self.is_stopping:
-                    self._wakeup.wait(
-                        min(now if each.is_due(now) else each.due for each in self._timers) - now
-                    )
+                    self._wakeup.wait(min(timer.due for timer in self._timers) - time.monotonic())
         finally:
             self._finish()
 
@@ -253,14 +255,15 @@ class JobThread:
         for timer in self._timers:
             if self.is_stopping:
                 return
-            if timer.is_due(time.monotonic()):
+            if timer.due <= time.monotonic():
                 self._tick(timer)
         if self._shares_connection and is_connection_wanted():
             connections[self.using].close()
         self.rounds += 1
 
     def _tick(self, timer: JobTimer) -> None:
-        timer.woken = False
+        with self._lock:
+            timer.wanted_at = math.inf
         self._ticking_since = time.monotonic()
         try:
             due_in = timer.job.tick()
@@ -271,7 +274,7 @@ class JobThread:
                 timer.failure_log.succeeded()
                 self._outages.ended(timer, self.using)
         self._ticking_since = None
-        timer.due = time.monotonic() + due_in
+        timer.planned_at = time.monotonic() + due_in
 
     def _handle_error(self, timer: JobTimer, error: BaseException) -> float:
         """Log the error of a job, and return the seconds until its retry."""

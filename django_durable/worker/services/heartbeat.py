@@ -52,7 +52,6 @@ class Heartbeat(Job):
         beat_file: Path | None = None,
         *,
         on_change: Callable[[], None] = lambda: None,
-        on_worker_count: Callable[[int], None] = lambda workers: None,
         is_stuck: Callable[[], bool] = lambda: False,
         can_write: Callable[[], bool] = lambda: True,
         list_steps: Callable[[], Mapping[str, object]] = dict,
@@ -60,7 +59,6 @@ class Heartbeat(Job):
         self.registration = registration
         self.beat_file = beat_file
         self.on_change = on_change
-        self.on_worker_count = on_worker_count
         self.is_stuck = is_stuck
         self.can_write = can_write
         self.list_steps = list_steps
@@ -91,9 +89,6 @@ class Heartbeat(Job):
         if executor != former or time.monotonic() >= trusted_until:
             self.on_change()
         self.touch_file()
-        if is_worker:
-            executors = Executor.objects.using(self.registration.using)
-            self.on_worker_count(executors.alive().filter(is_worker=True).count())
         interval = self.registration.lease / HEARTBEATS_PER_LEASE
         # Renew a new lease early, to find out whether renewal works while there is still time to retry.
         if executor != former:

@@ -21,13 +21,20 @@ from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.errors import discard_connection
-from django_durable.database.notifications import LONGEST_SILENCE, PER_SECOND, Throttle
+from django_durable.database.notifications import (
+    ANYTHING,
+    MAX_SILENCE,
+    PER_SECOND,
+    RUNS,
+    Throttle,
+    parse_subjects,
+)
 from django_durable.database.prepared import is_behind_pooler, server_process
 from django_durable.database.retry import is_connection_wanted
 from django_durable.worker.services.base import Job
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
-LONGEST_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
+MAX_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
 PROBE_AFTER = 20.0  # seconds without a notification, after which the connection is probed again
 RETRY_IF_UNSUPPORTED = 600.0
 RETRY_WHEN_FULL = 10.0  # seconds to stop listening when a run is waiting for a connection
@@ -41,15 +48,15 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Listener(Job):
-    """Calls `on_notification` after each notification and each time it connects.
+    """Calls `on_notification` with the subject of each notification, and with ANYTHING when it connects.
 
-    A probe checks that notifications arrive. After a burst or a connect, `on_notification` is called once
-    more, because a sender's throttle may have dropped the last ones.
+    A probe checks that notifications arrive. Senders drop notifications during a burst, so the subject is
+    then always ANYTHING, and `on_notification` is called once more when the burst has ended.
     """
 
     name = "listener"
 
-    def __init__(self, using: str, on_notification: Callable[[], None] = lambda: None) -> None:
+    def __init__(self, using: str, on_notification: Callable[[str], None] = lambda subject: None) -> None:
         self.using = using
         self.on_notification = on_notification
         self.is_listening = False
@@ -61,6 +68,11 @@ class Listener(Job):
         # This mirrors the senders' throttles. It never has more permits than any of them.
         self._throttle = Throttle(PER_SECOND)
         self._repeat_at = math.inf
+
+    @property
+    def is_reliable(self) -> bool:
+        """Whether notifications arrive, and senders have no reason to drop any."""
+        return self.is_listening and self._throttle.permits >= PER_SECOND / 2
 
     def interrupt(self) -> None:
         """Interrupt the wait for notifications."""
@@ -86,8 +98,8 @@ class Listener(Job):
         until_repeat = self._repeat_at - time.monotonic()
         if until_repeat <= 0:
             self._repeat_at = math.inf
-            self.on_notification()
-        elif self._received or self._wait(min(until_repeat, LONGEST_WAIT)):
+            self.on_notification(ANYTHING)
+        elif self._received or self._wait(min(until_repeat, MAX_WAIT)):
             self._pass_on()
         elif time.monotonic() - self._last_received > PROBE_AFTER and not self._probe(self._send):
             raise OperationalError("Notifications have stopped arriving") from psycopg.OperationalError()
@@ -102,8 +114,8 @@ class Listener(Job):
             self.is_listening = self._probe(self._send_from_elsewhere)
         # A burst may be in progress, or may have just ended.
         self._throttle.take(PER_SECOND)
-        self._repeat_at = time.monotonic() + LONGEST_SILENCE
-        self.on_notification()
+        self._repeat_at = time.monotonic() + MAX_SILENCE
+        self.on_notification(ANYTHING)
         if self.is_listening:
             return 0.0
         if not self._has_warned:
@@ -171,14 +183,15 @@ class Listener(Job):
                 other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
-        """Report the notifications that have arrived. Unlike probes, they have an empty payload."""
+        """Report the notifications that have arrived."""
         self._last_received = time.monotonic()
         received, self._received = self._received, []
-        if count := received.count(""):
-            self._throttle.take(count)
-            if self._throttle.permits < PER_SECOND / 2:
-                self._repeat_at = self._last_received + LONGEST_SILENCE
-            self.on_notification()
+        self._throttle.take(received.count(""))  # Each transaction that notifies sends one empty payload.
+        subjects = parse_subjects(received)
+        if subjects and not self.is_reliable:
+            subjects, self._repeat_at = {ANYTHING}, self._last_received + MAX_SILENCE
+        for subject in subjects:
+            self.on_notification(subject)
 
     def _wait(self, seconds: float) -> bool:
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
@@ -243,7 +256,9 @@ class CapacityNotifier(Job):
         keys, self._keys = self._keys, set()
         unfilled, self._unfilled = self._unfilled, Counter()
         params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
-        if any(params.values()) and not statements.fetch("notify_of_capacity", params, self.using):
+        if not any(params.values()):
+            return math.inf
+        if not statements.fetch("notify_of_capacity", params | {"notify": RUNS}, self.using):
             self._paused_until = time.monotonic() + IDLE_NOTIFIER_PAUSE
         return math.inf
 

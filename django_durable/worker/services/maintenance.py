@@ -19,10 +19,8 @@ from django_durable.maintenance.versions import move_follow_ups
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
 from django_durable.worker.services.base import Job
-from django_durable.worker.services.timing import LISTENING_INTERVAL, LONGEST_BACKOFF, FleetBackoff
-
-LONGEST_SLEEP = 1.0
-HELD_ELSEWHERE = 0.1  # seconds until rows that another worker has locked are checked again
+from django_durable.worker.services.listener import Listener
+from django_durable.worker.services.timing import LISTENING_INTERVAL, REREAD_INTERVAL, Cooldown
 
 
 class DueTimes(NamedTuple):
@@ -47,39 +45,22 @@ class MaintenanceTimer(Job):
     def __init__(
         self,
         using: str,
+        listener: Listener | None = None,
         *,
         schedules: bool = True,
         on_work: Callable[[], None] = lambda: None,
-        is_listening: Callable[[], bool] = lambda: False,
     ) -> None:
         self.using = using
+        self.listener = listener
         self.scheduler = Scheduler(using) if schedules else None
         self.on_work = on_work
-        self.is_listening = is_listening
-        # Any worker can do this work, so a whole fleet need not react to notifications more often than one.
-        self._notification_backoff = FleetBackoff(per_worker=LONGEST_BACKOFF, limit=LISTENING_INTERVAL)
-        self._due_backoff = FleetBackoff()
-        self._is_notified = False
-        self._next_check_at = 0.0
+        self._cooldown = Cooldown()
         self._wanted_poll = 0
         self.last_idle_poll = 0  # the number of the latest requested poll that found nothing to do
 
-    def set_worker_count(self, workers: int) -> None:
-        """Scale the back-offs to the number of workers, including this one."""
-        self._notification_backoff.workers = self._due_backoff.workers = workers
-
     def notify(self) -> None:
-        """Handle a notification, which may mean that something is due earlier than planned.
-
-        All workers receive the same notification, so the poll happens after a back-off.
-        """
-        self._is_notified = True
-        self.wake()
-
-    def expect(self, seconds: float) -> None:
-        """Wake the job if work that is due in `seconds` comes before its next poll."""
-        if time.monotonic() + seconds < self._next_check_at:
-            self.wake()
+        """Reread the timers, because a notification says that one may be due earlier than planned."""
+        self.wake_by(self._cooldown.ends_at)
 
     def request_poll(self) -> int:
         """Request a poll. Return the number that `last_idle_poll` will have once nothing is left to do."""
@@ -88,46 +69,19 @@ class MaintenanceTimer(Job):
         return self._wanted_poll
 
     def tick(self) -> float:
-        now = time.monotonic()
-        due_in = self._put_off(now)
-        if due_in <= 0:
-            self._notification_backoff.expire(now)
-            self._due_backoff.expire(now)
-            due_in = self._poll()
-            self._next_check_at = time.monotonic() + due_in
-        return due_in
-
-    def _put_off(self, now: float) -> float:
-        """Return the seconds of back-off left after a notification. Zero or less means poll now."""
-        if not self._is_notified:
-            return 0.0
-        self._is_notified = False
-        self._notification_backoff.schedule(now)
-        return min(self._notification_backoff.ends_at, self._next_check_at) - now
-
-    def _poll(self) -> float:
         number, due = self._wanted_poll, self.next_due()
-        overdue = [seconds for seconds in due if seconds is not None and seconds <= 0]
-        if not overdue:
-            self.last_idle_poll = number
-            return self._until_due(min((seconds for seconds in due if seconds is not None), default=math.inf))
-        self._notification_backoff.misses = 0
+        first = min((seconds for seconds in due if seconds is not None), default=math.inf)
         done = self._enqueue_due(due)
         if _is_past(due.deadline) or _is_past(due.expiry):
             done += self._end_overdue()
+        self._cooldown.record(found_work=done > 0)
         if done:
-            self._due_backoff.misses = 0
-        else:
-            self.last_idle_poll = number
-            if min(overdue) < -LONG_LOCK:
-                report_lock("An overdue run or schedule", None, self.using)
-        return 0.0 if done else HELD_ELSEWHERE + self._due_backoff.between(0.0, self._due_backoff.length)
-
-    def _until_due(self, seconds: float) -> float:
-        """Return the seconds until the next poll, plus a back-off if other workers have been faster."""
-        longest = LISTENING_INTERVAL if self.is_listening() else LONGEST_SLEEP
-        now, self._due_backoff.ends_at = time.monotonic(), math.inf
-        return longest if seconds >= longest else self._due_backoff.schedule(now + seconds) - now
+            return 0.0
+        self.last_idle_poll = number
+        if first < -LONG_LOCK:
+            report_lock("An overdue run or schedule", None, self.using)
+        interval = LISTENING_INTERVAL if self.listener and self.listener.is_listening else REREAD_INTERVAL
+        return min(interval, max(first, self._cooldown.ends_at - time.monotonic()))
 
     def next_due(self) -> DueTimes:
         may_fire = NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire

@@ -1,9 +1,11 @@
 """Polls the queues of a worker, and claims runs for its free slots.
 
-`timing` decides when each queue is polled. One batch of bodies runs while the results of the previous batch
-are written. When there is a backlog, a single result doesn't wake the thread. It waits briefly for other
-results, and they are all written in one transaction with the next claim. If runs take only milliseconds, the
-worker claims more runs than it has free slots, so that no slot is idle.
+`timing` decides when each queue is polled. A notification that names a queue is answered with a claim.
+
+One batch of bodies runs while the results of the previous batch are written. When there is a backlog, a
+single result doesn't wake the thread. It waits briefly for other results, and they are all written in one
+transaction with the next claim. If runs take only milliseconds, the worker claims more runs than it has free
+slots, so that no slot is idle.
 
 The poller also adopts runs that this worker owns but is not executing. Such runs appear when the response to
 a claim is lost, when a failover loses the outcome of a run, and when a claim is revoked because a failover
@@ -31,26 +33,25 @@ from django_durable.database import statements
 from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
 from django_durable.database.statements import Rows, Statement
 from django_durable.models import WorkflowStatus
+from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Job
 from django_durable.worker.services.heartbeat import Heartbeat
+from django_durable.worker.services.listener import CapacityNotifier
 from django_durable.worker.services.timing import (
-    FOLLOW_UP,
     LISTENING_INTERVAL,
-    SHORTEST_INTERVAL,
+    MAX_PAUSE,
+    MIN_INTERVAL,
     SOON,
     WORKER_LIMIT,
-    FleetBackoff,
+    Cooldown,
     QueueState,
     ServedQueues,
 )
 from django_durable.worker.services.writer import ResultWriter
-from django_durable.worker.signals import Wakeup
 
 LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
-VERSION_INTERVAL = 10.0  # seconds between checks of whether this app version is the newest
 JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
-SMALL_FLEET = 5  # With more workers than this, each one makes fewer follow-up polls.
 
 GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
 ENOUGH = 5  # Stop gathering results once one slot in this many is free.
@@ -85,39 +86,41 @@ class Poller:
         self,
         served_queues: ServedQueues,
         slots: Slots,
+        writer: ResultWriter,
         heartbeat: Heartbeat,
         *,
         wake: Callable[[], None],
-        admit: Callable[[list[Run]], list[Run]] = lambda runs: runs,
         on_claimed: Callable[[list[Run]], None] = lambda runs: None,
-        on_lost_answer: Callable[[], None] = lambda: None,
-        on_ready: Callable[[str], None] = lambda queue: None,
         may_begin: Callable[[], bool] = lambda: True,
     ) -> None:
         self.served_queues = served_queues
         self.slots = slots
+        self.writer = writer
         self.heartbeat = heartbeat
         self.wake = wake
-        self.admit = admit
         self.on_claimed = on_claimed
-        self.on_lost_answer = on_lost_answer
-        self.on_ready = on_ready
         self.may_begin = may_begin
-        self.backoff = FleetBackoff()
+        self.notifier = CapacityNotifier(served_queues.using)
+        self.stray_runs = AdoptStrayRuns(self, served_queues.using, served_queues.lease)
+        self._suspects = Suspects(writer, lambda: slots.owned, flush=writer.write)
+        self._cooldown = Cooldown()
         self.last_full_poll = FullPoll(0, True)
         self._wanted_full_poll = 0
         self._queues: dict[str, QueueState] = {}  # in round-robin order
         self._claimer: Claimer | None = None
         self._check_version_at = 0.0
-        self._notified = Wakeup()
+        self._notified: set[str | None] = set()  # None stands for all queues.
         self._found_at = -math.inf
         self._is_short_of_slots = False
         self._is_closed = False
 
-    def notify(self) -> None:
-        """Poll soon, as runs may be ready. Any thread may call this."""
-        self._notified.set()
-        self.wake()
+    def notify(self, queue: str | None = None) -> None:
+        """Claim from a queue that has new runs, or poll all queues. Any thread may call this."""
+        if queue is None or queue in self.served_queues.queues:
+            self._notified.add(queue)
+            self.wake()
+        elif self.served_queues.serves(queue):
+            self.served_queues.notify()  # The queue may be new, or no longer paused.
 
     def slot_freed(self) -> None:
         if self._is_short_of_slots:
@@ -132,7 +135,7 @@ class Poller:
         this worker claims as many runs at once.
         """
         for _ in range(ready):
-            self.on_ready(queue)
+            self.notifier.queue_freed(queue)
         state = self._queues.get(queue)
         if state is not None and self._claimer is not None:
             state.has_backlog = True
@@ -140,12 +143,17 @@ class Poller:
             self._claimer.expect_work(queue)
 
     def run_ended(self, queue: str, limit_key: str | None) -> None:
-        """Claim again from the queues that were held back by a limit that this run counted toward."""
+        """Let this worker and others claim the runs that were held back by a limit of the ended run."""
         states = self._queues
         for state in states.values() if limit_key is not None else [states.get(queue)]:
             if state is not None and state.waits_for(queue, limit_key):
-                state.is_limited, state.has_backlog = False, True
+                state.start_claiming()
                 self.wake()
+        limits = None if self._claimer is None else self._claimer.hints[queue].limits
+        if limits is not None and limits.has_fleet_concurrency:
+            self.notifier.queue_freed(queue)
+        if limit_key is not None:
+            self.notifier.limit_freed(limit_key)
 
     def run_suspended(self, queue: str) -> None:
         """Poll shortly to learn when the run wakes. One poll covers all suspended runs of the queue."""
@@ -153,11 +161,6 @@ class Poller:
         if state is not None and instant < state.next_poll_at:
             state.poll_by(instant)
             self.wake()
-
-    def has_shared_limit(self, queue: str) -> bool:
-        """Return whether the last claim found that this queue has a concurrency limit across all workers."""
-        limits = None if self._claimer is None else self._claimer.hints[queue].limits
-        return limits is not None and limits.has_fleet_concurrency
 
     def poll_all(self) -> int:
         """Request a poll of every queue, and return the number that `last_full_poll` will then have."""
@@ -179,19 +182,17 @@ class Poller:
         executor = self.executor
         if executor is None:
             return math.inf
-        if not self.may_begin():
+        if not self._may_claim:
             return SOON
         self._follow_served_queues()
-        is_notified = self._take_notification()
+        claimer = self._get_claimer(executor)
+        self._take_notifications(claimer)
         self._is_short_of_slots = True  # Set this before the check, so that no wake-up is lost.
         # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
         if not (self._has_capacity or self.slots.unstarted):
             return math.inf
-        wanted = self._wanted_full_poll
-        is_full_poll = wanted > self.last_full_poll.number and self.served_queues.is_read
-        claimer = self._get_claimer(executor)
-        found = is_notified and not is_full_poll and self._claim_without_poll(claimer)
-        found = found or self._claim_each(self._poll(claimer, is_full_poll), claimer)
+        wanted, is_full_poll = self._wanted_full_poll, self._wants_full_poll
+        found = self._claim_each(self._poll(claimer, is_full_poll), claimer)
         if is_full_poll:
             self.last_full_poll = FullPoll(wanted, found or bool(self._backlogged))
         if not self._has_capacity:
@@ -205,10 +206,10 @@ class Poller:
         With `is_alone`, the batch has been sent already, and only a claim ahead is chosen.
         """
         executor, states = self.executor, self._queues.values()
-        if executor is None or not self.may_begin():
+        if executor is None or not self._may_claim:
             return None
-        self._take_notification()
         claimer = self._get_claimer(executor)
+        self._take_notifications(claimer)
         # The outcomes in the batch free capacity in the limits of their queues.
         ended: Counter[str] = Counter()
         if any(
@@ -243,8 +244,9 @@ class Poller:
         queue = state.queue.name
         self.dispatch(result.runs, slots + ahead if ahead else 0)
         state.record_claim(result)
+        self._cooldown.record(found_work=bool(result.runs))
         if result.runs:
-            self.backoff.misses, self._found_at = 0, time.monotonic()
+            self._found_at = time.monotonic()
             self._follow_up()
             states = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
             states[queue] = states.pop(queue)
@@ -255,21 +257,20 @@ class Poller:
                 queue, limits, state.stopped_by, time.monotonic() - began, claimer.using
             )
             if seconds is not None:
-                state.poll_by(time.monotonic() + max(seconds, SHORTEST_INTERVAL))
+                state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
     def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
         """Start claimed runs, of which `ahead` may wait for a slot."""
-        if runs := self.admit(runs):
+        if runs := self._suspects.admit(runs):
             # Start the runs first, so that they aren't stranded if the callback raises.
             self.slots.start(runs, ahead)
+            self.notifier.record_claimed(runs)
             self.on_claimed(runs)
 
     @property
     def until_next_poll(self) -> float:
         """The seconds until the next poll is due."""
-        if self._notified.is_set or (
-            self._wanted_full_poll > self.last_full_poll.number and self.served_queues.is_read
-        ):
+        if self._notified or self._wants_full_poll:
             return 0.0
         next_poll_at = min((state.next_poll_at for state in self._queues.values()), default=math.inf)
         return max(0.0, next_poll_at - time.monotonic())
@@ -289,6 +290,14 @@ class Poller:
         return len(self._backlogged) > 1
 
     @property
+    def _may_claim(self) -> bool:
+        return self._suspects.allows_claims and self.may_begin()
+
+    @property
+    def _wants_full_poll(self) -> bool:
+        return self._wanted_full_poll > self.last_full_poll.number and self.served_queues.is_read
+
+    @property
     def _has_capacity(self) -> bool:
         # Even with no queues, a burst needs an empty poll before it can end.
         queues = self.served_queues.queues
@@ -300,7 +309,7 @@ class Poller:
 
     def _follow_served_queues(self) -> None:
         served = self.served_queues.queues
-        shortest = LISTENING_INTERVAL if self.served_queues.is_listening() else 0.0
+        shortest = LISTENING_INTERVAL if self.served_queues.listener.is_listening else 0.0
         kept = {name: state for name, state in self._queues.items() if name in served}
         self._queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
         for name, state in self._queues.items():
@@ -313,56 +322,46 @@ class Poller:
         identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
         if identity.executor != executor or identity.skipped != skipped or now > self._check_version_at:
             claimer.identity = replace(WorkerIdentity.load(executor, using), skipped=skipped)
-            self._check_version_at = math.inf if claimer.identity.version is None else now + VERSION_INTERVAL
+            self._check_version_at = (
+                math.inf if claimer.identity.version is None else now + LISTENING_INTERVAL
+            )
         return claimer
 
-    def _take_notification(self) -> bool:
-        """Schedule a poll of every queue if a notification has arrived, and return whether one has."""
-        if not self._notified.wait(0):
-            return False
-        instant = self.backoff.schedule(time.monotonic())
-        for state in self._queues.values():
-            # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
-            state.poll_by(max(instant, state.polled_at + FOLLOW_UP) if state.has_backlog else instant)
-        return True
+    def _take_notifications(self, claimer: Claimer) -> None:
+        """Turn each notification into a claim if it names a queue and can be answered now, or into a poll."""
+        while self._notified:
+            queue, instant = self._notified.pop(), self._cooldown.ends_at
+            for name, state in self._queues.items():
+                if name == queue and (state.has_backlog or instant <= time.monotonic()):
+                    state.start_claiming()
+                    claimer.cursors.expire_poll(name)
+                elif queue in (name, None):
+                    # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
+                    state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if state.has_backlog else instant)
 
     def _follow_up(self) -> None:
-        """Poll again after work was found. Senders throttle notifications, so more may come without one."""
+        """Poll again at doubling pauses after work was found, if more may come without a notification."""
         now = time.monotonic()
-        if now < self._found_at + FOLLOW_UP:
-            pause = max(SOON, SOON * self.backoff.workers / SMALL_FLEET, now - self._found_at)
+        if now < self._found_at + MAX_PAUSE and not self.served_queues.listener.is_reliable:
             for state in self._queues.values():
                 if not (state.is_limited or state.has_backlog):
-                    state.poll_by(now + pause)
-
-    def _claim_without_poll(self, claimer: Claimer) -> bool:
-        """Claim at once if a notification can only refer to one queue. Return whether there was work."""
-        if len(self._queues) != 1 or self.backoff.misses:
-            return False
-        (state,) = self._queues.values()
-        if state.has_backlog or state.is_limited or not self._claim_each([state], claimer):
-            return False
-        # The notification may also have meant something else, so the poll is only postponed.
-        state.next_poll_at = time.monotonic() + SOON
-        self.backoff.ends_at = math.inf
-        return True
+                    state.poll_by(now + max(SOON, now - self._found_at))
 
     def _poll(self, claimer: Claimer, is_full_poll: bool) -> list[QueueState]:
         """Poll the queues that are due. Return all queues that have work, in round-robin order."""
         now, states, found = time.monotonic(), self._queues, []
-        self.backoff.expire(now)
         if states and (is_full_poll or any(state.next_poll_at <= now for state in states.values())):
             names = [name for name, state in states.items() if is_full_poll or state.joins_poll(now)]
             found = claimer.queues_with_work(names)
+            if not found:
+                self._cooldown.record(found_work=False)
             # All queues get the same jitter, so that they continue to be polled together.
             now, jitter = time.monotonic(), random.uniform(1 - JITTER, 1 + JITTER)
             for name in names:
                 states[name].record_poll(now, jitter, has_work=name in found)
                 if (seconds := claimer.hints[name].wakes_in) is not None:
-                    if name in found:
-                        states[name].poll_by(now + max(seconds, SHORTEST_INTERVAL))
-                    else:
-                        states[name].poll_by(self.backoff.schedule(now + seconds))
+                    earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
+                    states[name].poll_by(max(now + seconds, earliest))
             self._follow_up()
         return [state for name, state in states.items() if state.has_backlog or name in found]
 
@@ -392,10 +391,13 @@ class Poller:
         except Exception as error:
             if get_sqlstate(error) is None or is_connection_lost(error):
                 # The server didn't confirm a rollback, so the claim may have committed.
-                self.on_lost_answer()
+                self.stray_runs.search_soon()
             if is_unavailable(error):
                 raise
-            return claim.state.record_failure(error)
+            self._cooldown.record(found_work=False)
+            if is_contended := claim.state.record_failure(error):
+                claim.state.poll_by(self._cooldown.ends_at)
+            return is_contended
         self.finish_claim(claim, result, began)
         return bool(result.runs) or result.peer_at_work
 
@@ -482,7 +484,7 @@ class WriteAndClaim(Job):
             )
         except BaseException:
             self._has_failed = True
-            self.poller.on_lost_answer()
+            self.poller.stray_runs.search_soon()
             raise
         self._sent = claim, result, began
         return list(result.batch_rows)
@@ -514,7 +516,9 @@ class AdoptStrayRuns(Job):
         if executor is None or now < self._searched_at + RECHECK_DELAY:
             return max(self._pause, RECHECK_DELAY)
         self._searched_at = now
-        if runs := adopt_stray_runs(executor, self.poller.slots.owned, self.using):
+        known = self.poller.slots.owned
+        self.poller.writer.write()  # Runs that are being released are not known, but are no strays either.
+        if runs := adopt_stray_runs(executor, known, self.using):
             logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
             self.poller.dispatch(runs)
         self._pause = min(self._pause * 2, self.lease)

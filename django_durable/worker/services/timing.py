@@ -1,15 +1,14 @@
 """Decides which queues a worker polls, and when.
 
 Each queue has one time for its next poll. A poll sets it one interval ahead, and anything that suggests
-earlier work calls `poll_by`: a notification, a run that will wake, a rate limit that will allow a start, a
-lock that a peer will release, or a claim that has just found runs.
+earlier work calls `poll_by`: a run that will wake, a rate limit that will allow a start, a lock that a peer
+will release, or a notification that names no queue. One that does name a queue needs no poll.
 """
 
 from __future__ import annotations
 
 import logging
 import math
-import random
 import time
 from collections.abc import Callable, Collection, Iterable
 from typing import NamedTuple
@@ -20,60 +19,38 @@ from django_durable.database.errors import ErrorKind, classify_error, get_sqlsta
 from django_durable.models import Queue
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Job
+from django_durable.worker.services.listener import Listener
 
 LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
-REREAD_INTERVAL = 1.0  # minimum seconds between two reads of the queues' settings
-SHORTEST_INTERVAL = 0.005
+REREAD_INTERVAL = 1.0  # seconds between reads of the queues and timers without notifications
+MIN_INTERVAL = 0.005
 SOON = 0.02  # seconds that another worker needs to finish a claim
-FOLLOW_UP = 0.25  # seconds of follow-up polls after work was found; the pauses between them double
+MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
 EARLY = 0.8  # After this fraction of its interval, a queue joins the polls of other queues.
-LONGEST_BACKOFF = 0.25  # seconds, unless the fleet is large
-
-SLOWER = 2.0  # multiplies the interval after a conflict
-FASTER = 0.9  # multiplies the interval at each poll, until it is back to normal
-SLOWEST = 120.0
 DEADLOCK = "40P01"  # Claims take locks in a fixed order, so a deadlock is a bug and is logged as an error.
 WORKER_LIMIT = "a per-worker limit"
 
 logger = logging.getLogger("django_durable.worker")
 
 
-class FleetBackoff:
-    """A random delay before a worker reacts to something that all workers learn at once.
+class Cooldown:
+    """Keeps a worker from reacting again and again to work that others take first.
 
-    It doubles each time another worker gets there first, and returns to zero once this worker finds work. Its
-    maximum grows by `per_worker` seconds with each worker, so the fleet as a whole reacts just as quickly.
+    After looking for work in vain, a worker doesn't react to another event until `ends_at`. The pause doubles
+    while events keep coming in vain. The first event after a quiet period is always answered at once.
     """
 
-    def __init__(self, per_worker: float = SOON, limit: float = 1.0) -> None:
-        self.per_worker = per_worker
-        self.limit = limit
-        self.workers = 1
-        self.misses = 0
-        self.ends_at = math.inf
-        self.between: Callable[[float, float], float] = random.uniform
+    def __init__(self) -> None:
+        self.ends_at = -math.inf
+        self._misses = 0
 
-    @property
-    def length(self) -> float:
-        longest = min(max(LONGEST_BACKOFF, self.workers * self.per_worker), self.limit)
-        return Backoff(SOON, longest).delay(self.misses)
-
-    def schedule(self, instant: float) -> float:
-        """Return when to react to an event at `instant`.
-
-        Events share a delay that is in progress. Drawing a new one for each would push it toward zero.
-        """
-        if instant <= self.ends_at <= instant + self.length:
-            return self.ends_at
-        ends_at = instant + self.between(0.0, self.length)
-        self.ends_at = min(self.ends_at, ends_at)
-        return ends_at
-
-    def expire(self, now: float) -> None:
-        """If the delay is over, count it as a miss. Set `misses` to zero if there is work after all."""
-        if now >= self.ends_at:
-            self.ends_at = math.inf
-            self.misses += 1
+    def record(self, *, found_work: bool) -> None:
+        now = time.monotonic()
+        if found_work:
+            self.ends_at = -math.inf
+        elif now >= self.ends_at:
+            self._misses = self._misses + 1 if now < self.ends_at + MAX_PAUSE else 1
+            self.ends_at = now + Backoff(SOON, MAX_PAUSE, jitter=0.25).delay(self._misses)
 
 
 class ServedQueue(NamedTuple):
@@ -95,42 +72,37 @@ class ServedQueues(Job):
     def __init__(
         self,
         using: str,
+        listener: Listener,
         interval: float,
         only: Collection[str] = (),
         exclude: Collection[str] = (),
         *,
         lease: float = math.inf,
         on_change: Callable[[], None] = lambda: None,
-        is_listening: Callable[[], bool] = lambda: False,
     ) -> None:
         self.using = using
+        self.listener = listener
         self.interval = interval
         self.only = tuple(only)
         self.exclude = frozenset(exclude)
         self.lease = lease
         self.on_change = on_change
-        self.is_listening = is_listening
         self.queues: dict[str, ServedQueue] = {}
         self.is_read = False
         self._read_at = -math.inf
-        self._is_notified = False
         self._missing: set[str] = set()
         self._slow: set[str] = set()
 
     def notify(self) -> None:
-        """Reread the queues, at most once a second, because the notification may mean that they changed."""
-        if not self._is_notified:
-            self._is_notified = True
-            self.wake()
+        """Reread the queues, at most once a second, because they may have changed."""
+        self.wake_by(self._read_at + REREAD_INTERVAL)
 
     def tick(self) -> float:
-        if self._is_notified and (left := self._read_at + REREAD_INTERVAL - time.monotonic()) > 0:
-            return left
-        self._is_notified = False
+        self._read_at = time.monotonic()
         rows = Queue.objects.using(self.using).only(
             "name", "paused_at", "polling_interval", "worker_concurrency"
         )
-        found = {row.name: row for row in rows if self._is_served(row.name)}
+        found = {row.name: row for row in rows if self.serves(row.name)}
         self._warn_about_missing(found)
         self._warn_about_slow_polls(found.values())
         queues = {
@@ -141,10 +113,9 @@ class ServedQueues(Job):
         if queues != self.queues or not self.is_read:
             self.queues, self.is_read = queues, True
             self.on_change()
-        self._read_at = time.monotonic()
-        return LISTENING_INTERVAL if self.is_listening() else REREAD_INTERVAL
+        return LISTENING_INTERVAL if self.listener.is_listening else REREAD_INTERVAL
 
-    def _is_served(self, name: str) -> bool:
+    def serves(self, name: str) -> bool:
         return name not in self.exclude and (not self.only or name in self.only)
 
     def _warn_about_missing(self, found: Collection[str]) -> None:
@@ -184,8 +155,8 @@ class QueueState:
         self.is_limited = False
         self.stopped_by: StoppedBy | None = None
         self.made_ready = 0  # runs that this worker has made ready since its last claim began
-        self._slowdown = 1.0
-        self._found_nothing = False
+        self._had_work = False  # according to the last poll
+        self._expects_runs = True  # whether it would be a surprise if the next claim found nothing
         self._failure_log = FailureLog(f"Claiming from queue {queue.name!r}")
         self._logged_limit = ""
 
@@ -194,7 +165,7 @@ class QueueState:
 
     def joins_poll(self, now: float) -> bool:
         """Return whether to include this queue in a poll that is sent now."""
-        return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval * self._slowdown)
+        return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval)
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:
         """Return whether the end of a run with this queue and key frees a limit that held runs back."""
@@ -202,16 +173,16 @@ class QueueState:
         return self.is_limited and (queue == self.queue.name or limit_key in keys)
 
     def record_poll(self, now: float, jitter: float, *, has_work: bool) -> None:
-        self._slowdown = max(1.0, self._slowdown * FASTER)
-        self.polled_at, self.next_poll_at = now, now + self.interval * self._slowdown * jitter
+        self.polled_at, self.next_poll_at = now, now + self.interval * jitter
+        self._expects_runs |= has_work and not self._had_work
+        self._had_work = has_work
         if not has_work:
-            self._found_nothing = False
             self.stop_claiming()
 
     def record_claim(self, result: ClaimResult) -> None:
         self._failure_log.succeeded()
         if result.has_more or len(result.runs) < self.made_ready:
-            self.has_backlog, self.is_limited, self.stopped_by = True, False, None
+            self.start_claiming()
         elif result.peer_at_work and not result.runs:
             self.stop_claiming()
             self.poll_by(time.monotonic() + SOON)
@@ -219,24 +190,26 @@ class QueueState:
             self.stop_claiming(stopped.in_words, stopped)
         else:
             self.stop_claiming(WORKER_LIMIT if result.leaves_woken else "")
-        if not (result.runs or self.is_limited or self._found_nothing):
-            # The runs may only have been locked for a moment, and nobody would announce them again.
-            self.poll_by(time.monotonic() + FOLLOW_UP)
-        self._found_nothing = not result.runs
+        if self._expects_runs and not (result.runs or self.is_limited):
+            # The runs may only have been locked for a moment, and nobody would announce them again. Of the
+            # workers that answer a notification in vain, only one that took runs last time checks this.
+            self.poll_by(time.monotonic() + MAX_PAUSE)
+        self._expects_runs = bool(result.runs)
 
     def record_failure(self, error: Exception) -> bool:
-        """Record that a claim failed with a database error. Return whether there may still be work."""
+        """Record that a claim failed with a database error. Return whether it only met other transactions."""
         self.stop_claiming()
-        kind, now = classify_error(error), time.monotonic()
-        if kind is ErrorKind.TIME_LIMIT:  # Another transaction holds a lock.
-            self.poll_by(now + SOON)
-        elif kind is ErrorKind.CONFLICT and get_sqlstate(error) != DEADLOCK:  # Too many claims compete.
-            self._slowdown = min(self._slowdown * SLOWER, max(SLOWEST / self.interval, 1.0))
-            self.next_poll_at = now + self.interval * self._slowdown
-        else:
-            self._failure_log.failed(error)
-            return False
-        return True
+        if (
+            classify_error(error) in (ErrorKind.TIME_LIMIT, ErrorKind.CONFLICT)
+            and get_sqlstate(error) != DEADLOCK
+        ):
+            return True
+        self._failure_log.failed(error)
+        return False
+
+    def start_claiming(self) -> None:
+        """Claim from the queue as soon as a slot is free, without a poll."""
+        self.has_backlog, self.is_limited, self.stopped_by = True, False, None
 
     def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
         """Wait for the next poll. If `limit` describes what holds the queue back, log it when it changes."""
