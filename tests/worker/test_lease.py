@@ -13,7 +13,6 @@ from django.db.models.functions import Now
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 from django_durable.signals import executor_lost
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
-from tests.factories import ExecutorFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready, recover_lost
 
@@ -194,5 +193,3 @@ def test_a_file_that_cannot_be_written_stops_no_heartbeat(tmp_path):
     heartbeat = Heartbeat(registration(), tmp_path / "no such folder" / "beat")
     heartbeat.tick()
     assert heartbeat.executor is not None
-
-

@@ -8,9 +8,7 @@ from datetime import timedelta
 from uuid import UUID
 
 import pytest
-from django.db import connection
 from django.db.models.functions import Now
-from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.core.run import Completed, Run
@@ -24,7 +22,6 @@ from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
-from tests.races.stage import statement_names
 from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
 
@@ -265,17 +262,16 @@ def test_a_queue_has_an_interval_of_its_own():
     assert 90 < watch.tick() <= 105
 
 
-def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock):
+@pytest.mark.django_db(transaction=True)
+def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock, django_assert_num_queries):
     QueueFactory.create(name="other")
     watch = Watch(slots=2, listens=True)
     watch.tick()
     clock.now += 1
     ready(1, "other")
     watch.poller.notify("other")
-    with CaptureQueriesContext(connection) as sent:
+    with django_assert_num_queries(1):
         assert watch.tick() > 8
-    names = [name for query in sent.captured_queries for name in statement_names(query["sql"])]
-    assert [name for name in names if not name.startswith("set_")] == ["update_claimed_from_front"]
     assert watch.taken == ["other"]
 
 
