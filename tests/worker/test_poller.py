@@ -8,7 +8,9 @@ from datetime import timedelta
 from uuid import UUID
 
 import pytest
+from django.db import connection
 from django.db.models.functions import Now
+from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status
 from django_durable.core.run import Completed, Run
@@ -22,6 +24,7 @@ from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
 from tests.faults import CLAIMS, fault
+from tests.races.stage import statement_names
 from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
 
@@ -263,16 +266,19 @@ def test_a_queue_has_an_interval_of_its_own():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock, django_assert_num_queries):
+def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock):
     QueueFactory.create(name="other")
-    watch = Watch(slots=2, listens=True)
+    ready(1, "other")
+    watch = Watch(slots=3, listens=True)
     watch.tick()
     clock.now += 1
     ready(1, "other")
     watch.poller.notify("other")
-    with django_assert_num_queries(1):
+    with CaptureQueriesContext(connection) as sent:
         assert watch.tick() > 8
-    assert watch.taken == ["other"]
+    names = [name for query in sent for name in statement_names(query["sql"])]
+    assert names == ["update_claimed_from_front"]
+    assert watch.taken == ["other", "other"]
 
 
 def test_a_notification_that_arrives_while_the_slots_are_full_is_answered_when_one_is_free():

@@ -100,7 +100,7 @@ def test_a_concurrency_limit_causes_no_query_for_rate_windows():
         watch.poller.poll_all()
         watch.tick()
     assert len(watch.taken) == 1
-    assert not [text for text in texts(asked.captured_queries) if "durable_rate_start" in text]
+    assert not [text for text in texts(asked.captured_queries) if "OFFSET given.starts - 1" in text]
 
 
 def test_the_reason_why_a_queue_is_held_back_is_logged_when_it_changes(caplog):

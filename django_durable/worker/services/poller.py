@@ -252,7 +252,7 @@ class Poller:
             states[queue] = states.pop(queue)
             self._queues = states
         limits = claimer.hints[queue].limits
-        if state.stopped_by is not None and limits is not None:
+        if result.has_rates and state.stopped_by is not None and limits is not None:
             seconds = seconds_to_next_start(
                 queue, limits, state.stopped_by, time.monotonic() - began, claimer.using
             )
