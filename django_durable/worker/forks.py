@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import BinaryIO, NoReturn
 from weakref import WeakSet
 
+from django_durable.core.os_signals import fork_signals
 from django_durable.instrumentation import flush_telemetry
 
 _pipes: WeakSet[BinaryIO] = WeakSet()  # the parent's ends
@@ -25,9 +26,10 @@ class ForkedProcess:
         self.returncode: int | None = None
         _pipes.add(self.stdin)
         _flush_streams()
-        self.pid = os.fork()
-        if not self.pid:
-            _run_child(function, reader)
+        with fork_signals.enabled():  # The child starts with the default signal handlers.
+            self.pid = os.fork()
+            if not self.pid:
+                _run_child(function, reader)
         os.close(reader)
 
     def poll(self) -> int | None:

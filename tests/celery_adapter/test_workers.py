@@ -59,6 +59,13 @@ def test_preloaded_processes_are_replaced_and_end_with_their_parent(start, tmp_p
     until(lambda: not worker.backends())
 
 
+def test_a_signal_stops_preloaded_processes_cleanly(start):
+    worker = start("--processes=2", "--preload")
+    until(lambda: Executor.objects.count() == 2)
+    assert worker.stop() == 0
+    assert (Executor.objects.count(), "Traceback" in worker.lines) == (0, False)
+
+
 def test_a_preloaded_burst_ends_and_reload_is_refused(start):
     results = [add.delay(number, 1) for number in range(5)]
     assert start("--processes=2", "--preload", "--burst").wait() == 0

@@ -165,7 +165,6 @@ class Command(BaseCommand):
         return ExitStatus(parent.run(), is_hung=False)
 
     def _run_forked(self, arguments: list[str]) -> None:
-        self.requests.restore()
         type(self)().run_from_argv([sys.argv[0], "run_queues", "--skip-checks", *arguments])
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
