@@ -203,6 +203,11 @@ def test_a_revoked_task_does_not_run_until_an_operator_resumes_it():
     assert calls[-1] == "queued"
 
 
+def test_revoking_no_id_or_an_unknown_one_is_not_an_error(app, caplog):
+    app.control.revoke(["", None, "unknown"])
+    assert (app.AsyncResult("unknown").state, caplog.text) == ("REVOKED", "")
+
+
 def test_terminating_a_task_without_a_time_limit_warns_that_it_runs_on(app, caplog):
     @app.task(name="stubborn", bind=True, shared=False)
     def stubborn(self):

@@ -7,6 +7,7 @@ from typing import Any
 from weakref import ReferenceType
 
 from celery import current_app, signals
+from django.apps import apps
 from django.core.checks import CheckMessage, Error, Warning
 from kombu.common import Broadcast
 
@@ -64,6 +65,11 @@ def _check_beat(app: Any) -> Iterator[CheckMessage]:
         message = "CELERY_BEAT_SCHEDULER is set, so `run_queues` starts none of Celery's periodic tasks."
         yield Warning(message, "Keep `celery beat` running, and silence this check.", id="durable.W031")
         return
+    if apps.is_installed("django_celery_beat"):
+        hint = "Set CELERY_BEAT_SCHEDULER and keep `celery beat` running, or silence this if they are empty."
+        yield Warning(
+            "`run_queues` doesn't start the tasks in django-celery-beat's tables.", hint, id="durable.W031"
+        )
     for name, entry in app.conf.beat_schedule.items():
         if beat.get_times(entry) is None:
             hint = (

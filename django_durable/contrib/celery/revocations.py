@@ -30,7 +30,8 @@ logger = logging.getLogger("django_durable.celery")
 @allow_on_event_loop
 def revoke(task_ids: object, *, terminate: bool) -> None:
     """Revoke a task, or a list of them. One that is running is cancelled only with `terminate`."""
-    ids = sorted(set(map(str, task_ids if isinstance(task_ids, list | tuple | set) else [task_ids])))
+    given = task_ids if isinstance(task_ids, list | tuple | set) else [task_ids]
+    ids = sorted({str(each) for each in given if each})  # Celery ignores an empty id too.
     # With another result backend, nothing else would delete the old notes.
     get_rows(Result).filter(key__startswith=PREFIX, expires_at__lt=Now()).delete()
     Result.write([PREFIX + each for each in ids], b"", REVOKE_EXPIRES)

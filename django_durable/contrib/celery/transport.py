@@ -79,6 +79,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
 class Transport(virtual.Transport):  # type: ignore[misc]
     Channel = Channel
     driver_type = driver_name = "durable"
+    default_connection_params: dict[str, Any] = {}  # Otherwise kombu warns that no host is set.
 
 
 def is_transport_of(app: Any) -> bool:
