@@ -10,12 +10,13 @@ from django_durable.decorators import step, workflow
 from django_durable.exceptions import Cancel, Fail, Snooze
 from django_durable.payloads.error_state import register_exception
 from django_durable.payloads.model_references import Selection
+from django_durable.related import Runs
 from django_durable.schedules.declare import schedule
 
 __version__ = "0.4.0"
 
 old_paths.register()
 
-__all__ = ["Cancel", "Fail", "Options", "Selection", "Snooze", "Status"]
+__all__ = ["Cancel", "Fail", "Options", "Runs", "Selection", "Snooze", "Status"]
 __all__ += ["register_exception", "schedule", "step", "workflow"]
 __all__ += api.__all__

@@ -217,6 +217,11 @@ def get_atomic_depth(connection: BaseDatabaseWrapper) -> int:
     return len(connection.atomic_blocks)
 
 
+def get_atomic_block(connection: BaseDatabaseWrapper) -> object:
+    """Return the innermost open atomic block, or the connection if there is none."""
+    return connection.atomic_blocks[-1] if connection.atomic_blocks else connection
+
+
 def needs_rollback(connection: BaseDatabaseWrapper) -> bool:
     """Like `get_rollback()`, but also works outside an atomic block."""
     return connection.needs_rollback

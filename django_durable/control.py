@@ -11,7 +11,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterable, Mapping
 from contextlib import AbstractContextManager
-from dataclasses import fields
 from datetime import datetime, timedelta
 from functools import partial
 from typing import Any, TypeVar
@@ -23,7 +22,7 @@ from django_durable.diagnostics import waiting
 from django_durable.diagnostics.reasons import Cause, Reason
 from django_durable.diagnostics.stats import QueueAtWork, queues_at_work
 from django_durable.exceptions import InvalidOption
-from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.exceptions.messages import quoted
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.executor import set_latest
 from django_durable.models.queue import QueueQuerySet
@@ -41,14 +40,13 @@ from django_durable.workflows.calls.handle import (
     to_list,
 )
 from django_durable.workflows.dry_run import Replay
-from django_durable.workflows.filters import Counts, Filters, count, find
+from django_durable.workflows.filters import Counts, Filters, build_filters, count, find
 from django_durable.workflows.replay.records import at_once
 from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin
 
 __all__ = ["Cause", "Counts", "Filters", "QueueAtWork", "Reason", "RecordedStep"]
 
-FILTERS = tuple(each.name for each in fields(Filters))
 T = TypeVar("T")
 Runs = AnyRun | Iterable[AnyRun]
 
@@ -120,13 +118,13 @@ def set_attributes(ids: Runs, attributes: Mapping[str, Any]) -> list[str]:
 
 def list_workflows(filters: Filters | None = None, **given: Any) -> list[WorkflowStatus]:
     """Return the runs that match all the filters, newest first. Payloads are loaded on access."""
-    wanted = _build_filters(filters, given)
+    wanted = build_filters(filters, given)
     return _read("list_workflows()", partial(find, wanted))
 
 
 def counts(filters: Filters | None = None, *, by: str | Iterable[str] = ("status",), **given: Any) -> Counts:
     """Count the runs that match all the filters, grouped by one or more columns."""
-    wanted, columns = _build_filters(filters, given), tuple(to_list("what to count by", by))
+    wanted, columns = build_filters(filters, given), tuple(to_list("what to count by", by))
     return _read("counts()", partial(count, wanted, columns))
 
 
@@ -238,19 +236,6 @@ def _change(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
     runs = get_addresses(ids)
     changed: list[str] = calls.as_step(verb, lambda: calls.change_each(runs, act))
     return changed
-
-
-def _build_filters(filters: object, given: Mapping[str, Any]) -> Filters:
-    for name in given:
-        if name not in FILTERS:
-            raise InvalidOption(f"unknown filter {name!r}{suggestion(name, FILTERS, 'filters')}")
-    if filters is None:
-        return Filters(**given)
-    if not isinstance(filters, Filters):
-        raise InvalidOption(f"expected a Filters instance or keyword arguments, got {quoted(filters)}")
-    if given:
-        raise InvalidOption(f"pass a Filters instance or keyword arguments ({', '.join(given)}), not both")
-    return filters
 
 
 def _check_queue_names(queues: str | Iterable[str]) -> list[str]:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import dataclasses
 import functools
 import inspect
-from collections.abc import Callable, Coroutine, Iterable, Mapping
+from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from datetime import datetime, timedelta
 from types import ModuleType
 from typing import (
@@ -30,9 +30,11 @@ from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import check_option_names, quoted, suggestion
+from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.registry import (
     StepDeclaration,
     WorkflowDeclaration,
+    check_about,
     check_handler,
     check_not_declared,
     check_undo,
@@ -117,6 +119,7 @@ class UsingOptions(TypedDict, total=False):
     on_duplicate: OnDuplicate
     ordered: bool
     keep: timedelta | float | None
+    about: Rows
 
 
 class StepOptions(TypedDict, total=False):
@@ -149,6 +152,8 @@ class Enqueuer(Generic[P, R]):
 
     def using(self, **options: Unpack[UsingOptions]) -> Enqueuer[P, R]:
         """Return a copy with these options changed. Raise InvalidOption or InvalidIdentifier for bad ones."""
+        if "about" in options:
+            options["about"] = build_row_keys(options["about"]) or None
         changed = self.options.changed(**options)
         self.declaration.warn_about_literal_keys(options)
         return Enqueuer(self.declaration, changed)
@@ -523,6 +528,7 @@ def workflow(
     schedulable: bool = False,
     on_failure: Handler | None = None,
     keep: timedelta | float | None = None,
+    about: str | Sequence[str] | None = None,
 ) -> Callable[[Callable[P, T]], Workflow[P, T]]: ...
 def workflow(
     function: Callable[..., Any] | None = None,
@@ -542,6 +548,7 @@ def workflow(
     schedulable: bool = False,
     on_failure: Handler | None = None,
     keep: timedelta | float | None = None,
+    about: str | Sequence[str] | None = None,
     **unknown: Any,
 ) -> Any:
     """Register a function as a workflow. Raise DuplicateDeclaration if its name is already taken.
@@ -555,6 +562,8 @@ def workflow(
     `on_failure` is another workflow. It is enqueued with a run's handle when that run ends without success.
 
     `keep` is how long a successful run is stored. It replaces DURABLE["RETENTION"] for these runs.
+
+    `about` names one or more parameters that are model instances. The run then belongs to their `Runs()`.
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     options = Options(
@@ -573,6 +582,7 @@ def workflow(
         _declare_workflow,
         name=name,
         aliases=aliases,
+        about=about,
         schedulable=schedulable,
         on_failure=check_handler(on_failure),
         options=options,
@@ -582,7 +592,7 @@ def workflow(
 
 
 def _declare_workflow(
-    function: Callable[..., Any], *, name: str | None, aliases: Iterable[str], **fields: Any
+    function: Callable[..., Any], *, name: str | None, aliases: Iterable[str], about: object, **fields: Any
 ) -> Workflow[..., Any]:
     path = get_workflow_path(function)
     declaration = WorkflowDeclaration(
@@ -590,6 +600,7 @@ def _declare_workflow(
         function=function,
         origin=path,
         aliases=several("aliases", aliases),
+        about=check_about(about, function, f"workflow {name or path!r}"),
         **fields,
     )
     workflows.add(declaration)

@@ -32,6 +32,7 @@ from django_durable.exceptions import (
     UnknownWorkflow,
 )
 from django_durable.exceptions.messages import closest, quoted
+from django_durable.payloads.row_keys import RowKey, build_row_keys
 
 Call = tuple[tuple[Any, ...], dict[str, Any]]  # the args and kwargs of a call
 
@@ -308,9 +309,28 @@ def check_handler(on_failure: object) -> WorkflowDeclaration | None:
     title = f"the failure handler {declared.name!r}"
     if mismatch := explain_mismatch(declared.function, 1, ()):
         raise InvalidOption(f"{title} must take one argument, the handle of the run: {mismatch}")
-    if declared.find_templates(declared.options) or declared.options.ordered:
-        raise InvalidOption(f"{title} cannot be ordered, or have keys that refer to its arguments")
+    if declared.depends_on_arguments(declared.options) or declared.options.ordered:
+        raise InvalidOption(f"{title} cannot be ordered, or have keys or about= that refer to its arguments")
     return declared
+
+
+def check_about(about: object, function: Callable[..., Any], owner: str) -> tuple[str, ...]:
+    """Return the parameters that a decorator's `about` names, or raise InvalidOption."""
+    names = () if about is None else tuple(about) if isinstance(about, list | tuple) else (about,)
+    for name in names:
+        if not isinstance(name, str) or name not in get_signature(function).parameters:
+            raise InvalidOption(
+                f"about must name a parameter of {owner}, got {quoted(name)}. "
+                "To pass a model instance, use using(about=…)."
+            )
+    return names
+
+
+def find_row_keys(names: Iterable[str], arguments: Mapping[str, Any]) -> tuple[RowKey, ...]:
+    """Return the keys of the rows in these arguments. Raise InvalidOption for any other value but None."""
+    return tuple(
+        key for name in names for key in build_row_keys(arguments[name], f"the argument {name!r} in about=")
+    )
 
 
 def _seconds(name: str, given: timedelta | float | None) -> float | None:
@@ -332,6 +352,7 @@ class WorkflowDeclaration:
     retries: RetryPolicy
     schedulable: bool = False  # whether it can be scheduled at runtime, for example in the admin
     on_failure: WorkflowDeclaration | None = None
+    about: tuple[str, ...] = ()  # the parameters that hold the rows which a run is about
     headers: Mapping[str, Any] = field(default_factory=dict)  # for runs that a schedule starts
     is_async: bool = field(init=False)
 
@@ -368,10 +389,15 @@ class WorkflowDeclaration:
                 logger.warning(LITERAL_KEY, name, key, self.name)
 
     def fill_options(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
-        """Return the options of one call, with the decorator's key templates filled from its arguments."""
-        if templates := self.find_templates(options):
-            return options.changed(**fill_templates(templates, self.arguments(args, kwargs)))
-        return options
+        """Return the options of one call, with the key templates and `about` filled from its arguments."""
+        if not self.depends_on_arguments(options):
+            return options
+        arguments = self.arguments(args, kwargs)
+        about = (*find_row_keys(self.about, arguments), *build_row_keys(options.about))
+        return options.changed(**fill_templates(self.find_templates(options), arguments), about=about or None)
+
+    def depends_on_arguments(self, options: Options) -> bool:
+        return bool(self.about or self.find_templates(options))
 
     @property
     def parameters(self) -> tuple[str, ...]:

@@ -81,7 +81,7 @@ ENQUEUED: dict[str, Any] = {
     "limit_keys": [],
     "partition_keys": [],
     "schedules": [],
-    "occurrences": [],
+    "own_headers": [],
     "starts": [],
 }
 CHILD = {

@@ -238,6 +238,7 @@ def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_f
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (0, False)
         transaction.atomic().__enter__()
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (1, True)
+        assert isinstance(compat.get_atomic_block(own), transaction.Atomic)
         transaction.on_commit(print)
         assert list(compat.list_commit_hooks(own)) == [print]
         compat.forget_connection(own)

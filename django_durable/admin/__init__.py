@@ -6,6 +6,7 @@ from django_durable.admin.limits import LimitAdmin
 from django_durable.admin.overview import OverviewAdmin
 from django_durable.admin.queues import QueueAdmin
 from django_durable.admin.runs.admin import RunAdmin
+from django_durable.admin.runs.panel import RunsPanel
 from django_durable.admin.schedules import ScheduleAdmin
 from django_durable.admin.selections import batch_action, enqueue_selection
 from django_durable.admin.workers import ExecutorAdmin
@@ -16,6 +17,7 @@ __all__ = [
     "OverviewAdmin",
     "QueueAdmin",
     "RunAdmin",
+    "RunsPanel",
     "ScheduleAdmin",
     "WorkflowAdmin",
     "batch_action",

@@ -65,6 +65,7 @@ class Options:
     on_duplicate: OnDuplicate = "reject"
     ordered: bool = False
     keep: timedelta | float | None = None
+    about: Any = None  # the rows that the run is about, as `payloads.row_keys` accepts them
     # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
     inherits_deadline: bool = True
 

@@ -44,6 +44,7 @@ TEXT_FILTERS = {
     "limit_key": "limit key",
     "partition_key": "partition key",
     "app_version": "app version that the run is bound to",
+    "about": "row that the run is about, such as shop.order:7",
 }
 TIME_FILTERS = {
     "created_after": (

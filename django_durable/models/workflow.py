@@ -10,7 +10,7 @@ from uuid import UUID
 
 from django.db import models
 from django.db.models import Q
-from django.db.models.fields.json import KeyTextTransform
+from django.db.models.fields.json import KeyTextTransform, KeyTransform
 from django.db.models.functions import Coalesce
 from django.utils.translation import gettext_lazy as _
 
@@ -26,6 +26,8 @@ from django_durable.models.fields import (
     ContentsIndex,
     ElementsIndex,
     ErrorCause,
+    HasAnyElement,
+    InArrayOf,
     Joined,
     KeyField,
     TextsField,
@@ -40,6 +42,8 @@ from django_durable.planner.limits import SEPARATOR
 # The run header that stores the hash of the call, for tasks that have unique=True.
 UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
 CALL_HEADER = "unique_call"
+# The keys of the rows that a run is about. Follow-ups inherit the headers that have a dot in their name.
+ABOUT_HEADER = "durable.about"
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
 NO_KEYS = {"keys": "", "oldest": "", "wanted": "{}", "counts_starts": "{}"}  # for a plan without limited keys
 
@@ -55,6 +59,22 @@ else:
 class WorkflowQuerySet(BaseQuerySet):
     def active(self) -> Self:
         return self.filter(status__in=sorted(ACTIVE))
+
+
+def is_about(keys: Sequence[str] | models.Func) -> Q:
+    """Match the runs that are about any of these rows.
+
+    The subquery makes PostgreSQL start with the index. It expects a key to match one run in a hundred, so for
+    the latest few runs it would rather scan the table.
+    """
+    wanted: models.Expression
+    if isinstance(keys, models.Func):
+        wanted = keys
+    else:
+        wanted = models.Value(text_array(filter(statements.is_storable, keys)))
+    has_key = HasAnyElement(KeyTransform(ABOUT_HEADER, "headers"), wanted)
+    found = WorkflowStatus.objects.filter(has_key, headers__has_key=ABOUT_HEADER)
+    return Q(InArrayOf("pk", models.Subquery(found.values("pk"))))
 
 
 class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]
@@ -378,6 +398,11 @@ INDEXES = [
         models.F("completed_at"),
         condition=Q(status=Status.SUCCESS, headers__has_key="keep"),
         name="durable_kept",
+    ),
+    ElementsIndex(
+        KeyTransform(ABOUT_HEADER, "headers"),
+        condition=Q(headers__has_key=ABOUT_HEADER),
+        name="durable_about",
     ),
     ContentsIndex(
         fields=["attributes"],

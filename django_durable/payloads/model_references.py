@@ -85,6 +85,12 @@ class Reference(Lazy):
             self.__dict__["_setupfunc"] = partial(_reraise, lost)
 
 
+def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
+    """Return the label, primary key and database of a `Reference` that has not been used yet."""
+    is_unfetched = type(value) is Reference and value.__dict__.get("_wrapped", empty) is empty
+    return value.__dict__["_reference"] if is_unfetched else None
+
+
 def register() -> None:
     """Register the codecs for model instances, lazy strings and safe strings. This is idempotent."""
     add_codec(Codec("model", models.Model, _dump_instance, _load_reference, (list,)))
@@ -102,8 +108,7 @@ def _dump_instance(instance: models.Model) -> list[Any]:
 
 
 def _dump_lazy(value: Lazy) -> list[Any]:
-    reference: list[Any] | None = value.__dict__.get("_reference")
-    if reference is not None and value.__dict__.get("_wrapped", empty) is empty:
+    if (reference := get_unfetched(value)) is not None:
         return list(reference)
     whole = value.__reduce__()[1][0]
     if not isinstance(whole, models.Model):

@@ -144,7 +144,7 @@ def preview(
     refused = Counter[refusals.Refusal](filter(None, found.values()))
     if verb != "cancel":
         return Preview(allowed, refused)
-    descendants = _find_descendants(ids, using).difference(allowed) if cascade else set()
+    descendants = find_descendants(ids, using).difference(allowed) if cascade else set()
     running = undone = 0
     for run in refusals.read_facts([*allowed, *descendants], using):
         running += run.status == Status.PENDING
@@ -201,7 +201,7 @@ def cancel(
     """
     changed = _cancel(ids, reason, using, own)
     seen = set(ids)
-    while cascade and (found := _find_descendants(ids, using) - seen):
+    while cascade and (found := find_descendants(ids, using) - seen):
         seen |= found
         changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own)
     if len(ids) == 1 and not changed:
@@ -209,7 +209,7 @@ def cancel(
     return list(dict.fromkeys(changed))
 
 
-def _find_descendants(ids: Sequence[str], using: str) -> set[str]:
+def find_descendants(ids: Sequence[str], using: str) -> set[str]:
     """Return the unfinished descendants of these runs.
 
     A cancelled run cannot start children, so cancelling the result and repeating the call eventually finds

@@ -43,7 +43,7 @@ from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.runs.headers import build_handler_headers, build_keep_header, capture
+from django_durable.runs.headers import build_about_headers, build_handler_headers, build_keep_header, capture
 from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
@@ -58,7 +58,7 @@ OTHER_ARGUMENTS = (
 )
 
 NO_COLUMNS = dict.fromkeys(
-    ("limit_keys", "partition_keys", "schedules", "occurrences", "starts"), text_array(())
+    ("limit_keys", "partition_keys", "schedules", "own_headers", "starts"), text_array(())
 )
 INSERT_TRIES = 3
 TURNS_FORMAT = 3  # Older workers would not pass the turn on.
@@ -309,7 +309,8 @@ def enqueue_scheduled(
 ) -> list[str]:
     """Enqueue scheduled runs in one statement. Return the ids of those that didn't exist yet."""
     ids, inputs, schedules, occurrences, starts = map(list, zip(*runs, strict=True))
-    marks = {"schedules": schedules, "occurrences": occurrences, "starts": starts}
+    own_headers = [_json({"occurrence": each}) for each in occurrences]
+    marks = {"schedules": schedules, "own_headers": own_headers, "starts": starts}
     headers = workflows.get(name).headers if name in workflows else NO_HEADERS
     params = {**run_params(name, options, NO_PARENT, headers), **marks, "serialization": serialization}
     columns = {**NO_COLUMNS, "ids": text_array(ids), "inputs": text_array(inputs)}
@@ -346,10 +347,13 @@ def build_children(
     if not is_many:
         return [{**shared, "id": build_child_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
     own = _build_columns(name, options, calls)
+    common = json.loads(shared["headers"])
+    headers = [_json(common | json.loads(each)) for each in own.pop("own_headers", ())]
     return [
         {
             **shared,
             **{column.removesuffix("s"): values[index] for column, values in own.items()},
+            "headers": headers[index] if headers else shared["headers"],
             "id": build_child_id(parent, index + 1, time=restarts + 1),
         }
         for index in range(len(calls))
@@ -361,10 +365,12 @@ def _build_columns(name: str, options: Options, calls: Sequence[Call]) -> dict[s
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
     columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}
-    if known and known.find_templates(options):
+    if known and known.depends_on_arguments(options):
         own = [known.fill_options(options, *call) for call in calls]
         columns["limit_keys"] = [each.limit_key for each in own]
         columns["partition_keys"] = [each.partition_key for each in own]
+        if known.about:
+            columns["own_headers"] = [_json(build_about_headers(each)) for each in own]
     return columns
 
 
@@ -468,6 +474,7 @@ def run_params(
         "attributes": attributes_text(options),
         "headers": _json(
             {**capture(), **build_turn_headers(options), **build_keep_header(options), **headers}
+            | build_about_headers(options)
         ),
     }
 

@@ -24,10 +24,13 @@ from django_durable.database import tenants
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
+from django_durable.models.workflow import ABOUT_HEADER
 from django_durable.payloads import serializer
+from django_durable.payloads.row_keys import RowKey, build_row_keys
 from django_durable.registry import WorkflowDeclaration
 
 FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
+ABOUT_FORMAT = 4  # Older workers would not pass the rows on to children.
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
 UNCHANGED = nullcontext()
 LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
@@ -79,6 +82,7 @@ def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
     """Give the runs that the block enqueues the context in these headers, and none of the caller's."""
     # The keys of hooks are dotted paths.
     context = {key: value for key, value in headers.items() if key in ("language", "timezone") or "." in key}
+    context.pop(ABOUT_HEADER, None)
     token = _inherited.set(context)
     try:
         yield
@@ -89,6 +93,19 @@ def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
 def build_keep_header(options: Options) -> dict[str, Any]:
     """Store `keep` with the run, in seconds, because the worker that prunes it may not have its code."""
     return {"keep": round(options.keep.total_seconds())} if isinstance(options.keep, timedelta) else {}
+
+
+def build_about_headers(options: Options) -> dict[str, Any]:
+    keys = build_row_keys(options.about)
+    return {ABOUT_HEADER: keys, "min_format": ABOUT_FORMAT} if keys else {}
+
+
+def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
+    """Return the keys of the rows that a run with these headers is about."""
+    if ABOUT_HEADER not in headers:
+        return ()
+    given = json.loads(headers) if isinstance(headers, str) else headers
+    return tuple(map(RowKey, given.get(ABOUT_HEADER, ())))
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:

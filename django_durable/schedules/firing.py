@@ -216,7 +216,7 @@ def enqueue_extra_run(row: DueSchedule, using: str) -> str:
 
 
 def _fills_keys(workflow: str) -> bool:
-    return workflow in workflows and bool((known := workflows.get(workflow)).find_templates(known.options))
+    return workflow in workflows and (known := workflows.get(workflow)).depends_on_arguments(known.options)
 
 
 def _build_run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:

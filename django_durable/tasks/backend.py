@@ -56,6 +56,7 @@ from django_durable.tasks.declaration import (
     fill_key,
     get_limits,
     hash_call,
+    list_row_keys,
 )
 from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
 from django_durable.workflows.runtime.driver import perform, twin
@@ -242,6 +243,7 @@ class DurableBackend(BaseBackend):
             max_attempts=self.option(task, "max_attempts"),
             expires_in=self.option(task, "expires_in"),
             keep=self.option(task, "keep"),
+            about=list_row_keys(task, args, kwargs) or None,
             timeout=self._get_run_timeout(task),
             limit_key=keys["limit_key"],
             partition_key=keys["partition_key"],

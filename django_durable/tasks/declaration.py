@@ -29,11 +29,14 @@ from django_durable.core.validators import MAX_BYTES, check_boolean, check_durat
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
+from django_durable.payloads.row_keys import RowKey, Rows, build_row_keys
 from django_durable.registry import (
     Limits,
     WorkflowDeclaration,
+    check_about,
     check_handler,
     explain_mismatch,
+    find_row_keys,
     get_signature,
     schedulable_tasks,
     several,
@@ -67,7 +70,7 @@ CELERY_OPTIONS = {
     "retry_backoff_max": "max_interval",
 }
 LONGEST_DEFAULT_DELAY = timedelta(hours=1)
-INTERNAL_FIELDS = ("func", "declared_name", "keeps_types")
+INTERNAL_FIELDS = ("func", "declared_name", "keeps_types", "row_keys")
 
 
 class TaskOptions(TypedDict, total=False):
@@ -97,6 +100,7 @@ class DecoratorOptions(TaskOptions, total=False):
     queue_name: str | None
     schedulable: bool
     on_failure: Handler | None
+    about: str | Sequence[str] | None
 
 
 class UsingOptions(TaskOptions, total=False):
@@ -104,6 +108,7 @@ class UsingOptions(TaskOptions, total=False):
     queue_name: str | None
     run_after: datetime | None
     backend: str | None
+    about: Rows
 
 
 class ScheduledTask:
@@ -134,7 +139,10 @@ class ScheduledTask:
             )
         backend: Any = self._task.get_backend()  # Only tasks of a DurableBackend reach this code.
         options: Options = backend.get_run_options(self._task, *self._call)
-        return options.changed(id=None, on_duplicate="reject")
+        # The rows in the arguments are added when the schedule fires.
+        return options.changed(
+            id=None, on_duplicate="reject", about=getattr(self._task, "row_keys", ()) or None
+        )
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -161,6 +169,8 @@ class TaskFields(GenericTask[P, R]):
     on_duplicate: OnDuplicate | None = None
     schedulable: bool = False
     on_failure: Handler | None = None
+    about: str | Sequence[str] | None = None
+    row_keys: tuple[RowKey, ...] = ()  # the `about` of using()
 
 
 class DurableTask(TaskFields[P, R]):
@@ -184,6 +194,8 @@ class DurableTask(TaskFields[P, R]):
     `on_failure` is a workflow that is enqueued when the task ends without success, as for `@workflow`.
 
     `keep` is how long a successful run is stored. It replaces DURABLE["RETENTION"] for these runs.
+
+    `about` names parameters that are model instances, as for `@workflow`. In `using()`, it takes instances.
     """
 
     do_not_call_in_templates = True
@@ -207,6 +219,8 @@ class DurableTask(TaskFields[P, R]):
         """Return a copy of the task with the given options. None leaves an option unchanged."""
         _check_names("using()", changes, type(self))
         given: dict[str, Any] = {name: value for name, value in changes.items() if value is not None}
+        if "about" in given:
+            given["row_keys"] = build_row_keys(given.pop("about"))
         return replace(self, **given)
 
     if not TYPE_CHECKING:  # Type checkers should still report calls, unknown attributes and assignments.
@@ -330,10 +344,26 @@ def get_handler(task: AnyTask) -> WorkflowDeclaration | None:
     return check_handler(getattr(task, "on_failure", None))
 
 
+def get_about(task: AnyTask) -> tuple[str, ...]:
+    """Return the parameters that the task's `about` names, or raise InvalidOption."""
+    return check_about(getattr(task, "about", None), task.func, f"task {task.module_path!r}")
+
+
+def list_row_keys(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> tuple[RowKey, ...]:
+    """Return the keys of the rows that one call of the task is about."""
+    keys: tuple[RowKey, ...] = getattr(task, "row_keys", ())
+    if names := get_about(task):
+        bound = bind_call(task, args, kwargs)
+        bound.apply_defaults()
+        keys = (*find_row_keys(names, bound.arguments), *keys)
+    return keys
+
+
 def check_options(task: AnyTask) -> None:
     """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
     check_values({name: getattr(task, name, None) for name in OWN_OPTIONS})
     get_handler(task)
+    get_about(task)
     for name in KEYS:
         template = getattr(task, name, None)
         if isinstance(template, str):

@@ -48,6 +48,7 @@ from django_durable.tasks.declaration import (
     bind_call,
     build_retry_policy,
     check_call,
+    get_about,
     get_chosen_names,
     get_handler,
     get_limits,
@@ -181,6 +182,7 @@ def declare_task(task: AnyTask) -> TaskDeclaration:
         retries=RetryPolicy(),
         schedulable=getattr(task, "schedulable", False),
         on_failure=get_handler(task),
+        about=get_about(task),
         headers=build_headers(task),
         task=task,
     )

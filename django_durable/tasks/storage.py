@@ -42,7 +42,7 @@ from django_durable.tasks.declaration import (
     hash_call,
 )
 from django_durable.tasks.results import create_result, update_result
-from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded
+from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded, inherit_rows
 from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
 from django_durable.workflows.runtime.context import current
@@ -92,7 +92,7 @@ def begin_enqueue(
         return at_once(enqueue_directly)
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:
-        child = enqueue_from_body(context, number, name, options, calls[0], **extra)
+        child = enqueue_from_body(context, number, name, inherit_rows(context, options), calls[0], **extra)
         return [_announce(backend, task, call, child).id]
 
     start = record_enqueue(context, Enqueue(ENQUEUE, name, [(tuple(args), kwargs)], insert))

@@ -1,11 +1,11 @@
-"""Finds and counts runs by status, name, queue, time and attributes."""
+"""Finds and counts runs by status, name, queue, time, attributes and the rows that they are about."""
 
 from __future__ import annotations
 
 import re
-from collections.abc import Collection
+from collections.abc import Collection, Mapping
 from contextlib import suppress
-from dataclasses import dataclass
+from dataclasses import dataclass, fields
 from datetime import datetime
 from functools import reduce
 from operator import or_
@@ -20,8 +20,9 @@ from django_durable.core.validators import check_aware_datetime, check_boolean, 
 from django_durable.database import statements
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, has_status
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.exceptions.messages import quoted
-from django_durable.models import WorkflowStatus
+from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.models.workflow import WorkflowStatus, is_about
+from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.runs.refusals import STAND_IN
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list
 
@@ -72,6 +73,7 @@ class Filters:
     is_fork: bool | None = None  # forked from another run
     is_debounced: bool | None = None
     attributes: dict[str, Any] | None = None
+    about: Rows = None
     created_after: datetime | None = None
     created_before: datetime | None = None
     started_after: datetime | None = None
@@ -96,8 +98,26 @@ class Filters:
         if self.limit is not None:
             check_integer("limit", self.limit, 0, LARGEST_NUMBER)
         Options(attributes=self.attributes or {})
+        if self.about is not None:
+            object.__setattr__(self, "about", build_row_keys(self.about))
         if self.status is not None:
             object.__setattr__(self, "status", tuple(map(parse_status, self.status)))
+
+
+FILTERS = tuple(each.name for each in fields(Filters))
+
+
+def build_filters(filters: object, given: Mapping[str, Any]) -> Filters:
+    for name in given:
+        if name not in FILTERS:
+            raise InvalidOption(f"unknown filter {name!r}{suggestion(name, FILTERS, 'filters')}")
+    if filters is None:
+        return Filters(**given)
+    if not isinstance(filters, Filters):
+        raise InvalidOption(f"expected a Filters instance or keyword arguments, got {quoted(filters)}")
+    if given:
+        raise InvalidOption(f"pass a Filters instance or keyword arguments ({', '.join(given)}), not both")
+    return filters
 
 
 def parse_status(name: str) -> str:
@@ -181,6 +201,8 @@ def build_queryset(filters: Filters, using: str) -> QuerySet[WorkflowStatus]:
         value = getattr(filters, name)
         if value is not None:
             runs = runs.filter(kind) if value else runs.exclude(kind)
+    if filters.about is not None:
+        runs = runs.filter(is_about(build_row_keys(filters.about)))
     if filters.attributes is not None:
         runs = runs.filter(attributes__contains=filters.attributes)
         # This redundant condition lets PostgreSQL use the partial index.

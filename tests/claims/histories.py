@@ -231,7 +231,7 @@ NOTHING: dict[str, Any] = {
     "limit_keys": [],
     "partition_keys": [],
     "schedules": [],
-    "occurrences": [],
+    "own_headers": [],
     "starts": [],
 }
 

@@ -4,9 +4,11 @@ from __future__ import annotations
 
 import os
 from contextlib import closing
+from uuid import uuid4
 
 from django.db import connections, models
 
+from django_durable import Runs
 from django_durable.database.statements import ClockTimestamp
 
 
@@ -45,3 +47,24 @@ class Ledger(models.Model):
 
     def __str__(self) -> str:
         return f"{self.run_id} {self.step} {self.amount}"
+
+
+class Customer(models.Model):
+    id = models.UUIDField(primary_key=True, default=uuid4)
+    runs = Runs()
+
+    def __str__(self) -> str:
+        return f"Customer {self.pk}"
+
+
+class Order(models.Model):
+    customer = models.ForeignKey(Customer, models.CASCADE)
+    runs = Runs(on_delete="cancel")
+
+    def __str__(self) -> str:
+        return f"Order {self.pk}"
+
+
+class RushOrder(Order):
+    class Meta:
+        proxy = True

@@ -36,10 +36,11 @@ from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
+from django_durable.registry import Call, find_row_keys, workflows
 from django_durable.runs import refusals, tasks
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
-from django_durable.runs.headers import inheriting_context
+from django_durable.runs.headers import inheriting_context, read_row_keys
 from django_durable.workflows.calls.children import enqueue_unrecorded
 from django_durable.workflows.history import LAST_STEP, History
 
@@ -487,7 +488,7 @@ class RunCommands:
     def _start_again(self, arguments: str) -> HttpResponse:
         call = serializer.decode_call(arguments, self.run.serialization)
         kept = {name: getattr(self.run, name) for name in KEPT}
-        options = Options(**kept, attributes=self.run.attributes)
+        options = Options(**kept, attributes=self.run.attributes, about=self._find_rows(call))
         # The new run takes its turn as a fork does. To follow or replace would discard another caller's run.
         headers = copy_turn_headers(self.run.headers)
         headers |= {name: value for name, value in self.run.headers.items() if name in KEPT_HEADERS}
@@ -501,6 +502,15 @@ class RunCommands:
         with routing.DatabaseScope(using, pinned=True):
             self._record("edited", run=original.pk)
             return redirect(self.links.run(new.id))
+
+    def _find_rows(self, call: Call) -> list[str]:
+        """Return the rows that the run is about, with those in its arguments replaced by those in `call`."""
+        keys = read_row_keys(self.run.headers)
+        if not workflows.knows(self.run.name) or not (known := workflows.get(self.run.name)).about:
+            return [*keys]
+        original = serializer.decode_call(self.run.input, self.run.serialization)
+        old, new = (find_row_keys(known.about, known.arguments(*each)) for each in (original, call))
+        return [*new, *(key for key in keys if key not in old)]
 
     def _record(self, event: str, **details: object) -> str:
         """Add an entry to the run's activity and to the admin's log, and return its text."""

@@ -29,10 +29,12 @@ from django_durable.admin.runs.actions import (
 from django_durable.admin.runs.bulk import ConfirmPage, render_question
 from django_durable.admin.runs.changelist import RunListAdmin
 from django_durable.admin.runs.detail import RunPage
+from django_durable.admin.runs.panel import MOST_SHOWN, link_to_row
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
 from django_durable.models import WorkflowStatus
+from django_durable.runs.headers import read_row_keys
 from django_durable.workflows.history import REPORTED_PROGRESS
 
 HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "failed_attempts")
@@ -120,7 +122,8 @@ class RunAdmin(RunListAdmin):
     ) -> HttpResponse:
         run = kwargs["obj"]
         page = RunPage(run, request, Links(self.admin_site.name), self.using)
-        own = {"durable": page.build_context(), "title": run.name, "subtitle": run.pk}
+        rows = [link_to_row(self.admin_site, request, key) for key in read_row_keys(run.headers)[:MOST_SHOWN]]
+        own = {"durable": page.build_context() | {"about": rows}, "title": run.name, "subtitle": run.pk}
         return super().render_change_form(request, context | own, *args, **kwargs)
 
     def apply_command(

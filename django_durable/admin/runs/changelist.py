@@ -298,6 +298,7 @@ RUN_FILTERS: list[Any] = [
     _build_filter("version", _("version")),
     _build_filter("schedule", _("schedule")),
     _build_filter("parent", _("parent")),
+    _build_filter("about", _("row")),
     _build_filter("executor", _("worker")),
 ]
 

@@ -41,6 +41,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
+from django_durable.models.workflow import is_about
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
@@ -467,6 +468,10 @@ FILTERS = {
     ),
     "schedule": _column("schedule_name", gettext_lazy("schedule")),
     "parent": _column("parent", gettext_lazy("started by")),
+    "about": Filter(
+        lambda value, at, using: is_about([value]),
+        lambda value, using: _("about '%(row)s'") % {"row": value},
+    ),
     "executor": Filter(_executor, lambda value, using: _("on worker '%(id)s'") % {"id": value}),
     "since": _bound("created_at__gte", gettext_lazy("created since %(time)s or unfinished"), NOT_ENDED),
     "q": Filter(
@@ -474,4 +479,4 @@ FILTERS = {
         lambda value, using: parse_search(value, using).words if statements.is_storable(value) else value,
     ),
 }
-FOUND_BY_INDEX = frozenset({"schedule", "parent", "executor", "since"})
+FOUND_BY_INDEX = frozenset({"schedule", "parent", "about", "executor", "since"})

@@ -5,7 +5,7 @@
 --   returns    nothing
 WITH {{own_run}}, marked AS (
     UPDATE durable_workflow_status AS w
-    SET headers = w.headers || %(headers)s::jsonb
+    SET headers = {{added_headers}}
     FROM owned
     WHERE w.id = owned.id AND w.headers #>> '{undo,run}' IS DISTINCT FROM w.id
     RETURNING w.id

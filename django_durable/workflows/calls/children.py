@@ -23,9 +23,11 @@ from django_durable.core.validators import (
 )
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
+from django_durable.payloads.row_keys import build_row_keys
 from django_durable.registry import Call
 from django_durable.runs import enqueue as enqueue_runs
 from django_durable.runs.enqueue import NO_HEADERS, EnqueueResult
+from django_durable.runs.headers import read_row_keys
 from django_durable.runs.turns import resolve_duplicate
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.enqueues import (
@@ -176,8 +178,17 @@ def _start(
     return record_enqueue(context, Enqueue(ENQUEUE, name, [call], insert, inherited, is_awaited))
 
 
+def inherit_rows(context: WorkflowContext, options: Options) -> Options:
+    """Make a child be about its parent's rows as well as its own. A run that follows is not a child."""
+    keys = read_row_keys(context.run.headers)
+    if not keys or options.on_duplicate == "follow":
+        return options
+    return options.changed(about=(*build_row_keys(options.about), *keys))
+
+
 def _inherited(context: WorkflowContext, options: Options) -> Options:
-    """Cap the child's deadline at the parent's, unless `timeout=None` opted out or it is no child."""
+    """Give a child its parent's rows, and its deadline unless `timeout=None` opted out or it is no child."""
+    options = inherit_rows(context, options)
     if context.run.deadline is None or not options.inherits_deadline or options.on_duplicate == "follow":
         return options
     own: datetime | None = options.deadline

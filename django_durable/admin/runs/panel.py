@@ -1,0 +1,92 @@
+"""Links the admin pages of the project's rows and those of the runs that are about them."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.contrib.admin import AdminSite
+from django.contrib.admin.utils import quote
+from django.http import HttpRequest, HttpResponse
+from django.urls import reverse
+from django.utils.html import format_html
+
+from django_durable.admin.base import may
+from django_durable.admin.display import Links, explain, moment, run_chip, short
+from django_durable.database import routing
+from django_durable.models.workflow import WorkflowStatus, is_about
+from django_durable.payloads.row_keys import build_row_keys, parse_row_key
+
+MOST_SHOWN = 20  # runs in a panel, and rows on the page of a run
+
+
+class RunsPanel:
+    """A mixin for a ModelAdmin that lists a row's latest runs on its page, for users who may view runs."""
+
+    admin_site: AdminSite
+
+    def render_change_form(
+        self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
+    ) -> HttpResponse:
+        response: Any = super().render_change_form(request, context, *args, **kwargs)  # type: ignore[misc]
+        if context.get("original") is not None and _may_view_runs(self.admin_site, request):
+            [key] = build_row_keys(context["original"])
+            response.context_data |= {
+                "durable_form_template": response.resolve_template(response.template_name).template,
+                "durable_panels": [
+                    _build_panel(self.admin_site, request, key, db) for db in routing.aliases()
+                ],
+            }
+            response.template_name = "admin/durable/with_runs_panel.html"
+        return response  # type: ignore[no-any-return]
+
+
+def _may_view_runs(site: AdminSite, request: HttpRequest) -> bool:
+    if site.is_registered(WorkflowStatus):
+        return site.get_model_admin(WorkflowStatus).has_view_permission(request)
+    return may(request, "view_workflowstatus")
+
+
+def _build_panel(site: AdminSite, request: HttpRequest, key: str, using: str) -> dict[str, Any]:
+    """List a row's runs in one database. They have links if the site has pages for runs."""
+    links = Links(site.name) if site.is_registered(WorkflowStatus) else None
+    with routing.DatabaseScope(using, pinned=True):
+        # A project's own admin for runs may hide some of them.
+        visible = (
+            site.get_model_admin(WorkflowStatus).get_queryset(request) if links else WorkflowStatus.objects
+        )
+        found = visible.using(using).filter(is_about([key])).defer("input", "output", "error")
+        runs = list(found.order_by("-created_at", "-id")[:MOST_SHOWN])
+        explain(runs, using)
+        return {
+            "database": routing.pinned(),
+            "url": links and links.runs(about=key),
+            "runs": [
+                {
+                    "name": run.name,
+                    "id": short(run.pk),
+                    "url": links and links.run(run.pk),
+                    "status": run_chip(run),
+                    "created": moment(run.created_at),
+                    "finished": moment(run.completed_at),
+                }
+                for run in runs
+            ],
+        }
+
+
+def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
+    """Render a link to a row's page if the row exists and the user may view it, or else return its key."""
+    model, pk = parse_row_key(key) or (None, "")
+    if model is None or not site.is_registered(model):
+        return key
+    model_admin = site.get_model_admin(model)
+    row = model_admin.get_object(request, pk)
+    # Another tenant or database may have a row with the same primary key.
+    if (
+        row is None
+        or key not in build_row_keys(row)
+        or not model_admin.has_view_or_change_permission(request, row)
+    ):
+        return key
+    page = f"admin:{model._meta.app_label}_{model._meta.model_name}_change"
+    return format_html('<a href="{}">{}</a>', reverse(page, args=[quote(pk)], current_app=site.name), row)

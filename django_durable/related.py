@@ -1,0 +1,106 @@
+"""`Runs`, which gives a model the runs that are about its rows.
+
+A project's models import this module before the package's own models exist, so it loads those late.
+"""
+
+from __future__ import annotations
+
+from inspect import getattr_static
+from typing import TYPE_CHECKING, Any, Literal, Self, overload
+from weakref import WeakKeyDictionary
+
+from django.db import connections, models
+from django.db.models.functions import Cast
+from django.db.models.signals import class_prepared, post_delete, pre_delete
+
+from django_durable import compat
+from django_durable.core.validators import invalid
+from django_durable.database import routing
+from django_durable.payloads.row_keys import build_prefix, build_row_keys
+from django_durable.workflows.runtime.context import workflow_id
+
+if TYPE_CHECKING:
+    from django_durable.models.workflow import WorkflowQuerySet
+
+# The keys of the rows that each delete() is about to remove, by the atomic block that Django opens for it.
+_deleting: WeakKeyDictionary[object, list[str]] = WeakKeyDictionary()
+
+
+class Runs:
+    """A model attribute that holds the runs which are about a row. It needs no column and no migration.
+
+    With `on_delete="cancel"`, deleting rows cancels their unfinished runs in the same transaction.
+    """
+
+    model: type[models.Model]
+
+    def __init__(self, *, on_delete: Literal["cancel"] | None = None) -> None:
+        if on_delete not in ("cancel", None):
+            raise invalid("on_delete", '"cancel" or None', on_delete)
+        self.on_delete = on_delete
+
+    def contribute_to_class(self, model: type[models.Model], name: str) -> None:
+        setattr(model, name, self)
+        self.name = name
+        if self.on_delete is not None:
+            class_prepared.connect(self._connect)
+            self._connect(model)
+
+    def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
+        """Watch the deletes of a model that has this attribute. Proxies send signals in their own name."""
+        if getattr_static(sender, self.name, None) is self:
+            pre_delete.connect(_collect_key, sender)
+            post_delete.connect(_cancel_runs, sender)
+            for subclass in sender.__subclasses__():
+                self._connect(subclass)
+
+    @overload
+    def __get__(self, instance: None, owner: type[models.Model]) -> Self: ...
+    @overload
+    def __get__(self, instance: models.Model, owner: type[models.Model]) -> WorkflowQuerySet: ...
+    def __get__(self, instance: models.Model | None, owner: type[models.Model]) -> Any:
+        if instance is None:
+            bound = Runs(on_delete=self.on_delete)
+            bound.model = owner
+            return bound
+        from django_durable.workflows.filters import Filters, build_queryset
+
+        return build_queryset(Filters(about=instance), routing.current()).order_by("-created_at", "-id")
+
+    def exists(self, **filters: Any) -> models.Exists:
+        """Return a condition for the rows that have a run which matches the filters of `list_workflows()`."""
+        from django_durable.models.workflow import is_about
+        from django_durable.workflows.filters import build_filters, build_queryset
+
+        runs = build_queryset(build_filters(None, filters), routing.current())
+        return models.Exists(runs.filter(is_about(OuterRowKeys(self.model))))
+
+
+class OuterRowKeys(models.Func):
+    """An array with the key of the row in the query two levels up, which is where `is_about()` needs it."""
+
+    def __init__(self, model: type[models.Model]) -> None:
+        columns = (models.OuterRef(models.OuterRef(field.attname)) for field in model._meta.pk_fields)
+        super().__init__(
+            *(Cast(each, models.TextField()) for each in columns), output_field=models.TextField()
+        )
+        self.model = model
+
+    def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
+        pk, params = super().as_sql(
+            compiler, connection, template="%(expressions)s", arg_joiner=" || ',' || "
+        )
+        return f"ARRAY[%s::text || {pk}]", (build_prefix(self.model, connection.alias), *params)
+
+
+def _collect_key(instance: models.Model, using: str, **kwargs: Any) -> None:
+    block = compat.get_atomic_block(connections[using])
+    _deleting.setdefault(block, []).extend(build_row_keys(instance))
+
+
+def _cancel_runs(using: str, **kwargs: Any) -> None:
+    """Cancel the runs of all rows at once. Django sends every pre_delete before the first post_delete."""
+    from django_durable.runs.deleted_rows import cancel_runs_about
+
+    if keys := _deleting.pop(compat.get_atomic_block(connections[using]), None):
+        cancel_runs_about(keys, using, caller=workflow_id())

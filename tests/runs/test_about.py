@@ -1,0 +1,337 @@
+"""Runs that are about a row: finding them, and cancelling them when the row is deleted."""
+
+from __future__ import annotations
+
+from io import StringIO
+from uuid import uuid4
+
+import pytest
+from asgiref.sync import async_to_sync
+from django.contrib.auth.models import Group
+from django.core.management import CommandError, call_command
+from django.db import connection, connections, models, transaction
+from django.db.models.signals import pre_delete
+from django.test.utils import CaptureQueriesContext, isolate_apps
+
+from django_durable import Runs, Status, control, recv, schedules, step, workflow
+from django_durable.exceptions import InvalidOption
+from django_durable.models import WorkflowStatus
+from django_durable.tasks import task
+from tests.testapp.models import Customer, Order, RushOrder
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def customer():
+    return Customer.objects.create()
+
+
+@pytest.fixture
+def order(customer):
+    return Order.objects.create(customer=customer)
+
+
+@pytest.fixture
+def fulfil():
+    @workflow(name="fulfil", about="order", schedulable=True)
+    def fulfil(order=None):
+        recv("paid")
+
+    return fulfil
+
+
+def ids(runs):
+    return {run.id for run in runs}
+
+
+def test_a_row_has_the_runs_that_name_it(fulfil, order, customer):
+    other = Order.objects.create(customer=customer)
+    first, second = fulfil.enqueue(order), fulfil.using(about=customer).enqueue(order=order)
+    fulfil.enqueue(other)
+    fulfil.enqueue()
+    first.cancel()
+
+    assert [run.id for run in order.runs] == [second.id, first.id]
+    assert ids(order.runs.active()) == ids(customer.runs) == {second.id}
+    assert async_to_sync(order.runs.acount)() == 2
+    assert len(control.list_workflows(about=[other, customer])) == 2
+    assert control.list_workflows(about=[]) == []
+
+
+def test_every_spelling_of_a_row_has_the_same_runs(fulfil, order, customer):
+    run = fulfil.using(about=Customer(pk=customer.pk.hex.upper())).enqueue(RushOrder.objects.get())
+    for row in (order, customer, f"testapp.Order:0{order.pk}", f"testapp.customer:{customer.pk}"):
+        assert ids(control.list_workflows(about=row)) == {run.id}
+
+
+def test_rows_are_filtered_by_their_runs(fulfil, order, customer):
+    other = Order.objects.create(customer=customer)
+    fulfil.using(about=customer).enqueue(order).cancel()
+    fulfil.enqueue(other)
+
+    assert list(Order.objects.filter(Order.runs.exists(status="CANCELLED"))) == [order]
+    assert list(RushOrder.objects.filter(~RushOrder.runs.exists(status="cancelled"))) == [other]
+    assert Customer.objects.annotate(is_busy=Customer.runs.exists()).get().is_busy
+    with pytest.raises(InvalidOption, match="status"):
+        Order.runs.exists(staus="ERROR")
+
+
+def test_each_run_of_enqueue_many_is_about_its_own_row(fulfil, order, customer, drain):
+    other = Order.objects.create(customer=customer)
+    calls = [((order,), {}), ((other,), {}), ((), {})]
+
+    @workflow
+    def parent():
+        fulfil.enqueue_many(calls)
+
+    fulfil.enqueue_many(calls)
+    parent.using(about=customer).enqueue()
+    drain()
+    assert (order.runs.count(), other.runs.count(), customer.runs.count()) == (2, 2, 4)
+
+
+def test_children_follow_ups_and_forks_inherit_the_rows(order, drain, settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+
+    @step
+    def release():
+        pass
+
+    @step(undo=release)
+    def reserve():
+        pass
+
+    @workflow
+    async def child():
+        pass
+
+    @workflow
+    def handler(run):
+        child()
+
+    @workflow(about="order", on_failure=handler)
+    def parent(order):
+        reserve()
+        child.using(id="chosen").enqueue()
+        raise ValueError
+
+    run = parent.enqueue(order)
+    drain()
+    control.fork(run)
+    assert order.runs.count() == WorkflowStatus.objects.count() == 6
+    assert {each.headers["min_format"] for each in order.runs} == {4}
+
+
+def test_a_body_can_pass_on_a_row_that_has_been_deleted(customer, drain):
+    @workflow(about="customer")
+    def child(customer):
+        return "done"
+
+    @workflow
+    def parent(customer):
+        return child(customer)
+
+    run = parent.enqueue(customer)
+    Customer.objects.all().delete()
+    drain()
+    assert run.result() == "done"
+    assert customer.runs.count() == 1
+
+
+def notify(order=None):
+    pass
+
+
+def test_tasks_are_about_rows_too(order, customer, drain, settings, monkeypatch):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    declared = task(about="order")(notify)
+    monkeypatch.setitem(globals(), "notify", declared)
+
+    @workflow(about="order")
+    def parent(order):
+        declared.enqueue()
+
+    result = declared.using(about=customer).enqueue(order)
+    parent.enqueue(order)
+    drain()
+    assert ids(customer.runs) == {result.id}
+    assert [run.status for run in order.runs] == [Status.SUCCESS] * 3
+
+
+def test_the_runs_of_a_schedule_are_about_its_arguments(fulfil, order):
+    schedules.set("daily", fulfil, every=86_400, args=[order])
+    run = schedules.run_now("daily")
+    assert ids(order.runs) == {run.id}
+
+
+def test_the_commands_filter_by_row(fulfil, order):
+    run, other, output = fulfil.enqueue(order), fulfil.enqueue(), StringIO()
+    call_command("durable_runs", "cancel", "--about", f"testapp.order:{order.pk}", stdout=StringIO())
+    assert (run.status, other.status) == (Status.CANCELLED, Status.ENQUEUED)
+    call_command("durable_runs", "show", run.id, stdout=output)
+    assert f"about: testapp.order:{order.pk}" in output.getvalue()
+    with pytest.raises(CommandError, match="such as"):
+        call_command("durable_runs", "list", "--about", "7")
+
+
+@pytest.mark.parametrize("row", [7, "order", "shop.nothing:7", "testapp.order:x", Order(), Order, [[]]])
+def test_only_rows_are_accepted(fulfil, row):
+    with pytest.raises(InvalidOption, match="model instance"):
+        fulfil.using(about=row)
+    with pytest.raises(InvalidOption, match="argument 'order'"):
+        fulfil.enqueue(row)
+
+
+def test_mistakes_in_declarations_are_reported(order):
+    for about in ("ordre", order):
+        with pytest.raises(InvalidOption, match="must name a parameter"):
+            workflow(about=about)(lambda order: None)
+    with pytest.raises(InvalidOption, match="on_delete"):
+        Runs(on_delete=models.CASCADE)
+
+
+@isolate_apps("tests.testapp")
+def test_a_composite_key_names_a_row(fulfil):
+    class Seat(models.Model):
+        pk = models.CompositePrimaryKey("row", "letter")
+        row = models.IntegerField()
+        letter = models.TextField()
+        runs = Runs()
+
+        class Meta:
+            app_label = "testapp"
+
+        def __str__(self):
+            return f"{self.row}{self.letter}"
+
+    with connection.schema_editor() as editor:
+        editor.create_model(Seat)
+    seat, _ = Seat.objects.bulk_create([Seat(row=1, letter="A"), Seat(row=1, letter="B")])
+    run = fulfil.using(about=seat).enqueue()
+    assert ids(seat.runs) == {run.id}
+    assert list(Seat.objects.filter(Seat.runs.exists())) == [seat]
+
+
+@pytest.mark.parametrize(
+    "delete",
+    [
+        lambda: Order.objects.get().delete(),
+        lambda: RushOrder.objects.all().delete(),
+        lambda: Customer.objects.all().delete(),
+    ],
+    ids=["instance", "proxy", "cascade"],
+)
+def test_deleting_a_row_cancels_its_runs_in_the_same_transaction(fulfil, order, customer, drain, delete):
+    run, other = fulfil.enqueue(order), fulfil.using(about=customer).enqueue()
+    drain()
+    with transaction.atomic():
+        delete()
+        assert (run.status, other.status) == (Status.CANCELLED, Status.WAITING)
+        transaction.set_rollback(True)
+    assert run.status == Status.WAITING
+
+
+def test_the_number_of_statements_does_not_grow_with_the_rows(fulfil, customer):
+    def count_statements(rows):
+        orders = Order.objects.bulk_create(Order(customer=customer) for _ in range(rows))
+        fulfil.enqueue_many([((order,), {}) for order in orders])
+        with CaptureQueriesContext(connection) as queries:
+            Order.objects.all().delete()
+        return len(queries)
+
+    assert count_statements(2) == count_statements(50)
+    assert not WorkflowStatus.objects.active().exists()
+
+
+def test_a_delete_that_fails_leaves_nothing_for_the_next_one(fulfil, order, customer):
+    def refuse(**kwargs):
+        raise PermissionError
+
+    run, other = fulfil.enqueue(order), Order.objects.create(customer=customer)
+    pre_delete.connect(refuse, Order)
+    with pytest.raises(PermissionError), transaction.atomic():
+        order.delete()
+    pre_delete.disconnect(refuse, Order)
+    other.delete()
+    assert run.status == Status.ENQUEUED
+
+
+def test_undos_and_handlers_finish_whenever_they_began(order, drain):
+    @step
+    def release(name):
+        Group.objects.create(name=name)
+
+    @step(undo=release)
+    def reserve(name):
+        pass
+
+    @workflow
+    def apologize():
+        recv("written")
+
+    @workflow
+    def handler(run):
+        apologize()
+
+    @workflow(on_failure=handler)
+    def fulfil(name):
+        reserve(name)
+        recv("paid")
+
+    earlier = fulfil.using(about=order).enqueue("earlier")
+    later = fulfil.using(about=order).enqueue("later")
+    drain()
+    earlier.cancel()
+    drain()
+    Order.objects.all().delete()
+    drain()
+    assert ids(order.runs.filter(status=Status.CANCELLED)) == {earlier.id, later.id}
+    assert {group.name for group in Group.objects.all()} == {"earlier", "later"}
+    assert order.runs.active().count() == 4
+
+
+def test_a_run_that_deletes_its_row_continues_and_so_does_its_parent(fulfil, order, drain):
+    @step(atomic=True)
+    def remove(order):
+        order.delete()
+
+    @workflow
+    def child(order):
+        remove(order)
+        return "removed"
+
+    @workflow(about="order")
+    def parent(order):
+        return child(order)
+
+    other, run = fulfil.enqueue(order), parent.enqueue(order)
+    drain()
+    assert (run.result(), other.status) == ("removed", Status.CANCELLED)
+
+
+def test_tenants_do_not_share_rows(fulfil, order, settings, monkeypatch):
+    settings.TENANT_APPS = ["tests.testapp"]
+    group = Group.objects.create(name=str(uuid4()))
+    monkeypatch.setitem(vars(connections["default"]), "schema_name", "acme")
+    run = fulfil.using(about=group).enqueue(order)
+    assert Order.objects.filter(Order.runs.exists()).exists()
+
+    connection.schema_name = "globex"
+    Order.objects.all().delete()
+    assert not order.runs.exists()
+    assert run.status == Status.ENQUEUED
+    for row in (group, f"acme/testapp.order:{order.pk}"):
+        assert ids(control.list_workflows(about=row)) == {run.id}
+
+
+def test_a_row_in_another_database_is_another_row_unless_it_is_a_replica(fulfil, order, settings):
+    class Router:
+        def db_for_write(self, model, **hints):
+            return "default"
+
+    fulfil.enqueue(order)
+    order._state.db = "other"
+    assert not order.runs.exists()
+    settings.DATABASE_ROUTERS = [Router()]
+    assert order.runs.exists()
