@@ -234,6 +234,8 @@ class Claimer:
             return self._claim(queue, Request(request.slots))
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)
+        else:
+            self.cursors.record_listing(queue, reader.groups_listed)
         if arrivals:
             # This must come last, because new arrivals may lie before the cursor that was just advanced.
             self.cursors.apply_poll(arrivals)

@@ -2,7 +2,8 @@
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", each poll asks the server whether the horizon is
-old and the table has many dead rows. The setting can also force or forbid cursors.
+old and the table has many dead rows. A queue also gets cursors if a claim had to list many of its groups,
+because they save the next claims that work. The setting can also force or forbid cursors.
 
 To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
 snapshot of the last poll. So the next poll finds a row of any priority, even if it was committed late. One
@@ -42,8 +43,10 @@ DUMMY_IDS = (0,)
 # read, and vacuum can't remove them because the xmin horizon is this many transactions behind.
 MANY_DEAD_ROWS = 10_000
 OLD_HORIZON = 100
-# The seconds for which a queue keeps its cursors after that. Autovacuum looks at a table once a minute.
-VACUUM_DELAY = 60.0
+# They also pay if a claim from the front has to list this many groups, which takes as long.
+MANY_GROUPS = 300
+# The seconds for which a queue keeps its cursors after either. Autovacuum looks at a table once a minute.
+KEEP_FOR = 60.0
 # The maximum number of cursors per queue. With more, one full pass takes a third of a second.
 MAX_CURSORS = 20_000
 # The seconds to wait before trying again, if a queue needed more or the server rejected a statement.
@@ -164,13 +167,18 @@ class Cursors:
         return (queue in self._needed_until or settings().cursors == "always") and self.is_allowed_for(queue)
 
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
-        """Turn cursors on for these queues while vacuum is held back, and off once it has caught up."""
+        """Turn cursors on for these queues while vacuum is held back. Turn off those that expired."""
         now = time.monotonic()
         if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
-            self._needed_until.update(dict.fromkeys(queues, now + VACUUM_DELAY))
+            self._needed_until.update(dict.fromkeys(queues, now + KEEP_FOR))
         for queue in [queue for queue, until in self._needed_until.items() if until < now]:
             del self._needed_until[queue]
             self.forget(queue)
+
+    def record_listing(self, queue: str, groups: int) -> None:
+        """Turn cursors on if a claim from the front had to list many groups."""
+        if groups >= MANY_GROUPS:
+            self._needed_until[queue] = time.monotonic() + KEEP_FOR
 
     def may_have_runs(self, queue: str) -> bool:
         """Return whether the queue has cursors that may lead to runs, or needs a full pass."""

@@ -64,6 +64,7 @@ class FrontReader:
         self.claim = claim
         self._first: tuple[Rows, int] | None = None  # the prefetched window, and its size
         self._windows = 0
+        self.groups_listed = 0
         self._walked: dict[str, Position] = {}
         self._walked_to: str | None = None
         self._budget = 0  # groups that the next step of the walk may list
@@ -117,6 +118,7 @@ class FrontReader:
         steps = 0
         if found:
             self._walked_to, *_, steps = found[-1]
+        self.groups_listed += steps
         self._walked.update({group: (rank, line) for group, rank, line, _ in found})
         return self._walked if steps < count else None
 

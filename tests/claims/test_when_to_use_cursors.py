@@ -1,4 +1,4 @@
-"""With CURSORS "auto", a queue is read from cursors while the server can't vacuum its dead rows."""
+"""With CURSORS "auto", a queue is read from cursors if that skips many dead rows or groups."""
 
 from __future__ import annotations
 
@@ -11,7 +11,7 @@ from django.db import connection
 
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
-from django_durable.models import Queue, WorkflowStatus
+from django_durable.models import Limit, Queue, WorkflowStatus
 from tests.benchmarks.pinned import hold_snapshot
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo
@@ -52,7 +52,7 @@ def test_cursors_are_used_while_the_horizon_is_old_and_for_a_while_afterwards(cl
 
 
 def test_cursors_are_dropped_once_vacuum_has_had_time_to_catch_up(claimer, monkeypatch):
-    monkeypatch.setattr(cursors, "VACUUM_DELAY", 0.0)
+    monkeypatch.setattr(cursors, "KEEP_FOR", 0.0)
     with old_horizon():
         assert uses_cursors(claimer)
         assert uses_cursors(claimer)
@@ -80,6 +80,20 @@ def test_a_queue_that_has_never_had_work_gets_no_cursors(claimer):
             assert claimer.queues_with_work(["default", "idle"]) == ["default"]
     assert claimer.cursors.is_used_for("default")
     assert not claimer.cursors.is_used_for("idle")
+
+
+@pytest.mark.parametrize("groups", [5, 50])
+def test_a_claim_that_lists_many_groups_to_get_past_blocked_runs_turns_cursors_on(
+    claimer, monkeypatch, groups
+):
+    monkeypatch.setattr(cursors, "MANY_GROUPS", 10)
+    Limit.objects.set("blocked", max_running=1)
+    echo.using(limit_key="blocked").enqueue_many([((0,), {})] * 30)
+    assert claimer.claim("default", 1).runs
+    free = [echo.using(limit_key=f"k{number}").enqueue(0).id for number in range(groups)]
+
+    assert [run.id for _ in range(3) for run in claimer.claim("default", 1).runs] == free[:3]
+    assert claimer.cursors.is_used_for("default") == (groups == 50)
 
 
 def test_a_server_that_hides_its_horizon_is_read_from_the_front(claimer, monkeypatch, caplog):
