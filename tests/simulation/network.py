@@ -71,7 +71,6 @@ class Connection(psycopg.Connection):
             session.plans = prepared.PreparedStatements(self)
             session.plans._since = AlwaysRepeated()
         session.plans._raw = proxy(self)
-        session.plans.keeps_settings = session.plans.has_settings = False
         prepared._by_connection[self] = session.plans
 
     def send(self, query: str, execute: Callable[[], Any]) -> Any:

@@ -8,6 +8,7 @@ import psycopg
 from django.db import OperationalError
 
 from django_durable.core.states import FINAL
+from django_durable.database.notifications import parse_subjects
 from django_durable.worker.services.listener import Listener
 from tests.simulation import programs
 from tests.simulation.features.base import Family
@@ -58,8 +59,9 @@ class Notifications(Family):
         self.commands.append(self.time_a_run)
 
     def _loses(self, payload: str) -> bool:
-        """Only a probe has a payload. Most must arrive, or workers wouldn't rely on notifications at all."""
-        is_lost = self.rng.random() < self._loss * (0.1 if payload else 1)
+        """Most probes must arrive, or workers wouldn't rely on notifications at all."""
+        is_probe = bool(payload) and not parse_subjects([payload])
+        is_lost = self.rng.random() < self._loss * (0.1 if is_probe else 1)
         if is_lost:
             self.scheduler.log("FAULT: a notification is lost")
         return is_lost
