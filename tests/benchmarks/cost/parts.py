@@ -1,0 +1,186 @@
+"""The measurements. This process enqueues, and both it and the workers connect through the proxy."""
+
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from itertools import pairwise
+from statistics import mean
+from typing import Any
+
+import psycopg
+from django.db import connection, transaction
+
+from django_durable.models import Queue, WorkflowStatus
+from tests.benchmarks.cost.proxy import CountingProxy
+from tests.benchmarks.cost.workflows import job, parent, query_task
+from tests.benchmarks.crew import rest, start_worker, until, workers
+from tests.benchmarks.report import Report
+
+SETTINGS = "tests.benchmarks.cost.settings"
+GAP = 1.25  # seconds between the runs of a trickle; eight of them span one period of a worker's idle traffic
+FLEET = 16
+LATENCY = 0.02
+KEPT = 100_000
+DAY = 86_400
+
+# Commits, and changes to the application's relations. Full-page images depend on checkpoints, not on runs.
+WAL_BYTES = r"""
+    SELECT sum((record_length - fpi_length + 7) / 8 * 8)::bigint
+    FROM pg_get_wal_records_info(%s, pg_current_wal_flush_lsn())
+    WHERE resource_manager = 'Transaction' OR substring(block_ref FROM 'rel \d+/\d+/(\d+)')::oid IN (
+        SELECT pg_relation_filenode(oid) FROM pg_class WHERE relnamespace = 'public'::regnamespace
+    )
+"""
+BUFFERS = """
+    SELECT sum(heap_blks_read + heap_blks_hit + coalesce(idx_blks_read + idx_blks_hit, 0))::bigint
+    FROM pg_statio_user_tables
+"""
+SESSIONS = "SELECT count(*) FROM pg_stat_activity WHERE backend_type = 'client backend'"
+
+
+class Bench:
+    """The proxy, a direct connection that isn't counted, and the times that the bodies record."""
+
+    def __init__(self, direct: psycopg.Connection[Any], times: Any, runs: int) -> None:
+        self.report = Report("cost")
+        self.direct = direct
+        self.times = times
+        self.runs = runs
+        info = direct.info
+        self.proxy = CountingProxy(info.host, info.port)
+        os.environ["DATABASE_URL"] = f"postgresql://{info.user}@127.0.0.1:{self.proxy.port}/{info.dbname}"
+        os.environ.update(BENCH_TIMES=times.name, PGSSLMODE="disable", PGGSSENCMODE="disable")
+        connection.close()
+        connection.settings_dict.update(HOST="127.0.0.1", PORT=self.proxy.port)
+        connection.settings_dict["OPTIONS"].pop("host", None)
+
+    def ask(self, query: str, *params: object) -> Any:
+        return self.direct.execute(query, params or None).fetchone()[0]
+
+    @contextmanager
+    def serving(self, count: int = 1) -> Iterator[None]:
+        with workers(count, settings=SETTINGS):
+            until(lambda: self.ask("SELECT count(*) FROM durable_executor") == count, 300)
+            rest(2.0)
+            yield
+
+    def wait_for(self, count: int) -> list[float]:
+        """Wait until this many more bodies have recorded their time, and return those times."""
+        lines: list[str] = []
+        until(lambda: lines.extend(self.times.readlines()) or len(lines) >= count, 120)
+        return sorted(map(float, lines))
+
+    def trickle(self, function: Any, count: int, gap: float = GAP) -> list[tuple[float, float]]:
+        """Enqueue runs one by one. Return when each was enqueued, and the time that its body recorded."""
+        spans = []
+        for _ in range(count):
+            enqueued_at = time.time()
+            function.enqueue()
+            spans.append((enqueued_at, *self.wait_for(1)))
+            rest(max(enqueued_at + gap - time.time(), gap / 3))
+        return spans
+
+    def count_round_trips(self, load: str, function: Any) -> None:
+        """Report the round trips and the WAL of each run of a trickle, once the connections are warm."""
+        self.trickle(function, 3, GAP / 2)
+        before, position = len(self.proxy.round_trips), self.ask("SELECT pg_current_wal_flush_lsn()::text")
+        self.trickle(function, self.runs)
+        self.report.add(load, (len(self.proxy.round_trips) - before) / self.runs, "round trips")
+        self.report.add(load, self.ask(WAL_BYTES, position) // self.runs, "WAL bytes")
+
+
+def trickle(bench: Bench) -> None:
+    with bench.serving():
+        bench.count_round_trips("a job", job)
+        bench.count_round_trips("a task with one query", query_task)
+        bench.count_round_trips("a parent and its child", parent)
+        Queue.objects.set("default", concurrency=1)
+        bench.count_round_trips("a job under a concurrency limit", job)
+
+
+def fleet(bench: Bench) -> None:
+    with bench.serving(FLEET):
+        bench.count_round_trips(f"a job with {FLEET} workers", job)
+
+
+def distant(bench: Bench) -> None:
+    Queue.objects.set("default", concurrency=1)
+    with bench.serving():
+        bench.trickle(job, 3, GAP / 2)
+        bench.proxy.latency = LATENCY
+        spans = {"under a limit, until the start": bench.trickle(job, bench.runs // 2)}
+        job.enqueue_many([((), {})] * 25)
+        spans["under a limit, between two runs"] = list(pairwise(bench.wait_for(25)))
+        bench.proxy.latency = 0.0
+    for name, pairs in spans.items():
+        bench.report.add(
+            name, mean(bench.proxy.count_in_a_row(*pair) for pair in pairs), "round trips in a row"
+        )
+
+
+def connections(bench: Bench) -> None:
+    with bench.serving():
+        with transaction.atomic():  # A burst starts all threads.
+            for _ in range(40):
+                query_task.enqueue(0.2)
+        bench.wait_for(40)
+        bench.trickle(query_task, 10, 0.2)
+        before = bench.proxy.connections
+        bench.trickle(query_task, 20, 0.2)
+        bench.report.add("a task, at five a second", (bench.proxy.connections - before) / 20, "connections")
+
+
+def pruning(bench: Bench) -> None:
+    def read_buffers() -> int:
+        connection.close()
+        until(lambda: bench.ask(SESSIONS) == 1, 60)  # A session reports its buffers when it ends.
+        bench.direct.execute("SELECT pg_stat_force_next_flush()")
+        return bench.ask(BUFFERS)
+
+    with bench.serving():
+        bench.trickle(job, 1)
+    add_history(bench)
+    before = read_buffers()
+    # A worker prunes when it starts. These periods apply to none of the runs.
+    retention = {"RETENTION": {"CANCELLED": DAY, "MAX_RECOVERY_ATTEMPTS_EXCEEDED": DAY}}
+    if start_worker("--burst", settings=SETTINGS, BENCH_DURABLE=json.dumps(retention)).wait(120):
+        raise RuntimeError("The worker failed.")
+    bench.report.add(f"a pruning pass beside {KEPT:,} runs", read_buffers() - before, "buffers")
+
+
+def add_history(bench: Bench) -> None:
+    """Copy a finished run KEPT times. The copies ended during the last week."""
+    table = WorkflowStatus._meta.db_table
+    columns = [field.column for field in WorkflowStatus._meta.concrete_fields if not field.generated]
+    ended_at = f"now() - interval '7 days' * n / {KEPT}"
+    own = dict.fromkeys(("created_at", "updated_at", "started_at", "completed_at"), ended_at)
+    own["id"] = "'kept-' || n"
+    bench.direct.execute(
+        f"INSERT INTO {table} ({', '.join(columns)})"
+        f" SELECT {', '.join(own.get(name, name) for name in columns)}"
+        f" FROM (SELECT * FROM {table} WHERE status = 'SUCCESS' LIMIT 1) AS run,"
+        f" generate_series({KEPT}, 1, -1) AS n"
+    )
+    bench.direct.execute(f"VACUUM ANALYZE {table}")
+
+
+PARTS = {part.__name__: part for part in (trickle, fleet, distant, connections, pruning)}
+
+
+def measure(names: Sequence[str], runs: int) -> Report:
+    connection.ensure_connection()
+    with (
+        psycopg.connect(connection.connection.info.dsn, autocommit=True) as direct,
+        tempfile.NamedTemporaryFile("r") as times,
+    ):
+        direct.execute("CREATE EXTENSION pg_walinspect")
+        bench = Bench(direct, times, runs)
+        for name in names:
+            Queue.objects.set("default", concurrency=None)
+            PARTS[name](bench)
+    return bench.report
