@@ -1,8 +1,8 @@
 """Notifies listening workers that there may be work. Without a notification, their next poll finds it.
 
 The payload is a *subject*, which tells workers what to read. Workers of releases before 0.4 react only to an
-empty payload, so one follows each subject. An empty payload without a subject comes from such a release, or
-from a SQL function, and may mean anything.
+empty payload, so one follows each subject. An empty payload without a subject comes from such a release,
+and may mean anything.
 
 PostgreSQL takes one lock for the whole commit of every transaction that has sent a notification, including
 the wait for the disk and for replicas. If all transactions notified, they would commit one at a time. So a

@@ -10,7 +10,7 @@ from datetime import UTC, datetime
 import pytest
 from django.db import connection, connections, transaction
 
-from django_durable import control, workflow
+from django_durable import control, recv, workflow
 from django_durable.database import notifications
 from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIMERS, TIMERS
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
@@ -108,6 +108,16 @@ def test_a_transaction_announces_each_of_its_subjects(subjects, autocommit):
     transaction.commit()
     transaction.set_autocommit(True)
     assert subjects() == {READY + "default", READY + "other", ANYTHING}
+
+
+def test_sql_functions_are_heard_in_a_transaction_that_has_notified_already(subjects):
+    run = workflow(name="receiver")(lambda: recv()).enqueue()
+    drain()
+    subjects()
+    with transaction.atomic(), connection.cursor() as cursor:
+        echo.enqueue()
+        cursor.execute("SELECT durable_enqueue('job', 'other'), durable_send(%s, '1')", [run.id])
+    assert subjects() == {READY + "default", READY + "other", RUNS_AND_TIMERS}
 
 
 def test_the_empty_payload_of_an_older_release_may_mean_anything(subjects):

@@ -1,0 +1,111 @@
+-- Make durable_enqueue and durable_send name the subject of their notifications; see database/notifications.py.
+-- PostgreSQL delivers a payload once per transaction, so after an enqueue from Python the empty one says nothing.
+SELECT set_config('search_path', relnamespace::regnamespace::text, true)
+FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
+CREATE OR REPLACE FUNCTION durable_enqueue(
+    name text, queue text DEFAULT 'default', args json DEFAULT '[]', kwargs json DEFAULT '{}', id text DEFAULT NULL,
+    priority int DEFAULT 0, delay interval DEFAULT NULL, partition_key text DEFAULT NULL, limit_key text DEFAULT NULL,
+    deduplication_id text DEFAULT NULL, timeout interval DEFAULT NULL, max_attempts int DEFAULT 1,
+    app_version text DEFAULT NULL, attributes jsonb DEFAULT '{}'
+) RETURNS text
+LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+#variable_conflict use_column
+DECLARE
+    new_id text := coalesce($5, gen_random_uuid()::text);
+    found_name text;
+BEGIN
+    PERFORM durable_check_identifier('workflow name', $1);
+    PERFORM durable_check_identifier('queue name', $2);
+    PERFORM durable_check_identifier('workflow id', new_id);
+    PERFORM durable_check_identifier(optional.kind, optional.value)
+    FROM (VALUES ('partition_key', $8), ('limit_key', $9), ('deduplication_id', $10), ('app version', $13))
+        AS optional (kind, value)
+    WHERE optional.value IS NOT NULL;
+    IF $3 IS NULL OR json_typeof($3) <> 'array' OR $4 IS NULL OR json_typeof($4) <> 'object' THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
+            MESSAGE = 'args must be a JSON array and kwargs a JSON object';
+    ELSIF $7 NOT BETWEEN interval '0' AND interval '36525 days' THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'delay must lie between 0 and 36525 days';
+    ELSIF $11 <= interval '0' OR $11 > interval '36525 days' THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value',
+            MESSAGE = 'timeout must be longer than zero, and at most 36525 days';
+    ELSIF $6 IS NULL OR $6 NOT BETWEEN -100 AND 100 THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'priority must lie between -100 and 100';
+    ELSIF $12 IS NULL OR $12 < 1 THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'max_attempts must be above 0';
+    ELSIF $14 IS NULL OR jsonb_typeof($14) <> 'object' THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'attributes must be a JSON object';
+    END IF;
+    PERFORM durable_check_json('args', $3::text), durable_check_json('kwargs', $4::text);
+    WITH given AS (
+        SELECT
+            new_id AS id, name, queue, priority, partition_key, limit_key, deduplication_id, timeout, max_attempts,
+            app_version, attributes, '{"args": ' || args::text || ', "kwargs": ' || kwargs::text || '}' AS input,
+            statement_timestamp() + make_interval(secs => extract(epoch FROM delay)::float8) AS due,
+            'json' AS serialization, '{}'::jsonb AS headers, NULL AS forked_from, NULL AS parent_id, NULL::int AS parent_step, NULL AS schedule_name, NULL::timestamptz AS deadline,
+NULL::timestamptz AS expires_at
+    )
+    INSERT INTO durable_workflow_status (
+    status, seq, line, group_line, enqueued_xid, delay_until, attempt, claims, awaited, created_at, updated_at,
+    id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
+    timeout, deadline, input, serialization, parent_id, parent_step, forked_from, schedule_name, attributes, headers
+)
+SELECT
+    CASE WHEN seq IS NULL THEN 'DELAYED' ELSE 'ENQUEUED' END, seq, seq, seq,
+    CASE WHEN seq IS NOT NULL THEN pg_current_xact_id() END, CASE WHEN seq IS NULL THEN due END,
+    0, 0, false, statement_timestamp(), statement_timestamp(),
+    id, name, queue, priority, partition_key, limit_key, deduplication_id, app_version, max_attempts, expires_at,
+    timeout, deadline, input, serialization, parent_id, parent_step, forked_from, schedule_name, attributes, headers
+FROM (
+    SELECT given.*, CASE WHEN given.due > statement_timestamp() THEN NULL ELSE nextval('durable_line_seq') END AS seq
+    FROM given
+) AS numbered
+    ON CONFLICT DO NOTHING;
+    IF FOUND THEN
+        PERFORM pg_notify('durable_line', CASE WHEN $7 IS NULL THEN 'ready ' || $2 ELSE 'runs and timers' END);
+        PERFORM pg_notify('durable_line', '');
+        RETURN new_id;
+    END IF;
+    SELECT w.name INTO found_name FROM durable_workflow_status AS w WHERE w.id = new_id;
+    IF found_name = $1 THEN
+        RETURN new_id;
+    ELSIF found_name IS NOT NULL THEN
+        RAISE EXCEPTION USING ERRCODE = 'unique_violation',
+            MESSAGE = 'workflow id ' || new_id || ' already belongs to a run of ' || found_name;
+    END IF;
+    RAISE EXCEPTION USING ERRCODE = 'unique_violation',
+        MESSAGE = 'queue ' || $2 || ' already has an active workflow with deduplication_id ' || coalesce($10, '');
+END
+$$;
+CREATE OR REPLACE FUNCTION durable_send(
+    workflow_id text, message json, topic text DEFAULT '', idempotency_key text DEFAULT NULL
+) RETURNS boolean
+LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+#variable_conflict use_column
+DECLARE
+    sent boolean;
+BEGIN
+    PERFORM FROM durable_workflow_status AS w WHERE w.id = $1 FOR KEY SHARE;
+    IF NOT FOUND THEN
+        RAISE EXCEPTION USING ERRCODE = 'no_data_found', MESSAGE = 'no workflow has the id ' || coalesce($1, 'null');
+    ELSIF $2 IS NULL THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'the message must be JSON';
+    END IF;
+    PERFORM durable_check_json('the message', $2::text);
+    PERFORM durable_check_identifier(optional.kind, optional.value)
+    FROM (VALUES ('topic', nullif($3, '')), ('idempotency key', $4)) AS optional (kind, value)
+    WHERE optional.value IS NOT NULL;
+    INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+    VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
+    ON CONFLICT DO NOTHING;
+    sent := FOUND;
+    UPDATE durable_workflow_status AS w
+    SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
+    WHERE sent AND w.id = $1 AND w.status = 'WAITING' AND w.wait_topic IN ('message ' || coalesce($3, ''), 'any');
+    IF FOUND THEN
+        PERFORM pg_notify('durable_line', 'runs and timers');
+        PERFORM pg_notify('durable_line', '');
+    END IF;
+    RETURN sent;
+END
+$$
