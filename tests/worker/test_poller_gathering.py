@@ -11,7 +11,7 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.signals import transition
-from django_durable.worker.pool.slots import LONGEST_AHEAD, STALLED
+from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
 from django_durable.worker.services.poller import ENOUGH, GATHER, WriteAndClaim
 from tests.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
@@ -164,7 +164,7 @@ def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, g
 
 def test_runs_that_were_claimed_ahead_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
     monkeypatch.setattr("django_durable.worker.pool.slots.STALLED", 30.0)
-    clock.now += 2 * LONGEST_AHEAD
+    clock.now += 2 * MAX_WAIT_FOR_SLOT
     full.tick()
     assert given_back
 

@@ -201,7 +201,7 @@ def test_runs_claimed_ahead_in_a_fair_queue_take_turns_and_are_released_at_shutd
     # However slow the machine is, the worker finds its runs quick, and releases none for being stalled.
     monkeypatch.setattr(Throughput, "record", lambda self, ended, now: setattr(self, "per_second", 100))
     monkeypatch.setattr(slots, "STALLED", 10 * LONGEST)
-    monkeypatch.setattr(slots, "LONGEST_AHEAD", 10 * LONGEST)
+    monkeypatch.setattr(slots, "MAX_WAIT_FOR_SLOT", 10 * LONGEST)
     Queue.objects.set("default", fair=True)
     requests, let_go, entered = StopRequests(), threading.Event(), threading.Event()
     worker = Worker(WorkerOptions(using="default", slots=1), requests)

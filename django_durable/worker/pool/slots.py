@@ -48,14 +48,14 @@ LABELS: dict[type, str] = {  # how the worker's last log line counts each outcom
 }
 
 BATCH = 0.06  # seconds of work that a single claim takes ahead of the free slots
-LARGEST_BATCH = 400
+MAX_BATCH = 400
 BATCHES_AHEAD = 3  # One batch runs while the next is claimed, and batch sizes vary.
 STALLED = 0.1  # Runs that were claimed ahead are released if no run finishes for this many seconds.
 # If runs still finish, but slowly, those claimed ahead are released this many seconds after the last claim.
-LONGEST_AHEAD = 0.5
+MAX_WAIT_FOR_SLOT = 0.5
 
 LONG_STEP = 1.0  # A step that has been running for this many seconds is reported with the heartbeat.
-MOST_REPORTED = 1000
+MAX_REPORTED = 1000
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -197,7 +197,7 @@ class Slots:
             for number, (name, began) in context.running_steps.copy().items()
             if now - began >= LONG_STEP
         ]
-        for seconds, run_id, number, name in heapq.nlargest(MOST_REPORTED, steps):
+        for seconds, run_id, number, name in heapq.nlargest(MAX_REPORTED, steps):
             found[run_id].append((number, name, round(seconds, 3)))
         return found
 
@@ -292,7 +292,7 @@ class Slots:
         ages = [
             (each.run.id, round(now - since, 3)) for each, since in self._stuck_since.items() if since < now
         ]
-        return list(ages[:MOST_REPORTED])
+        return list(ages[:MAX_REPORTED])
 
     def _count_free_slots(self, written: int) -> int:
         count = self.active.in_state
@@ -390,7 +390,7 @@ class ClaimAhead:
         """The number of runs that the next claim should take in addition to the free slots."""
         if self.slots.max_runs is not None:
             return 0
-        batch = min(int(self.throughput.per_second * BATCH), LARGEST_BATCH)
+        batch = min(int(self.throughput.per_second * BATCH), MAX_BATCH)
         return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
 
     def release_stalled(self, now: float) -> float:
@@ -399,7 +399,7 @@ class ClaimAhead:
             self.claimed_at = math.inf
             return math.inf
         stalled_at = max(self.throughput.last_end, self.claimed_at) + STALLED
-        left = min(stalled_at, self.claimed_at + LONGEST_AHEAD) - now
+        left = min(stalled_at, self.claimed_at + MAX_WAIT_FOR_SLOT) - now
         if left <= 0:
             # Reset the time, or the next claim's runs would be released before they could start.
             self.claimed_at = math.inf
