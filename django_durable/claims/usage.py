@@ -55,6 +55,7 @@ from django_durable.planner.limits import (
     partition_capacity,
     queue_bucket,
 )
+from django_durable.planner.plan import window_size
 
 # The seconds between polls. A count reads only the dead rows that accumulate in this time.
 POLL_INTERVAL = 1.0
@@ -245,8 +246,8 @@ class UsageCounter:
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
         """Count the keys and partitions not seen before; return whether any has a limit."""
         new = {key for key in keys if key is not None} - self._met if self.limits.any_keys else set()
-        # The first window is counted as it is, because the shortcuts cost round trips.
-        are_many = bool(self._met) and len(new) > MANY_KEYS
+        # The keys of a first window are counted as they are, because the shortcuts cost round trips.
+        are_many = len(new) > max(MANY_KEYS, window_size(self.slots))
         self._met |= new
         learned = are_many and self._learn_full_keys()
         new -= self.usage.keys.keys()
