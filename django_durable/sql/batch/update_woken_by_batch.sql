@@ -22,6 +22,7 @@ WITH ended AS MATERIALIZED (
     WHERE w.id = ANY(ARRAY(
             SELECT waiters.id FROM waiters WHERE waiters.writer <> ALL(ARRAY(SELECT blocked.writer FROM blocked))
         ))
+        -- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
         AND w.status || '' = 'WAITING'
     RETURNING CASE WHEN w.claim_seq IS NOT NULL THEN w.queue END AS queue
 )

@@ -14,5 +14,6 @@ WITH late AS MATERIALIZED (
 )
 UPDATE durable_workflow_status AS w
 SET {{cancelled_columns}}, {{dequeued_columns}}
+-- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE w.id = ANY(ARRAY(SELECT late.id FROM late)) AND w.status || '' IN ('DELAYED', 'ENQUEUED')
 RETURNING w.id, w.name

@@ -88,6 +88,7 @@ SELECT c.id, NULL::text[]
 FROM steps
 JOIN durable_workflow_status AS c ON c.id = steps.child AND c.parent_id = steps.workflow_id
 CROSS JOIN LATERAL (VALUES (c.parent_id), (encode(sha256(convert_to(c.parent_id, 'UTF8')), 'hex'))) AS made (head)
+-- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE steps.error IS NOT NULL AND steps.name = 'durable.result' AND c.status || '' = 'ERROR'
 GROUP BY c.id
 HAVING NOT bool_or(

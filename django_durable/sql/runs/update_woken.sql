@@ -17,5 +17,6 @@ WITH ended AS MATERIALIZED (
 )
 UPDATE durable_workflow_status AS w
 SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
+-- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE w.id = ANY(ARRAY(SELECT held.id FROM held)) AND w.status || '' = 'WAITING'
 RETURNING w.id
