@@ -46,10 +46,10 @@ from django_durable.planner.limits import QueueLimits
 
 __all__ = ["ClaimResult", "Claimer"]
 
-CONTENTION_LASTS = 1.0  # seconds after contention during which claims wait for their peers
+CONTENTION_PERIOD = 1.0  # seconds after contention during which claims wait for their peers
 PEER_TIMEOUT = 0.5  # A longer wait for peers means that one of them hangs, or the server is overloaded.
 REJECTED_DELAY = "5 seconds"
-MOST_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
+MAX_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -62,12 +62,12 @@ class QueueHints:
     has_limited_keys: bool = False
     has_woken: bool | None = None  # None until the first poll; until then, every claim looks for woken runs.
     wakes_in: float | None = None  # seconds until the next run wakes, as of the last poll
-    served: set[str] = field(default_factory=set)  # the groups that have had their turn in this round
+    served: set[str] = field(default_factory=set)  # the groups that this round has served
     has_yielded: bool = False  # whether the last claim left the queue to its peers
     has_met_peers: bool = False  # whether the last plan had runs or limits that peers got first
     last_size: int = 0  # the number of runs that the last claim took
     contended_until: float = 0.0
-    hurries_until: float = 0.0
+    skip_peer_wait_until: float = 0.0
     locked_since: dict[str | None, float] = field(default_factory=dict)  # by limit key; None is the queue
 
     @property
@@ -76,13 +76,13 @@ class QueueHints:
 
     @property
     def waits_for_peers(self) -> bool:
-        return self.hurries_until <= time.monotonic() < self.contended_until
+        return self.skip_peer_wait_until <= time.monotonic() < self.contended_until
 
-    def record_turns(self, groups: Iterable[str]) -> None:
-        """Record the groups that got turns, in order. A group's second turn starts a new round."""
+    def record_served(self, groups: Iterable[str]) -> None:
+        """Record the groups of the claimed runs, in order. Serving a group again starts a new round."""
         self.served = served = self.served.copy()  # The last claim's planner still refers to the old set.
         for group in groups:
-            if group in served or len(served) >= MOST_SERVED:
+            if group in served or len(served) >= MAX_SERVED:
                 served.clear()
             served.add(group)
 
@@ -220,7 +220,7 @@ class Claimer:
             except OperationalError as error:
                 if not isinstance(error.__cause__, LockNotAvailable):
                     raise
-                hints.hurries_until = time.monotonic() + CONTENTION_LASTS
+                hints.skip_peer_wait_until = time.monotonic() + CONTENTION_PERIOD
         return self._claim(queue, Request(slots))
 
     def _claim(self, queue: str, request: Request) -> ClaimResult:
@@ -229,7 +229,7 @@ class Claimer:
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         result = self._take(reader, request)
         if result.met_peers:
-            hints.contended_until = time.monotonic() + CONTENTION_LASTS
+            hints.contended_until = time.monotonic() + CONTENTION_PERIOD
         if request.tries_again(result):
             return self._claim(queue, Request(request.slots))
         if isinstance(reader, CursorReader):
@@ -343,7 +343,7 @@ class Claimer:
         planned = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served)
         result = planned.take(commits=commits)
         if limits.fair:
-            hints.record_turns(get_group(run.partition_key, run.limit_key) for run in result.runs)
+            hints.record_served(get_group(run.partition_key, run.limit_key) for run in result.runs)
         hints.has_yielded = result.peer_at_work and not result.runs
         hints.has_met_peers = result.met_peers
         if counter.usage.keys or result.runs:  # An empty queue says nothing about its keys.
@@ -357,7 +357,7 @@ class Claimer:
         return not is_open and statements.sends_together(self.using) and not has_claim_receivers()
 
     def _announce(self, result: ClaimResult) -> None:
-        """Send `transition`. Undo the claim of rejected runs, and delay them so that others get a turn."""
+        """Send `transition`. Undo the claim of rejected runs, and delay them so that others can start."""
         rejected: list[Run] = announce_claims(result.runs, self.using)
         uncount_starts([run.fence for run in rejected], self.using)
         for run in rejected:

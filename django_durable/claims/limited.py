@@ -59,7 +59,7 @@ class LimitedClaim:
     def __init__(
         self, reader: Reader, counter: UsageCounter, *, yields: bool = False, served: Iterable[str] = ()
     ) -> None:
-        """Set up the planner; `served` lists the groups that had their turn in earlier claims.
+        """Set up the planner; `served` lists the groups that earlier claims of this round have served.
 
         With `yields`, the claim ends if peers have locked every limit of the plan, instead of reading
         further.

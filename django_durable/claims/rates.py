@@ -33,8 +33,8 @@ from django_durable.planner.ordering import StoppedBy
 
 # Only this many partitions and keys are checked, in queue order. The rest wait for the queue's polling
 # interval.
-MOST_CHECKED = 100
-MOST_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a request's cost is bounded.
+MAX_CHECKED = 100
+MAX_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a request's cost is bounded.
 FAR_BACK_DELAY = 2.0  # the least seconds until such a waiter asks again, unless it is moved up
 TIE_BREAK = 0.00001
 LEAST_GAIN = 0.05  # A waiter is moved up only if it gains this many seconds.
@@ -65,8 +65,8 @@ def seconds_to_next_start(
 
     The claim began `ago` seconds ago. The result is 0 or less if capacity has become free since then.
     """
-    rates = rates_by_bucket(queue, limits, stopped.partitions[:MOST_CHECKED], of_queue=stopped.queue)
-    keys = stopped.limit_keys[:MOST_CHECKED]
+    rates = rates_by_bucket(queue, limits, stopped.partitions[:MAX_CHECKED], of_queue=stopped.queue)
+    keys = stopped.limit_keys[:MAX_CHECKED]
     if not (rates or keys):
         return None
     params = {
@@ -89,7 +89,7 @@ def take_start(request: StartRequest, using: str) -> Answer:
 
 
 def _take_start(request: StartRequest, using: str) -> Answer:
-    params = {**request._asdict(), "keys": text_array([request.key]), "most": MOST_SCHEDULED}
+    params = {**request._asdict(), "keys": text_array([request.key]), "most": MAX_SCHEDULED}
     reads = (*READ_LIMIT, "select_first_waiters")
     with bounded_transaction(using):
         _, (row,), waiters = statements.fetch_all([(name, params) for name in reads], using)
@@ -104,7 +104,7 @@ def _take_start(request: StartRequest, using: str) -> Answer:
         earlier = {call: dues[call] for call, _, due in waiters if dues[call] < due - LEAST_GAIN}
         earlier.pop(request.call, None)
         _move_up(earlier, using)
-        due, is_far_back = dues[request.call], len(costs) > MOST_SCHEDULED
+        due, is_far_back = dues[request.call], len(costs) > MAX_SCHEDULED
         if times[request.call] > limit.now or (is_far_back and limit.rate is not None):
             params |= {"due": due, "gap": None}
             if is_far_back:

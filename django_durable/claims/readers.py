@@ -30,12 +30,12 @@ STRETCH = 4000
 # The rows to scan per full group before starting a walk. Many full groups make the walk long.
 ROWS_PER_GROUP = 8
 GROUPS_PER_STEP = 256
-MOST_GROUPS_AT_FIRST = 1000
+MAX_GROUPS_AT_FIRST = 1000
 # Each window scans this many times more rows, groups or cursors than the one before.
 GROWTH = 4
 
 # Comparing this many cursors takes about a millisecond.
-FEW_POSITIONS = 1200
+FEW_CURSORS = 1200
 # Once a window has grown by this factor, it reads more rows per group, because peers evidently hold many.
 DEPTH = 16
 # The rows to read per slot. Peers may have locked half of them.
@@ -108,7 +108,7 @@ class FrontReader:
         """
         if self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
-        self._budget += max(self._grow(GROUPS_PER_STEP), min(2 * busy + 1, MOST_GROUPS_AT_FIRST))
+        self._budget += max(self._grow(GROUPS_PER_STEP), min(2 * busy + 1, MAX_GROUPS_AT_FIRST))
         full = planner.full_groups
         if self._walked_to is None and self._budget < len(full):
             # Only a complete list is useful, and it probably includes the full groups.
@@ -190,7 +190,7 @@ class CursorReader:
 
     @property
     def _compares_all_groups(self) -> bool:
-        are_few = len(self.cursors) <= FEW_POSITIONS + POSITIONS_PER_CURSOR * self._cursors_read
+        are_few = len(self.cursors) <= FEW_CURSORS + POSITIONS_PER_CURSOR * self._cursors_read
         return self.cursors.fair and self.cursors.by_group and are_few
 
     def advance(self, taken: Iterable[str]) -> None:

@@ -63,7 +63,7 @@ POLL_INTERVAL = 1.0
 # A claim that has seen this many full keys or partitions is likely to find more.
 MANY_FULL = 20
 # The maximum number of limits to check. Each takes about a microsecond.
-MOST_LIMITS = 2000
+MAX_LIMITS = 2000
 
 
 class ClaimNumbers:
@@ -110,7 +110,7 @@ class ClaimNumbers:
 
 
 FROM_START = 0
-MOST_BUCKETS = 20_000
+MAX_BUCKETS = 20_000
 
 
 class OldestInFlight:
@@ -143,7 +143,7 @@ class OldestInFlight:
 
     def record(self, bucket: str, first: int | None) -> None:
         """Record the lowest number found by a count that began at `get(bucket)` after the last poll."""
-        if bucket not in self._oldest and len(self._oldest) >= MOST_BUCKETS:
+        if bucket not in self._oldest and len(self._oldest) >= MAX_BUCKETS:
             self._oldest.clear()
         behind = self._over + 1
         self._oldest[bucket] = behind if first is None else min(first, behind)
@@ -153,7 +153,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     """Return the limit keys that have no capacity left, across all queues."""
     known = _likely_first(limited_keys(oldest.buckets))
     params = {
-        "most": MOST_LIMITS,
+        "most": MAX_LIMITS,
         "keys": SEPARATOR.join(known),
         "oldest": SEPARATOR.join(str(oldest.get(limit_bucket(key))) for key in known),
     }
@@ -168,8 +168,8 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
 
 
 def _likely_first(keys: list[str]) -> list[str]:
-    """Return the first MOST_LIMITS keys by name. The counts of the others start at claim number zero."""
-    return keys if len(keys) <= MOST_LIMITS else sorted(keys)[:MOST_LIMITS]
+    """Return the first MAX_LIMITS keys by name. The counts of the others start at claim number zero."""
+    return keys if len(keys) <= MAX_LIMITS else sorted(keys)[:MAX_LIMITS]
 
 
 def full_partitions(limits: QueueLimits, counted: dict[str, Any], using: str) -> list[str | None]:

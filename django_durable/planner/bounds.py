@@ -5,45 +5,45 @@ cursor, or after the position from which one of its buckets was excluded. Once t
 group, an unread row lies after the position recorded for its group, or after the position from which its
 limit key was excluded.
 
-Turns increase. A *ranking* (see `ordering`) gives turns to the rows read so far. Write each turn as (rank,
-load of its group before the turn, line of its row). Capacity only shrinks during a ranking: a row without
-capacity never regains it, and a rank is finished once none of its rows has any. Of two turns at one rank, the
-second row either had capacity at the first turn and lost, or follows a row of its own group with more load.
+Picks increase. A *ranking* (see `ordering`) picks from the rows read so far. Write each pick as (rank,
+load of its group before the pick, line of its row). Capacity only shrinks during a ranking: a row without
+capacity never regains it, and a rank is finished once none of its rows has any. Of two picks at one rank, the
+second row either had capacity at the first pick and lost, or follows a row of its own group with more load.
 So each triple is greater than the one before.
 
-One more row. Add an unread row u of group g at the position (rank, line). Nothing changes until u takes a
-turn. It takes turn i if it has capacity then and (rank, load of g then, line) < turn i. At one rank, a
-group's rows get their turns in queue order, so let `load` count g's runs in flight and its turns at this rank
-before `line` (Ranking.load). Up to the last of these turns, all turns are smaller than (rank, load, line).
-From then until g's next turn, which is greater, g's load is `load`. So the first turn that u can take is the
-first one greater than (rank, load, line), which a bisection finds (Ranking.turn_at). A row further back has
-neither a smaller load nor a smaller position, so it cannot get an earlier turn. One test at a position
+One more row. Add an unread row u of group g at the position (rank, line). Nothing changes until u is
+picked. It gets pick i if it has capacity then and (rank, load of g then, line) < pick i. At one rank, a
+group's rows are picked in queue order, so let `load` count g's runs in flight and its picks at this rank
+before `line` (Ranking.load). Up to the last of these picks, all picks are smaller than (rank, load, line).
+From then until g's next pick, which is greater, g's load is `load`. So the first pick that u can get is the
+first one greater than (rank, load, line), which a bisection finds (Ranking.pick_at). A row further back has
+neither a smaller load nor a smaller position, so it cannot get an earlier pick. One test at a position
 therefore covers all rows after it.
 
-Capacity. A bucket *closes* at the turn that fills it. The row u has capacity at turn i if all its buckets
+Capacity. A bucket *closes* at the pick that fills it. The row u has capacity at pick i if all its buckets
 close later. The slots and the queue's capacity are buckets of every row. If they stay open, the plan is not
-full, and u can also take the turn after the last. So the whole test is
+full, and u can also get the pick after the last. So the whole test is
 
-    turn_at(load, position) < closing(buckets of u)
+    pick_at(load, position) < closing(buckets of u)
 
-If no unread row passes, the plan is final: the first turn at which a ranking of the whole queue differed
+If no unread row passes, the plan is final: the first pick at which a ranking of the whole queue differed
 would go to an unread row, and that row would pass. In default order every load is 0, so a full plan is final.
-In fair order with a full plan, a row after all rows read, at the rank of the last turn, wins only with a
-lower load than that turn. An unseen group may have load 0, so without a directory such a plan is final only
-if the last turn had load 0.
+In fair order with a full plan, a row after all rows read, at the rank of the last pick, wins only with a
+lower load than that pick. An unseen group may have load 0, so without a directory such a plan is final only
+if the last pick had load 0.
 
 Exclusions. Every unread row is after the cursor or in an excluded bucket. The same test, applied at the
 cursor, says what later reads can exclude:
 
-* A bucket that is full from the start closes at turn 0 and never passes.
+* A bucket that is full from the start closes at pick 0 and never passes.
 * A limit key that the plan fills never passes in default order, where no row after the cursor gets an earlier
-  turn. In fair order, a row of a less loaded group may come before the turns that filled the key. So the key
-  is tested with load 0, and excluded only if it closed before any such turn.
-* If the key is the group, its rows share their buckets and get their turns in queue order. Once enough rows
-  are read to fill the key, it closes before the turn of any unread row. Testing the group finds this.
-* A partition is a group: if it closes before the group's next turn, none of its rows passes. The null
+  pick. In fair order, a row of a less loaded group may come before the picks that filled the key. So the key
+  is tested with load 0, and excluded only if it closed before any such pick.
+* If the key is the group, its rows share their buckets and are picked in queue order. Once enough rows
+  are read to fill the key, it closes before the pick of any unread row. Testing the group finds this.
+* A partition is a group: if it closes before the group's next pick, none of its rows passes. The null
   partition holds many groups and is tested with load 0.
-* A group, seen or not, is excluded if its load at the cursor's rank is at least that of the last turn of a
+* A group, seen or not, is excluded if its load at the cursor's rank is at least that of the last pick of a
   full plan.
 
 Rechecking. All this holds only for the plan so far. If rows have two keys, a new row may take a limit key's
@@ -54,10 +54,10 @@ which it was excluded (`failing`). If its rows could win, the exclusion is lifte
 that position. The last pass excludes only buckets that are full from the start, so the number of passes is
 bounded; only a recount can add one.
 
-Held rows. A row with capacity in all its buckets takes its turn whether or not another claim holds it. A held
-row counts toward no limit of this worker, but that affects only later turns. So a plan is correct up to the
-first held row that is not yet known to be held, and rows without a turn do not matter. It is therefore enough
-to lock the planned rows.
+Held rows. A row with capacity in all its buckets is picked whether or not another claim holds it. A held
+row counts toward no limit of this worker, but that affects only later picks. So a plan is correct up to the
+first held row that is not yet known to be held, and rows that are not picked do not matter. It is therefore
+enough to lock the planned rows.
 
 The directory. A complete directory lists every group, with a position before which none of its rows is
 unread. From then on each group is tested with its own load, capacity and position, and only the next rows of
@@ -82,7 +82,7 @@ from django_durable.planner.capacity import (
 )
 from django_durable.planner.ordering import Ranking
 
-AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the turn of any row, but before END
+AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the pick of any row, but before END
 
 
 class Exclusions(NamedTuple):
@@ -267,12 +267,12 @@ class BusyGroups(NamedTuple):
 
 def any_may_win(ranking: Ranking, behind: Position) -> bool:
     """Return whether a row after this position, in a group not seen yet, could change the plan."""
-    return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closed
+    return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closed
 
 
 def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
     """Return whether a row after this position with this limit key, in any group, could change the plan."""
-    return behind != END and ranking.turn_at(0, behind) < ranking.ledger.key_closing(key)
+    return behind != END and ranking.pick_at(0, behind) < ranking.ledger.key_closing(key)
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
@@ -282,15 +282,15 @@ def partition_may_win(ranking: Ranking, partition: str | None, behind: Position)
     """
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
-    return behind != END and ranking.turn_at(0, behind) < ranking.ledger.closing(None, None)
+    return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closing(None, None)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
     """Return whether a row of this group after this position could change the plan."""
-    turn = ranking.turn_at(ranking.load(group, behind), behind)
-    if behind == END or turn >= ranking.ledger.closed:
+    pick = ranking.pick_at(ranking.load(group, behind), behind)
+    if behind == END or pick >= ranking.ledger.closed:
         return False
-    return turn < ranking.ledger.group_closing(group)
+    return pick < ranking.ledger.group_closing(group)
 
 
 def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
@@ -319,27 +319,27 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
     """Return the groups whose next unread row could change the plan, best first."""
-    last = ranking.turns[-1] if ranking.is_full and ranking.turns else AFTER_ALL
+    last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
     closing, loads, own = ranking.ledger.group_closing, ranking.loads, ranking.groups
     found = []
     for group, behind in unread.items():
         rank, line = behind
         load = loads.get(group, 0)
         if (rank, load, line) > last:
-            # Counting the group's own turns would only add to its load and move it further back.
+            # Counting the group's own picks would only add to its load and move it further back.
             continue
         if group in own:
             load = ranking.load(group, behind)
         closes = closing(group)
-        if closes and ranking.turn_at(load, behind) < closes:
+        if closes and ranking.pick_at(load, behind) < closes:
             found.append(Contender(rank, load, line, group))
     return sorted(found)
 
 
 def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
-    if not (ranking.is_full and ranking.turns):
+    if not (ranking.is_full and ranking.picks):
         return []
-    rank, load, line = ranking.turns[-1]
+    rank, load, line = ranking.picks[-1]
     if cursor[0] < rank:
         return []
     return loaded.from_load(load + (cursor[1] < line))

@@ -19,7 +19,7 @@ END: Position = (1 << 30, 0)
 # The prefixes of group names. Each must be two characters long.
 PARTITION, LIMIT_KEY = "p:", "k:"
 
-# A stand-in for infinity: a turn that no ranking reaches, or a capacity that no ranking fills.
+# A stand-in for infinity: a pick that no ranking reaches, or a capacity that no ranking fills.
 NEVER = sys.maxsize
 
 
@@ -83,9 +83,9 @@ class FullAtStart(NamedTuple):
 
 
 class CapacityLeft:
-    """Tracks the capacity left under each limit while a ranking gives out turns.
+    """Tracks the capacity left under each limit while a ranking picks rows.
 
-    `closed` and the `closed_…` mappings hold the turn at which a limit became full: 0 if it was full from the
+    `closed` and the `closed_…` mappings hold the pick at which a limit became full: 0 if it was full from the
     start, and absent or NEVER if it is not full yet. The `filled_…` lists name the limits that this ranking
     filled.
     """
@@ -101,9 +101,9 @@ class CapacityLeft:
         "filled_keys",
         "filled_partitions",
         "is_partitioned",
+        "pick",
         "queue",
         "slots",
-        "turn",
     )
 
     def __init__(self, capacity: FreeCapacity, full: FullAtStart) -> None:
@@ -114,7 +114,7 @@ class CapacityLeft:
         self._keys = dict(capacity.keys)
         self._left: dict[str | None, list[int]] = {}
         self.is_partitioned = capacity.partition is not None
-        self.turn = 0
+        self.pick = 0
         is_full = self.slots <= 0 or self.queue <= 0 or full.holds_all(capacity)
         self.closed = 0 if is_full else NEVER
         self.closed_keys: dict[Any, int] = dict(full.keys)
@@ -123,12 +123,12 @@ class CapacityLeft:
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Return the first turn at which any limit on a row of this partition and key was full."""
+        """Return the first pick at which any limit on a row of this partition and key was full."""
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def group_closing(self, group: str) -> int:
-        """Return the first turn at which a limit on the whole group was full. This runs for every group."""
+        """Return the first pick at which a limit on the whole group was full. This runs for every group."""
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
             return closes if closes < self.closed else self.closed
@@ -146,12 +146,12 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Use up the capacity for one turn.
+        """Use up the capacity for one pick.
 
         A row that another claim holds will run on another worker, so it doesn't count toward the limits of
         this one.
         """
-        self.turn += 1
+        self.pick += 1
         self.queue -= 1
         if not held:
             self.slots -= 1
@@ -160,12 +160,12 @@ class CapacityLeft:
         if self.is_partitioned:
             self._spend_partition(partition, held)
         if self.slots <= 0 or self.queue <= 0:
-            self.closed = self.turn
+            self.closed = self.pick
 
     def _spend_key(self, key: str) -> None:
         self._keys[key] = left = self._keys[key] - 1
         if left <= 0:
-            self.closed_keys[key] = self.turn
+            self.closed_keys[key] = self.pick
             self.filled_keys.append(key)
 
     def _spend_partition(self, partition: str | None, held: bool) -> None:
@@ -176,7 +176,7 @@ class CapacityLeft:
         if not held:
             left[1] -= 1
         if left[0] <= 0 or left[1] <= 0:
-            self.closed_partitions[partition] = self.turn
+            self.closed_partitions[partition] = self.pick
             self.filled_partitions.append(partition)
 
 

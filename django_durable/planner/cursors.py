@@ -38,7 +38,7 @@ from django_durable.planner.capacity import END, Candidate, Position
 WHOLE_QUEUE = ""
 # The minimum number of rows to read after a cursor. A single row would say nothing about the rest of the
 # queue.
-FEWEST = 2
+MIN_ROWS = 2
 
 
 class Arrival(NamedTuple):
@@ -118,7 +118,7 @@ class QueueCursors:
                 if most <= 0:
                     return cursors, (own_rank, own_line)
                 most -= 1
-            limit = max(size // (len(cursors) + 1), FEWEST)
+            limit = max(size // (len(cursors) + 1), MIN_ROWS)
             behind = max(own_line, line) if own_rank == rank else own_line
             cursors.append(Cursor(group, own_rank, behind, limit))
         return cursors, END

@@ -5,12 +5,12 @@ order, each rank has only one subqueue. For each rank, the subqueues' first rows
 before the claim, line). A sorted list is a heap, so a ranking starts from a shallow copy. Rows whose limits
 are full from the start are in no subqueue.
 
-Each turn goes to the highest priority that has a row with capacity under all its limits. Within that
-priority, the group with the lowest load takes its first such row. Ties go to the group whose row comes first
-in the queue. A group's load is TURN for each of its runs in flight in the queue, and for each of its turns in
-this claim at this priority. HAD_ITS_TURN is added if an earlier claim served the group in the current round,
-so many small claims are as fair as one large claim. In default order every load is 0, which leaves the queue
-order.
+A *pick* chooses the next row. It goes to the highest priority that has a row with capacity under all its
+limits. Within that priority, the first such row of the group with the lowest load is picked. Ties go to the
+group whose row comes first in the queue. A group's load is RUN_LOAD for each of its runs in flight in the
+queue, and for each of its picks in this claim at this priority. SERVED_LOAD is added if an earlier claim
+served the group in the current round, so many small claims are as fair as one large claim. In default order
+every load is 0, which leaves the queue order.
 """
 
 from __future__ import annotations
@@ -37,8 +37,8 @@ Subqueue = list[Candidate]
 # (load of the group, line of its next row, the subqueue, index of that row)
 Head = tuple[int, int, Subqueue, int]
 
-TURN = 2
-HAD_ITS_TURN = 1  # breaks ties between groups with equally many runs in flight
+RUN_LOAD = 2
+SERVED_LOAD = 1  # breaks ties between groups with equally many runs in flight
 
 _by_line = attrgetter("line")
 
@@ -68,7 +68,7 @@ class RankedLine:
     ) -> None:
         """Create an empty line.
 
-        `busy` counts the runs in flight by group. `served` lists the groups that have had their turn.
+        `busy` counts the runs in flight by group. `served` lists the groups that this round has served.
         """
         self.is_fair = is_fair
         self._served = served
@@ -134,9 +134,9 @@ class RankedLine:
         """Return each group's load before this claim; empty in default order, which ignores groups."""
         if not self.is_fair:
             return {}
-        loads = dict.fromkeys(self._served, HAD_ITS_TURN)
+        loads = dict.fromkeys(self._served, SERVED_LOAD)
         for group, running in self.busy.items():
-            loads[group] = loads.get(group, 0) + running * TURN
+            loads[group] = loads.get(group, 0) + running * RUN_LOAD
         return loads
 
     def _position(self, rows: Iterable[Candidate]) -> None:
@@ -166,37 +166,37 @@ class RankedLine:
             self._subqueues.pop(stand, None)
 
 
-# A turn is (rank, load before the turn, line). Turns are strictly increasing, as `bounds` proves.
-Turn = tuple[int, int, int]
+# A pick is (rank, load before the pick, line). Picks are strictly increasing, as `bounds` proves.
+Pick = tuple[int, int, int]
 
 
 class Ranking:
-    """Gives turns to the rows read so far, and computes what one more row would change."""
+    """Picks from the rows read so far, and computes what one more row would change."""
 
-    __slots__ = ("_line", "_own", "held", "ledger", "rows", "turns")
+    __slots__ = ("_line", "_own", "held", "ledger", "picks", "rows")
 
     def __init__(self, line: RankedLine, held: Container[str]) -> None:
         self._line = line
         self._own: dict[str, list[Candidate]] | None = None
         self.held = held
         self.ledger = CapacityLeft(line.capacity, line.full)
-        self.turns: list[Turn] = []
+        self.picks: list[Pick] = []
         self.rows: list[Candidate] = []
         for rank in line.ranks():
-            self._give_turns(rank, line.heads(rank))
+            self._pick_rows(rank, line.heads(rank))
 
     @property
     def plan(self) -> list[Candidate]:
-        """The rows to take, in the order of their turns."""
+        """The rows to take, in the order in which they were picked."""
         return [row for row in self.rows if row.id not in self.held]
 
     @property
     def is_full(self) -> bool:
-        return self.ledger.closed <= len(self.turns)
+        return self.ledger.closed <= len(self.picks)
 
     @property
     def groups(self) -> dict[str, list[Candidate]]:
-        """The rows that have a turn, by group; empty in default order, which ignores groups."""
+        """The picked rows, by group; empty in default order, which ignores groups."""
         if self._own is None:
             self._own = {}
             for row in self.rows if self._line.is_fair else ():
@@ -209,40 +209,40 @@ class Ranking:
         return self._line.loads
 
     def load(self, group: str, position: Position) -> int:
-        """Return a group's load at this position: its initial load plus its earlier turns at this rank."""
+        """Return a group's load at this position: its initial load plus its earlier picks at this rank."""
         rank, line = position
         load = self.loads.get(group, 0)
         for row in self.groups.get(group, ()):
             if row.rank == rank and row.line < line:
-                load += TURN
+                load += RUN_LOAD
         return load
 
-    def turn_at(self, load: int, position: Position) -> int:
-        """Return the first turn that a row at this position could take if its group had this load."""
-        return bisect_right(self.turns, (position[0], load, position[1]))
+    def pick_at(self, load: int, position: Position) -> int:
+        """Return the first pick that could go to a row at this position if its group had this load."""
+        return bisect_right(self.picks, (position[0], load, position[1]))
 
-    def _give_turns(self, rank: int, heads: list[Head]) -> None:
-        turn = TURN if self._line.is_fair else 0
+    def _pick_rows(self, rank: int, heads: list[Head]) -> None:
+        run_load = RUN_LOAD if self._line.is_fair else 0
         while heads and self._is_open():
             load, line, subqueue, at = heads[0]
             ready = self._first_with_capacity(subqueue, at)
             if ready == at:
-                self._give(subqueue[at], (rank, load, line))
-                load, ready = load + turn, at + 1
+                self._pick(subqueue[at], (rank, load, line))
+                load, ready = load + run_load, at + 1
             _advance(heads, load, subqueue, ready)
 
     def _is_open(self) -> bool:
-        return self.ledger.closed > len(self.turns)
+        return self.ledger.closed > len(self.picks)
 
     def _first_with_capacity(self, subqueue: Subqueue, at: int) -> int:
         closing = self.ledger.closing
-        turn = len(self.turns)
-        while at < len(subqueue) and closing(subqueue[at].partition, subqueue[at].limit_key) <= turn:
+        pick = len(self.picks)
+        while at < len(subqueue) and closing(subqueue[at].partition, subqueue[at].limit_key) <= pick:
             at += 1
         return at
 
-    def _give(self, row: Candidate, turn: Turn) -> None:
-        self.turns.append(turn)
+    def _pick(self, row: Candidate, pick: Pick) -> None:
+        self.picks.append(pick)
         self.rows.append(row)
         self.ledger.spend(row.partition, row.limit_key, row.id in self.held)
 

@@ -29,7 +29,7 @@ from typing import NamedTuple
 from django_durable.planner import bounds
 from django_durable.planner.bounds import BusyGroups, Contender, Exclusions, ReadProgress
 from django_durable.planner.capacity import END, LIMIT_KEY, PARTITION, Candidate, FreeCapacity, Position
-from django_durable.planner.ordering import TURN, RankedLine, Ranking, StoppedBy, stopped_by
+from django_durable.planner.ordering import RUN_LOAD, RankedLine, Ranking, StoppedBy, stopped_by
 
 # The last pass excludes only what has no capacity at all, so it never needs another pass.
 MAX_PASSES = 5
@@ -74,8 +74,8 @@ class Planner:
     ) -> None:
         """Start a plan with the given free capacity.
 
-        `busy` counts the runs in flight by group. `served` lists the groups that had a turn in earlier
-        claims.
+        `busy` counts the runs in flight by group. `served` lists the groups that earlier claims of this
+        round have served.
         """
         self._line = RankedLine(capacity, busy or {}, fair, served)
         self._reading = ReadProgress()
@@ -129,7 +129,7 @@ class Planner:
         self._taken.update(ids)
 
     def held(self, ids: Iterable[str]) -> None:
-        """Record that another transaction has locked the rows. They keep their turn but aren't planned."""
+        """Record that another transaction has locked the rows. They are picked but not planned."""
         self._held.update(ids)
         self._ranking = None
 
@@ -160,7 +160,7 @@ class Planner:
     def cursor(self) -> Position:
         """The position after which the next window starts.
 
-        It moves back when rows that were excluded turn out to be needed.
+        It moves back when rows that were excluded pick out to be needed.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -260,14 +260,14 @@ class Planner:
     def _depth(self, found: Contender, groups: int) -> int:
         """Return how many rows of a group to read.
 
-        This is twice the group's share of the slots, but no more rows than could still get a turn.
+        This is twice the group's share of the slots, but no more rows than could still be picked.
         """
         slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))
         ranking = self._ranked()
-        rank, load, _ = ranking.turns[-1] if ranking.is_full else (None, 0, 0)
+        rank, load, _ = ranking.picks[-1] if ranking.is_full else (None, 0, 0)
         return (
-            min(share, (load - found.load) // TURN + 1)
+            min(share, (load - found.load) // RUN_LOAD + 1)
             if self._line.is_fair and rank == found.rank
             else share
         )

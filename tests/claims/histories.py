@@ -279,8 +279,8 @@ def read_in_small_parts(dice: random.Random, sizes: pytest.MonkeyPatch) -> None:
     """Make several windows, and a directory after some, happen in short lines too."""
     sizes.setattr(cursors, "POLL_MAX_AGE", 3600)
     sizes.setattr(plan, "FIRST_WINDOW", dice.choice([1, 2, 4]))
-    sizes.setattr(cursors_module, "FEWEST", dice.choice([1, 2]))
-    sizes.setattr(readers, "FEW_POSITIONS", dice.choice([0, 2, 500]))
+    sizes.setattr(cursors_module, "MIN_ROWS", dice.choice([1, 2]))
+    sizes.setattr(readers, "FEW_CURSORS", dice.choice([0, 2, 500]))
     sizes.setattr(readers, "POSITIONS_PER_CURSOR", dice.choice([0, 1, 2]))
     sizes.setattr(readers, "GROWTH", dice.choice([1, 2, 4]))
     sizes.setattr(readers, "DEPTH", dice.choice([1, 4, 16]))

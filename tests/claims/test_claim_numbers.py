@@ -110,7 +110,7 @@ def test_an_open_claim_holds_the_oldest_claim_number_at_the_poll_before_it():
 
 
 def test_the_buckets_are_forgotten_when_there_are_too_many(monkeypatch):
-    monkeypatch.setattr(usage, "MOST_BUCKETS", 3)
+    monkeypatch.setattr(usage, "MAX_BUCKETS", 3)
     oldest = OldestInFlight()
     oldest.record_poll(10, frozenset())
     for bucket in "abcd":

@@ -122,9 +122,9 @@ def read_in_small_parts(monkeypatch, rng: random.Random) -> None:
     monkeypatch.setattr(readers, "STRETCH", rng.choice([1, 3, 10, 500]))
     monkeypatch.setattr(usage, "MANY_KEYS", rng.choice([1, 3, 100]))
     monkeypatch.setattr(usage, "MANY_FULL", rng.choice([1, 2, 20, 20]))
-    monkeypatch.setattr(usage, "MOST_LIMITS", rng.choice([0, 0, 2, 2000]))
+    monkeypatch.setattr(usage, "MAX_LIMITS", rng.choice([0, 0, 2, 2000]))
     monkeypatch.setattr(readers, "GROUPS_PER_STEP", rng.choice([1, 2, 5, 128]))
-    monkeypatch.setattr(readers, "MOST_GROUPS_AT_FIRST", rng.choice([0, 3, 1000]))
+    monkeypatch.setattr(readers, "MAX_GROUPS_AT_FIRST", rng.choice([0, 3, 1000]))
     monkeypatch.setattr(readers, "GROWTH", rng.choice([1, 2, 4]))
 
 

@@ -1,4 +1,4 @@
-"""A fair queue gives the same turns, however few runs a claim takes."""
+"""A fair queue serves its groups in the same order, however few runs a claim takes."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from tests.testapp.workflows import echo
 ROUND = ("a", "b", "c")
 
 
-def turns(claimer: Claimer, slots: int, most: int = 100) -> str:
+def served(claimer: Claimer, slots: int, most: int = 100) -> str:
     """The partitions of the runs claimed, each claim behind the end of what the one before it took."""
     taken = ""
     while len(taken) < most and (runs := claimer.claim("default", slots).runs):
@@ -32,21 +32,21 @@ def claimer(db):
 
 
 @pytest.mark.parametrize("slots", [1, 2, 4, 8])
-def test_partitions_take_turns(claimer, slots):
+def test_partitions_are_served_in_rounds(claimer, slots):
     for partition in ROUND:
         enqueue(partition, 8)
-    assert turns(claimer, slots) == "abc" * 8
+    assert served(claimer, slots) == "abc" * 8
 
 
-def test_a_partition_that_arrives_late_gets_the_next_turn(claimer):
+def test_a_partition_that_arrives_late_is_served_next(claimer):
     enqueue("a", 8)
-    assert turns(claimer, 1, most=3) == "aaa"
+    assert served(claimer, 1, most=3) == "aaa"
     enqueue("b", 2)
-    assert turns(claimer, 1) == "babaaaa"
+    assert served(claimer, 1) == "babaaaa"
 
 
 def test_a_partition_with_more_runs_in_flight_waits_for_the_others(claimer):
     enqueue("a", 3)
     enqueue("b", 3)
     claimer.claim("default", 1)
-    assert turns(claimer, 1) == "bbbaa"
+    assert served(claimer, 1) == "bbbaa"

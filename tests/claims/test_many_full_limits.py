@@ -103,7 +103,7 @@ class TestKeys:
         assert full_keys(oldest) == []
 
     def test_a_claim_respects_the_limits_of_keys_beyond_the_maximum_of_one_query(self, monkeypatch):
-        monkeypatch.setattr(usage, "MOST_LIMITS", 20)
+        monkeypatch.setattr(usage, "MAX_LIMITS", 20)
         names = [f"full{number:02}" for number in range(40)]
         rows = [running(key, 100 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=key) for seq, key in enumerate([*names, "zfree", "zfree"], 1)]
@@ -113,7 +113,7 @@ class TestKeys:
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
     def test_the_query_sends_no_more_known_keys_than_it_checks(self, monkeypatch):
-        monkeypatch.setattr(usage, "MOST_LIMITS", 2)
+        monkeypatch.setattr(usage, "MAX_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()
         for key in "cbdafe":

@@ -64,13 +64,13 @@ def overrun(plan: list[Candidate], capacity: FreeCapacity) -> list[str]:
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_the_turns_of_a_ranking_strictly_increase(block):
+def test_the_picks_of_a_ranking_strictly_increase(block):
     for seed in worlds(block):
         world = random_world(seed)
         line = RankedLine(world.capacity, world.busy, world.fair, world.served)
         line.add(world.rows)
-        turns = Ranking(line, world.held).turns
-        assert all(before < after for before, after in pairwise(turns)), seed
+        picks = Ranking(line, world.held).picks
+        assert all(before < after for before, after in pairwise(picks)), seed
 
 
 @pytest.mark.parametrize("block", range(3))

@@ -31,7 +31,7 @@ def test_fair_order_takes_from_the_least_loaded_group_first():
     assert oracle.rank(rows, FreeCapacity(3), {"k:c": 1}, fair=True) == ["a0", "b2", "a1"]
 
 
-def test_a_turn_at_one_priority_is_no_load_at_another():
+def test_a_pick_at_one_priority_is_no_load_at_another():
     rows = line(("a", -1), ("a", 0), ("b", 0))
     assert oracle.rank(rows, FreeCapacity(2), {}, fair=True) == ["a0", "a1"]
 

@@ -146,7 +146,7 @@ def test_a_short_wait_keeps_the_execution(charge, calls):
 
 
 def test_waiters_far_back_start_in_order_and_follow_a_cleared_limit(charge, calls, monkeypatch):
-    monkeypatch.setattr(rates, "MOST_SCHEDULED", 2)
+    monkeypatch.setattr(rates, "MAX_SCHEDULED", 2)
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     charge.enqueue_many([((order,), {}) for order in range(12)])
     drain()
