@@ -22,7 +22,7 @@ from django_durable.core.run import Run
 from django_durable.database.statements import Rows
 from django_durable.models.workflow import Claim
 from django_durable.planner.capacity import END, HEAD, Candidate, Position, get_limit_key, get_partition
-from django_durable.planner.cursors import WHOLE_QUEUE, Cursor, QueueCursors
+from django_durable.planner.cursors import WHOLE_QUEUE, GroupCursor, QueueCursors
 from django_durable.planner.plan import Planner, Seek, window_size
 
 WINDOWS_BEFORE_DIRECTORY = 1
@@ -92,7 +92,7 @@ class FrontReader:
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
         """Read the next rows of the groups that can still change the plan."""
         seeks = planner.next_groups
-        starts = [Cursor(seek.group, *seek.after, seek.limit) for seek in seeks]
+        starts = [GroupCursor(seek.group, *seek.after, seek.limit) for seek in seeks]
         rows = self.claim.read_groups(starts, _get_excluded_keys(planner, starts))
         found = {
             group: [Candidate(*row[1:]) for row in of_group]
@@ -132,8 +132,8 @@ class CursorReader:
     def __init__(self, claim: Claim, cursors: QueueCursors) -> None:
         self.claim = claim
         self.cursors = cursors
-        self._first: tuple[list[Cursor], Position, Rows] | None = None  # the prefetched window
-        self._seen: dict[Cursor, list[Candidate]] = {}
+        self._first: tuple[list[GroupCursor], Position, Rows] | None = None  # the prefetched window
+        self._seen: dict[GroupCursor, list[Candidate]] = {}
         self._windows = 0
         self._cursors_read = 0
 
@@ -168,7 +168,7 @@ class CursorReader:
         in_order = sorted((row for found in rows.values() for row in found), key=_position)
         return Window(in_order, ended=reached == END, reached=reached)
 
-    def _next_rows(self, planner: Planner) -> tuple[Position, dict[Cursor, list[Candidate]]]:
+    def _next_rows(self, planner: Planner) -> tuple[Position, dict[GroupCursor, list[Candidate]]]:
         if self._windows == 0 and self._first is not None:
             cursors, reached, rows = self._first
             return reached, self._sort_rows(cursors, [], rows)
@@ -208,20 +208,20 @@ class CursorReader:
             group in groups or get_limit_key(group) in keys or get_partition(group) in partitions
         )
 
-    def _read(self, cursors: Sequence[Cursor], planner: Planner) -> dict[Cursor, list[Candidate]]:
+    def _read(self, cursors: Sequence[GroupCursor], planner: Planner) -> dict[GroupCursor, list[Candidate]]:
         keys = _get_excluded_keys(planner, cursors) if self.cursors.by_group else planner.exclusions.keys
         return self._sort_rows(cursors, keys, self._add_window(cursors, keys))
 
-    def _add_window(self, cursors: Sequence[Cursor], keys: list[str]) -> Rows:
+    def _add_window(self, cursors: Sequence[GroupCursor], keys: list[str]) -> Rows:
         return self.claim.add_cursor_window(cursors, keys, by_group=self.cursors.by_group) if cursors else []
 
     def _sort_rows(
-        self, cursors: Sequence[Cursor], keys: list[str], window: Rows
-    ) -> dict[Cursor, list[Candidate]]:
+        self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
+    ) -> dict[GroupCursor, list[Candidate]]:
         """Sort the rows of a window by cursor, keeping queue order, and record them for `advance`."""
         self.claim.send()
         self._cursors_read += len(cursors)
-        rows: dict[Cursor, list[Candidate]] = {cursor: [] for cursor in cursors}
+        rows: dict[GroupCursor, list[Candidate]] = {cursor: [] for cursor in cursors}
         for index, *row in window:
             rows[cursors[index - 1]].append(Candidate(*row))
         self._seen.update((cursor, rows[cursor]) for cursor in cursors if _shows_all(cursor.group, keys))
@@ -231,7 +231,7 @@ class CursorReader:
 Reader = FrontReader | CursorReader
 
 
-def _get_excluded_keys(planner: Planner, cursors: Sequence[Cursor]) -> list[str]:
+def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:
     """Return the limit keys to exclude from these groups. Only a partition can contain different keys."""
     has_partition = any(get_partition(cursor.group) is not None for cursor in cursors)
     return planner.exclusions.keys if has_partition else []

@@ -36,7 +36,7 @@ from django_durable.models.fields import (
 )
 from django_durable.planner.bounds import Exclusions
 from django_durable.planner.capacity import HEAD, Candidate, Position, get_limit_key, get_partition
-from django_durable.planner.cursors import Cursor
+from django_durable.planner.cursors import GroupCursor
 from django_durable.planner.limits import SEPARATOR
 
 # The run header that stores the hash of the call, for tasks that have unique=True.
@@ -163,7 +163,7 @@ class Claim:
         rows = self._fetch("update_claimed_from_front", slots=slots if self._woken is None else None)
         return _sort_runs(rows) if rows else None
 
-    def take_after(self, cursor: Cursor, slots: int) -> tuple[list[Run], list[Candidate]]:
+    def take_after(self, cursor: GroupCursor, slots: int) -> tuple[list[Run], list[Candidate]]:
         """Claim the first unlocked runs after a cursor. Return them, and all the rows that were read."""
         position = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit}
         rows = self._fetch(
@@ -201,14 +201,14 @@ class Claim:
         """List the next `count` groups by name, with the position of each one's first row."""
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 
-    def read_groups(self, starts: Sequence[Cursor], excluded_keys: Sequence[str]) -> Rows:
+    def read_groups(self, starts: Sequence[GroupCursor], excluded_keys: Sequence[str]) -> Rows:
         """Read the next rows of each of these groups, at the given rank and all later ones."""
         return self._fetch(
             "select_waiting_of_groups", keys=SEPARATOR.join(excluded_keys), **_to_columns(starts)
         )
 
     def add_cursor_window(
-        self, cursors: Sequence[Cursor], excluded_keys: list[str], *, by_group: bool
+        self, cursors: Sequence[GroupCursor], excluded_keys: list[str], *, by_group: bool
     ) -> Rows:
         """Read the rows after each cursor, at the cursor's rank only."""
         statement = "select_waiting_of_groups_after_cursor" if by_group else "select_waiting_after_cursor"
@@ -255,7 +255,7 @@ def _sort_runs(rows: Rows) -> list[Run]:
     return sorted(_to_runs(rows), key=lambda run: (run.rank, run.seq or 0))
 
 
-def _to_columns(cursors: Sequence[Cursor]) -> dict[str, str]:
+def _to_columns(cursors: Sequence[GroupCursor]) -> dict[str, str]:
     groups, *numbers = zip(*cursors, strict=True)
     ranks, lines, limits = map(statements.plain_array, numbers)
     return {"groups": text_array(groups), "ranks": ranks, "lines": lines, "limits": limits}

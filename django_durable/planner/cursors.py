@@ -50,7 +50,7 @@ class Arrival(NamedTuple):
     line: int
 
 
-class Cursor(NamedTuple):
+class GroupCursor(NamedTuple):
     """A request to read up to `limit` rows of one group and rank, starting after `line`."""
 
     group: str
@@ -91,24 +91,24 @@ class QueueCursors:
         """Return, for each group that may have rows, a position with no unread row before it."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
-    def get_cursors(self, group: str, after: Position, limit: int) -> list[Cursor]:
+    def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
         """Return the cursors for reading a group's rows after a position, one for each rank."""
         own_rank, line = after
         return [
-            Cursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)
+            GroupCursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)
             for rank, cursor in sorted(self._cursors.get(group, {}).items())
             if rank >= own_rank
         ]
 
     def next_cursors(
         self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
-    ) -> tuple[list[Cursor], Position]:
+    ) -> tuple[list[GroupCursor], Position]:
         """Return the cursors for reading the rows after a position, and the position up to which they reach.
 
         The result has all cursors before `after` and the first `most` beyond it. The first cursor reads
         `size` rows. Later ones read progressively fewer, because their rows are further back in the queue.
         """
-        cursors: list[Cursor] = []
+        cursors: list[GroupCursor] = []
         rank, line = after
         for start in range(bisect_left(self._in_order, (rank,)), len(self._in_order)):
             own_rank, own_line, group = self._in_order[start]
@@ -120,10 +120,10 @@ class QueueCursors:
                 most -= 1
             limit = max(size // (len(cursors) + 1), MIN_ROWS)
             behind = max(own_line, line) if own_rank == rank else own_line
-            cursors.append(Cursor(group, own_rank, behind, limit))
+            cursors.append(GroupCursor(group, own_rank, behind, limit))
         return cursors, END
 
-    def advance(self, cursor: Cursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
+    def advance(self, cursor: GroupCursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
         """Advance a cursor, given the rows that a committed claim saw after it and the ids it took."""
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:
