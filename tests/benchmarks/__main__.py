@@ -14,6 +14,7 @@ BENCHMARKS = (
     "backfill",
     "celery",
     "claim",
+    "cost",
     "isolation",
     "load",
     "pinned",
@@ -40,6 +41,8 @@ def main() -> None:
     if given.benchmark == "servers":
         os.environ["SECOND_DATABASE_URL"] = server.start(given.postgres)
         os.environ["DJANGO_SETTINGS_MODULE"] = "tests.benchmarks.servers_settings"
+    if given.benchmark == "cost":
+        os.environ["DJANGO_SETTINGS_MODULE"] = "tests.benchmarks.cost.settings"
     set_up()
     benchmark = import_module(f"tests.benchmarks.{given.benchmark}")
     sizes: dict[str, object] = {"sizes": (given.rows,)} if given.rows else {}
