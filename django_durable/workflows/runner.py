@@ -15,6 +15,7 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from functools import partial
 from typing import Any
+from weakref import WeakValueDictionary
 
 from asgiref.sync import async_to_sync
 
@@ -75,8 +76,11 @@ class Execution:
         run: Run,
         on_written: Callable[[Execution, bool], None] = lambda execution, was_owned: None,
         history: History | None = None,
+        *,
+        has_spare_slot: bool = False,
     ) -> None:
         self.run = run
+        self.has_spare_slot = has_spare_slot  # whether its claim left a slot free, in which a child could run
         self.fence = run.fence
         self.history = history if run.has_history else {}  # None if it hasn't been read yet
         self.due = None  # the run's deadline on this process's monotonic clock
@@ -157,6 +161,7 @@ class Runner:
         self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
+        self._endings: WeakValueDictionary[str, Future[None]] = WeakValueDictionary()
 
     def run(self, run: Run) -> Outcome:
         """Execute a run without a completion callback."""
@@ -286,6 +291,7 @@ class Runner:
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
         context.stopping, context.in_worker = self.stopping, self.in_worker
+        context.endings = self._endings if execution.has_spare_slot else None
         execution.context = context
         return context
 
@@ -305,6 +311,7 @@ class Runner:
         execution.end()
         execution.outcome, ending = outcome, Ending(execution.fence, outcome)
         task = find_task(execution.run.name) if isinstance(outcome, FINAL) else None
+        written: Future[bool] | None = None
         if isinstance(outcome, Waiting) and outcome.is_written:
             execution.written(True)
         elif task is None:
@@ -312,11 +319,12 @@ class Runner:
         elif task.only_logs(execution.run, outcome):
             self.writer.end(ending, partial(_log_task_finished, task, execution))
         else:
-            written: Future[bool] = Future()
+            written = Future()
             written.set_running_or_notify_cancel()  # Now a waiter that is cancelled can't cancel the future.
             self.writer.end(ending, written.set_result)
-            return written
-        return None
+        if (ended := self._endings.pop(execution.run.id, None)) is not None:
+            ended.set_result(None)
+        return written
 
     def _send_task_finished(self, execution: Execution, was_owned: bool) -> None:
         """Send the signal, then report the run as done, so that an exiting worker waits for receivers."""

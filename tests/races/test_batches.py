@@ -51,6 +51,8 @@ class Bench:
         self.written: dict[str, bool] = {}  # whether each execution still owned its run at the end
         self.executions: list[Execution] = []
         self.threads = ThreadPoolExecutor(8)
+        self.runner = Runner(self.writer, "default")
+        self.has_spare_slot = False
 
     def claim(self, body: Callable[..., Any], run_id: str = "w") -> Run:
         workflow(name=f"test.batches.{run_id}")(body).using(id=run_id).enqueue()
@@ -63,14 +65,18 @@ class Bench:
 
     def execute(self, run: Run, *, writes: int = 1) -> Future[Outcome]:
         backlog = self.writer.backlog + writes
-        self.executions.append(Execution(run, lambda _, was_owned: self.written.update({run.id: was_owned})))
+
+        def on_written(_: Execution, was_owned: bool) -> None:
+            self.written[run.id] = was_owned
+
+        self.executions.append(Execution(run, on_written, has_spare_slot=self.has_spare_slot))
         future = self.threads.submit(self._execute, self.executions[-1])
         wait_until(lambda: self.writer.backlog >= backlog)
         return future
 
     def _execute(self, execution: Execution) -> Outcome:
         try:
-            return Runner(self.writer, "default").execute(execution)
+            return self.runner.execute(execution)
         finally:
             connections.close_all()
 
@@ -232,9 +238,38 @@ def test_a_message_reaches_a_run_that_would_suspend_in_the_same_batch(bench, ord
     assert control.handle("w").result(timeout=0) == "hello"
 
 
-def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench, monkeypatch):
-    for name in ("REPLY_WAIT", "LONGEST_REPLY_WAIT"):
-        monkeypatch.setattr(f"django_durable.workflows.calls.messages.{name}", LONGEST)
+@pytest.fixture
+def long_patience(monkeypatch):
+    for name in ("SUSPENSION_COST", "MAX_PATIENCE"):
+        monkeypatch.setattr(f"django_durable.workflows.runtime.context.{name}", LONGEST)
+
+
+def test_a_parent_gets_the_result_of_a_quick_child_without_suspending(bench, long_patience):
+    bench.has_spare_slot = True
+    parent = bench.start(lambda: echo(7))
+    bench.writer.tick()
+    (child,) = claim()
+    bench.execute(child)
+    bench.write_until_ended("w", child.id)
+    assert parent.result() == Completed("7")
+
+
+def test_a_parent_suspends_if_its_child_takes_longer(bench):
+    bench.has_spare_slot = True
+    bench.start(lambda: echo(7))
+    bench.write_until_ended("w")
+    assert status() == Status.WAITING
+    continue_run("w-1")
+    assert continue_run() == Completed("7")
+
+
+def test_a_parent_suspends_at_once_if_no_slot_is_free_for_its_child(bench, long_patience):
+    bench.start(lambda: echo(7), writes=3)
+    bench.writer.tick()
+    assert status() == Status.WAITING
+
+
+def test_a_run_that_waits_for_a_quick_reply_receives_it_without_suspending(bench, long_patience):
     server = bench.claim(lambda: send("w", recv() + 1), "server")
     bench.start(lambda: send("server", 1) or recv())
     bench.writer.tick()
@@ -383,7 +418,7 @@ def test_a_worker_claims_the_run_that_its_batch_made_ready_without_a_notificatio
     run = bench.claim(wake)
     execute_claimed(bench.claim(wait, "waiter"))
     worker = Watch(slots=2, interval=1000.0)
-    bench.writer = worker.pool.writer
+    bench.writer = bench.runner.writer = worker.pool.writer
     bench.writer.expect_work = worker.poller.expect_work
     job = WriteAndClaim(bench.writer, worker.poller, worker.pool)
     assert job.tick() > 900

@@ -44,8 +44,6 @@ SEND = "durable.send"
 RECV = "durable.recv"
 RECV_TIMER = "durable.recv.timer"
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
-# A recv() right after a send() keeps its slot for REPLY_WAIT seconds, plus REPLAY_COST for each earlier call.
-REPLY_WAIT, REPLAY_COST, LONGEST_REPLY_WAIT = 0.01, 0.00005, 0.1
 ENDED = (
     "A message with the topic %r was sent to workflow %s, whose status is %s. It won't be received unless "
     "the run is restarted."
@@ -155,7 +153,6 @@ def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: 
     change, rows = change._replace(is_poll=True), []
     if suspension is not None and context.sent_at_call == context.calls - 2:  # recv() takes two numbers.
         # The run is waiting for a reply. If that comes at once, keeping the slot is cheaper than a replay.
-        patience = min(REPLY_WAIT + REPLAY_COST * context.calls, LONGEST_REPLY_WAIT)
-        rows = context.commit(change._replace(repeat_until=time.monotonic() + patience))
+        rows = context.commit(change._replace(repeat_until=time.monotonic() + context.patience))
     rows = rows or context.commit(change, suspension)
     return serializer.decode(*rows[0]) if rows else wait

@@ -226,6 +226,7 @@ def await_result(
         return replayed(recorded)
     until = None if seconds is None else start_timer(context, timer_number, RESULT_TIMER, seconds)
     wait = Wait(runs=(workflow_id,))
+    context.await_quick_child(workflow_id)
 
     def poll(suspension: Wait | None) -> RunResult | Wait:
         found = poll_results(

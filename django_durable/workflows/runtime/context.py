@@ -10,8 +10,8 @@ import logging
 import math
 import threading
 import time
-from collections.abc import Awaitable, Callable, Coroutine, Iterator
-from concurrent.futures import Future
+from collections.abc import Awaitable, Callable, Coroutine, Iterator, MutableMapping
+from concurrent.futures import Future, wait
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
@@ -52,6 +52,8 @@ if TYPE_CHECKING:
     from django_durable.runs.writer import Writer
 
 MAX_UNWRITTEN = 1000  # calls after which a body that only starts children waits for their commit
+# Keeping the slot is cheaper than a suspension for SUSPENSION_COST seconds, plus REPLAY_COST for each call.
+SUSPENSION_COST, REPLAY_COST, MAX_PATIENCE = 0.01, 0.00005, 0.1
 REFUSALS = 100  # rejected calls after which a body is assumed to be looping forever
 REFUSED_FOR = 0.1  # seconds by which each further call is delayed
 STILL_RUNNING = (
@@ -210,6 +212,8 @@ class WorkflowContext:
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # monotonic time at which `topics` must be read again
     await_on_loop: AwaitOnLoop | None = None  # runs the async and isolated steps of a sync body
+    # Futures that the worker resolves when it has executed these runs, or None if it had no slot to spare.
+    endings: MutableMapping[str, Future[None]] | None = None
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
     in_flight: Receipt | None = None
@@ -267,6 +271,11 @@ class WorkflowContext:
         """
         is_task = workflows.get(self.run.name).may_do_without_steps
         return not (self.is_async or self.thread_calls or is_task or self.writer.has_receivers())
+
+    @property
+    def patience(self) -> float:
+        """The seconds for which a sync body waits in its slot for a reply or a child, before it suspends."""
+        return min(SUSPENSION_COST + REPLAY_COST * self.calls, MAX_PATIENCE)
 
     @property
     def fence(self) -> Fence:
@@ -391,6 +400,16 @@ class WorkflowContext:
         """Wait until the runs that the body has started exist, and are known to have the expected ids."""
         if self.in_flight is not None and type(self.in_flight.write) is Children:
             self.await_writes()
+
+    def await_quick_child(self, child: str) -> None:
+        """Keep the slot for a moment, in case this worker executes a child that the body has just started.
+
+        The child's outcome then precedes the body's first poll, which saves a suspension and a replay.
+        """
+        if self.endings is not None and self.in_flight is not None and type(self.in_flight.write) is Children:
+            ended = self.endings[child] = Future()
+            self.await_writes()
+            wait([ended], self.patience)
 
     def await_commit(self, receipt: Receipt) -> None:
         """Wait for the commit of a submitted write. A failure ends the execution."""
