@@ -170,7 +170,7 @@ def check_retention(**_: Any) -> list[CheckMessage]:
     return [
         Warning(
             "Successful runs are kept forever, so the tables of django_durable will grow without limit.",
-            hint="Set DURABLE['RETENTION'], for example to {'SUCCESS': 7 * 86_400} for a week. To keep all "
+            hint="Set DURABLE['RETENTION'], for example to {'succeeded': timedelta(days=7)}. To keep all "
             "runs, or if you delete them with durable_prune, add durable.W007 to SILENCED_SYSTEM_CHECKS.",
             id="durable.W007",
         )

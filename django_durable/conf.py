@@ -12,7 +12,7 @@ from django.conf import settings as django_settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.signals import setting_changed
 
-from django_durable.core.states import FINAL, Status
+from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.core.validators import check_identifier, is_number
 from django_durable.exceptions import InvalidIdentifier
 from django_durable.exceptions.messages import suggestion
@@ -22,6 +22,7 @@ HEARTBEATS_PER_LEASE = 3
 LARGEST_PAYLOAD = 128 * 1024 * 1024
 LONGEST_SECONDS = 100 * 365 * 86_400.0  # a century, which PostgreSQL can add to any timestamp
 FINAL_STATUSES = tuple(status.value for status in Status if status in FINAL)
+FINAL_STATUSES_BY_NAME = {LABELS[Status(status)].lower(): status for status in FINAL_STATUSES}
 
 
 def _is_seconds(value: object, least: float) -> bool:
@@ -103,12 +104,13 @@ class Settings:
         for status, seconds in self.retention.items():
             if status not in FINAL_STATUSES:
                 raise ImproperlyConfigured(
-                    f"The keys of DURABLE['RETENTION'] must be {', '.join(FINAL_STATUSES)}, got {status!r}."
+                    f"The keys of DURABLE['RETENTION'] must be {', '.join(FINAL_STATUSES_BY_NAME)}, "
+                    f"got {status!r}."
                 )
             if seconds is not None and not _is_seconds(seconds, 0):
                 raise ImproperlyConfigured(
-                    f"DURABLE['RETENTION'][{status!r}] must be a number of seconds, or None to keep these "
-                    f"runs forever, got {seconds!r}."
+                    f"DURABLE['RETENTION'][{status!r}] must be a timedelta, a number of seconds, or None to "
+                    f"keep these runs forever, got {seconds!r}."
                 )
 
     @property
@@ -132,8 +134,19 @@ def settings() -> Settings:
             raise ImproperlyConfigured(f"DURABLE has no key {key!r}{hint}")
     values = {KEYS[key]: _in_seconds(value) if key in DURATIONS else value for key, value in given.items()}
     if isinstance(retention := values.get("retention"), Mapping):
-        values["retention"] = {status: _in_seconds(value) for status, value in retention.items()}
+        values["retention"] = _parse_retention(retention)
     return Settings(**values)
+
+
+def _parse_retention(given: Mapping[Any, object]) -> dict[str, Any]:
+    """Return the periods in seconds, by status. A key can be a name such as "failed" or a value of Status."""
+    periods = {}
+    for name, period in given.items():
+        status = FINAL_STATUSES_BY_NAME.get(str(name).lower(), name)
+        if status in periods:
+            raise ImproperlyConfigured(f"DURABLE['RETENTION'] has two keys for the status {status}.")
+        periods[status] = _in_seconds(period)
+    return periods
 
 
 def _in_seconds(value: object) -> Any:

@@ -64,3 +64,9 @@ def test_several_invalid_values_are_reported_one_at_a_time():
         Settings(lease=0, cursors="sometimes")
     with pytest.raises(ImproperlyConfigured, match="CURSORS"):
         Settings(cursors="sometimes")
+
+
+def test_retention_accepts_the_names_that_the_admin_shows(settings):
+    settings.DURABLE = {"RETENTION": {"succeeded": 1, "Failed": 2, "CANCELLED": 3, "quarantined": None}}
+    expected = {"SUCCESS": 1, "ERROR": 2, "CANCELLED": 3, "MAX_RECOVERY_ATTEMPTS_EXCEEDED": None}
+    assert durable().retention == expected
