@@ -143,7 +143,7 @@ class ConflictingWorkflow(DurableError):
 
     def __init__(self, workflow_id: str, existing: str, wanted: str) -> None:
         super().__init__(
-            f"workflow id {shown(workflow_id)} already belongs to a run of {shown(existing)}. "
+            f"the id {shown(workflow_id)} already belongs to a run of {shown(existing)}. "
             f"Choose another id for this run of {shown(wanted)}."
         )
         self.workflow_id = workflow_id
@@ -153,7 +153,7 @@ class WorkflowIDInUse(DurableError):
     """The id is taken, and the caller asked for a new run."""
 
     def __init__(self, workflow_id: str) -> None:
-        super().__init__(f"workflow id {shown(workflow_id)} is already in use (on_conflict='reject')")
+        super().__init__(f"the id {shown(workflow_id)} is already in use (on_conflict='reject')")
         self.workflow_id = workflow_id
 
 
@@ -162,7 +162,7 @@ class Deduplicated(DurableError):
 
     def __init__(self, queue: str, deduplication_id: str, workflow_id: str) -> None:
         super().__init__(
-            f"queue {queue!r} already has an active workflow with deduplication_id "
+            f"queue {queue!r} already has an unfinished run with deduplication_id "
             f"{shown(deduplication_id)}: {shown(workflow_id)}"
         )
         self.queue = queue
@@ -188,7 +188,7 @@ class Refused(DurableError):
 
     def __init__(self, workflow_id: str, verb: str) -> None:
         what = "outcome" if verb == "settle" else verb
-        super().__init__(f"a receiver of 'transition' refused the {what} of workflow {shown(workflow_id)}")
+        super().__init__(f"a receiver of 'transition' refused the {what} of run {shown(workflow_id)}")
         self.workflow_id = workflow_id
         self.verb = verb
 
@@ -200,7 +200,7 @@ class ResultTimeout(DurableError, TimeoutError):
     """The run did not end within the timeout. The run itself is not affected."""
 
     def __init__(self, workflow_id: str, timeout: float) -> None:
-        super().__init__(f"workflow {shown(workflow_id)} did not finish within {timeout:g} s")
+        super().__init__(f"run {shown(workflow_id)} did not finish within {timeout:g} s")
         self.workflow_id = workflow_id
 
 
@@ -292,7 +292,7 @@ class WorkflowFailed(DurableError):
     """A run ended in ERROR. `path`, `message` and `traceback` describe the exception from its body."""
 
     def __init__(self, workflow_id: str, path: str, message: str, traceback: str = "") -> None:
-        super().__init__(f"workflow {shown(workflow_id)} failed: {path}: {message}")
+        super().__init__(f"run {shown(workflow_id)} failed: {path}: {message}")
         self.workflow_id = workflow_id
         self.path = path
         self.message = message
@@ -305,9 +305,7 @@ class WorkflowCancelled(DurableError):
     def __init__(self, workflow_id: str, reason: object = "") -> None:
         self.workflow_id = workflow_id
         self.reason = "" if reason is None else excerpt(str(reason), LONGEST_REASON)
-        super().__init__(
-            f"workflow {shown(workflow_id)} was cancelled{': ' + self.reason if self.reason else ''}"
-        )
+        super().__init__(f"run {shown(workflow_id)} was cancelled{': ' + self.reason if self.reason else ''}")
 
 
 class ChildCancelled(WorkflowCancelled):
@@ -319,7 +317,7 @@ class WorkflowParked(DurableError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"workflow {shown(workflow_id)} was quarantined because its worker crashed too many times. "
+            f"run {shown(workflow_id)} was quarantined because its worker crashed too many times. "
             "Find the cause, then resume it."
         )
         self.workflow_id = workflow_id
@@ -329,7 +327,7 @@ class StreamClosed(DurableError):
     """A value was written to a closed stream."""
 
     def __init__(self, workflow_id: str, key: str) -> None:
-        super().__init__(f"cannot write to the closed stream {key!r} of workflow {shown(workflow_id)}")
+        super().__init__(f"cannot write to the closed stream {key!r} of run {shown(workflow_id)}")
         self.workflow_id = workflow_id
         self.key = key
 
@@ -404,7 +402,7 @@ class AnotherThread(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"a durable call of workflow {workflow_id!r} was made on another thread, so a replay could not "
+            f"a durable call of run {workflow_id!r} was made on another thread, so a replay could not "
             "reproduce the order of its calls. Use threads inside a step, or make the workflow an async def "
             "and use asyncio.gather(). To call async code from a sync workflow, use async_to_sync()."
         )
@@ -416,7 +414,7 @@ class UnorderedTask(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"asyncio.as_completed started a coroutine of workflow {workflow_id!r} that makes durable calls. "
+            f"asyncio.as_completed started a coroutine of run {workflow_id!r} that makes durable calls. "
             "It starts coroutines in an arbitrary order, which a replay cannot reproduce. Create the tasks "
             "first: asyncio.as_completed([asyncio.create_task(branch) for branch in branches])"
         )
@@ -428,7 +426,7 @@ class UncountedTask(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
-            f"workflow {workflow_id!r} made a durable call in a task that was created by asyncio.Task() or "
+            f"run {workflow_id!r} made a durable call in a task that was created by asyncio.Task() or "
             "by another task factory, so a replay cannot identify the call. Use asyncio.create_task(), "
             "gather() or a TaskGroup. A custom task factory must call the factory that it replaces."
         )
@@ -440,7 +438,7 @@ class TooManyBranches(DurableError, RuntimeError):
 
     def __init__(self, workflow_id: str, number: int) -> None:
         super().__init__(
-            f"two calls of workflow {workflow_id!r} got the same step number {number}, because it makes too "
+            f"two calls of run {workflow_id!r} got the same step number {number}, because it makes too "
             "many calls in nested tasks. Move some of them into child workflows."
         )
         self.workflow_id = workflow_id
@@ -497,7 +495,7 @@ class Superseded(ControlFlow):
     """This execution no longer owns its run, which was cancelled, taken over or claimed again."""
 
     def __init__(self, fence: Fence) -> None:
-        super().__init__(f"claim {fence.token} of workflow {fence.workflow_id!r} was superseded")
+        super().__init__(f"claim {fence.token} of run {fence.workflow_id!r} was superseded")
         self.fence = fence
 
 
@@ -514,7 +512,7 @@ class DeadlinePassed(ControlFlow):
     """The run's deadline passed while its body was executing."""
 
     def __init__(self, workflow_id: str) -> None:
-        super().__init__(f"the deadline of workflow {workflow_id!r} has passed")
+        super().__init__(f"the deadline of run {workflow_id!r} has passed")
         self.workflow_id = workflow_id
 
 
@@ -522,7 +520,7 @@ class ContinuedAsNew(ControlFlow):
     """The body called continue_as_new() to restart with these arguments."""
 
     def __init__(self, workflow_id: str, input: str, serialization: str) -> None:
-        super().__init__(f"workflow {workflow_id!r} continued as new")
+        super().__init__(f"run {workflow_id!r} continued as new")
         self.input = input
         self.serialization = serialization
 

@@ -130,9 +130,7 @@ class LocalExecutor(Job):
                     contextvars.copy_context().run(self._execute, Execution(run))
         except BaseException as error:  # Nothing reads the future's exception, so log it here.
             extra = {"event": "start_error", "workflow_id": workflow_id}
-            logger.critical(
-                "Leaving workflow %r to a worker: %r", workflow_id, error, exc_info=error, extra=extra
-            )
+            logger.critical("Leaving run %r to a worker: %r", workflow_id, error, exc_info=error, extra=extra)
         finally:
             connections[self.using].close()
 

@@ -149,7 +149,7 @@ def test_a_receiver_that_raises_undoes_the_verb_and_its_caller_learns_why(verb, 
     before = statuses(ids)
     transition.connect(ear)
     ear.refused = {ids[1]}
-    with pytest.raises(Refused, match=f"refused the {verb} of workflow '{ids[1]}'") as refused:
+    with pytest.raises(Refused, match=f"refused the {verb} of run '{ids[1]}'") as refused:
         act(ids)
     assert isinstance(refused.value.__cause__, ValueError)
     assert statuses(ids) == before
@@ -167,7 +167,7 @@ def test_a_receiver_that_refuses_some_runs_does_not_block_the_others(verb, ear, 
         act(ids)
     assert statuses(ids[:2]) == before[:2]
     assert statuses(ids[2:]) == [TRANSITIONS[verb][1]] * 2
-    assert f"refused the {verb} of workflow '{ids[0]}'" in caplog.text
+    assert f"refused the {verb} of run '{ids[0]}'" in caplog.text
     ear.refused = set()
     act(ids[:2])
     assert statuses(ids) == [TRANSITIONS[verb][1]] * 4
