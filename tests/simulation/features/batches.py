@@ -1,4 +1,7 @@
-"""Going through a table with in_batches()."""
+"""Going through a table with in_batches().
+
+An atomic step changes each row once, in order, up to the highest key at the start. The history doesn't grow.
+"""
 
 from __future__ import annotations
 

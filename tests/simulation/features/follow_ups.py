@@ -1,4 +1,11 @@
-"""What follows a bad end: failure handlers, and the undo of steps."""
+"""What follows a bad end: failure handlers, and the undo of steps.
+
+`on_failure`: Each bad end enqueues exactly one handler, which starts after the run's steps have stopped and
+its undo has ended.
+
+`undo`: Every started step is undone, in reverse order, and only after a final failure or a cancel. No run
+continues on top of an undone step.
+"""
 
 from __future__ import annotations
 

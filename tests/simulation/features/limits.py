@@ -1,4 +1,10 @@
-"""Limits for every key of a pattern, rates of steps, and holds."""
+"""Limits for every key of a pattern, rates of steps, and holds.
+
+`pattern`: No key exceeds the limit that applies to it.
+
+`step_rate`, `hold`: Attempts never exceed the rate or begin during a hold. Waiting costs no attempt, and a
+long wait frees the slot.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""A run that keeps crashing its worker, beside runs that don't."""
+"""A run that keeps crashing its worker, beside runs that don't.
+
+A run is quarantined after exactly as many crashes as the setting allows. Retries don't count, and the runs
+beside it are spared.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""Rates at which runs may start: of a queue, of its partitions, or of a limit key."""
+"""Rates at which runs may start: of a queue, of its partitions, or of a limit key.
+
+No window has more starts than the rate of the queue, partition or limit key allows.
+"""
 
 from __future__ import annotations
 

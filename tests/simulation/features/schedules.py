@@ -1,4 +1,7 @@
-"""A schedule that starts a run every second, until it has started a few."""
+"""A schedule that starts a run every second, until it has started a few.
+
+An occurrence gets one run at most, never early or for a pause. With `catch_up="all"`, none is skipped.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,8 @@
-"""Tasks of django.tasks. They perform programs as workflows do, and also query and fail outside of steps."""
+"""Tasks of django.tasks. They perform programs as workflows do, and also query and fail outside of steps.
+
+Only a task's own errors use its attempts. A workflow enqueues its task once, and `task_finished` is sent at
+most once for each end.
+"""
 
 from __future__ import annotations
 

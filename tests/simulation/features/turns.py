@@ -1,4 +1,10 @@
-"""Runs that take turns: on_duplicate="follow" and "replace", and ordered workflows."""
+"""Runs that take turns: on_duplicate="follow" and "replace", and ordered workflows.
+
+`follow`: One run executes, at most one waits, and every call's arguments reach a run that has not started.
+
+`replace`, `ordered`: The runs of a key never overlap. Only the newest is left, or they start in order. A
+blocked key doesn't hold up others.
+"""
 
 from __future__ import annotations
 
