@@ -54,6 +54,12 @@ class BackfillOperation(Operation):
     """An operation on the run of `workflow` that fills in the rows of a model of the migration's app.
 
     `condition` matches the rows that still need the backfill. Without it, any row may need it.
+
+    With it, `RequireBackfill` stops as long as a row matches, whatever has become of the run.
+
+    The workflow's queue must be in the model's database. The run's id is "backfill:" followed by the
+    workflow's name. With django-tenants and its context hook, each schema gets a run. The two operations
+    can't be squashed into one migration, because a worker has to run between them.
     """
 
     category = OperationCategory.PYTHON

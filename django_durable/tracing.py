@@ -2,6 +2,12 @@
 
 Enable it with DURABLE = {"CONTEXT": ["django_durable.tracing.TraceContext"]}. The project configures the SDK
 and its exporter, as it would for any other library.
+
+The spans are named "enqueue <workflow>", "run <workflow>" and "step <step>". Besides the messaging
+attributes, they have `durable.workflow`, `durable.attempt`, `durable.step` and `durable.step_number` where
+these apply. `durable.left_by` says what ended an execution early if it was not a failure, such as
+"Suspended". A failure sets the span's status and `error.type`, and its message goes through
+DURABLE["REDACT"].
 """
 
 from __future__ import annotations

@@ -50,6 +50,9 @@ class RunView(View):
 
     `may_see(request, run_id)` controls access. A request that is denied gets the same 404 as one for a run
     that does not exist.
+
+    Under ASGI, the response stays open until the run ends, and holds no connection between reads. Under WSGI,
+    each response has one event, and the browser asks again after a second.
     """
 
     http_method_names = ["get", "head", "options"]

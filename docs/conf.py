@@ -11,7 +11,8 @@ version = release = __version__
 
 extensions = ["myst_parser"]
 myst_heading_anchors = 3
-exclude_patterns = ["_build"]
+# The pages for contributors are read in the repository.
+exclude_patterns = ["_build", "adr", "architecture.md", "claim.md", "contributing.md"]
 nitpicky = True
 
 html_theme = "furo"

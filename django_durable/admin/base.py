@@ -2,6 +2,8 @@
 
 If there are several databases, the URL of each page and of each form's target names the one to use. A POST
 relies on its URL alone, so nothing that happens in another tab can send it to another database.
+
+Permissions apply to all databases alike, and rows with the same primary key share their history entries.
 """
 
 from __future__ import annotations

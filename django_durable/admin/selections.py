@@ -85,7 +85,12 @@ def batch_action(
     description: Any = None,
     permissions: Sequence[str] = ("change",),
 ) -> Callable[[Any, HttpRequest, QuerySet[Any]], None]:
-    """Return an admin action that enqueues `workflow` with the selected rows, and links to the run."""
+    """Return an admin action that enqueues `workflow` with the selected rows, and links to the run.
+
+    The workflow gets a `Selection`. Its batches have the class of the list's queryset, so a soft `delete()`
+    stays soft, but none of its filters or annotations. If a deploy renames that class, the run waits until
+    the old name is back.
+    """
     name = workflow.declaration.name
     title = description or capfirst(name.rpartition(".")[2].replace("_", " "))
 

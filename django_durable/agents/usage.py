@@ -2,6 +2,10 @@
 
 A run's requests, tokens and cost are stored in its attributes. A provider's rate limit applies to the model
 requests of all workers.
+
+The totals are written every ten seconds, and when an agent ends or waits for a person. The usage of a tool's
+attempt that raises an exception isn't recorded, so it counts only until the next replay. The limit key of a
+model without a provider is its `system`.
 """
 
 from __future__ import annotations

@@ -185,6 +185,9 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         that prefix, unless that key has a limit of its own or matches a longer pattern.
 
         The change applies from the first claim after it commits. Raise InvalidLimit if a value is invalid.
+
+        A first limit doesn't apply to a claim that is in progress, and its rate doesn't count earlier starts.
+        `update()` and `bulk_create()` bypass the validation, except for the table's constraints.
         """
         check_identifier("limit key", key)
         if "per" in limits and "window" in limits:
@@ -234,7 +237,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         await sync_to_async(self.hold)(key, until)
 
     def lift(self, key: str) -> bool:
-        """End the hold on a key, and return whether it was on hold."""
+        """End the hold on a key, and return whether it was on hold.
+
+        Inside a transaction, steps with that key keep their slots until it ends.
+        """
         key, using = check_identifier("limit key", key), self.here.db
         hold = LimitHold.objects.using(using).filter(pk=key, until__gt=ClockTimestamp())
         if connections[using].in_atomic_block:

@@ -38,6 +38,11 @@ def resolve_duplicate(
 
     `caller` is the id of the run that makes the call. It is never cancelled; the new run waits for it.
     Raise Deduplicated if the id belongs to an ordered run, or a run of another workflow is waiting with it.
+
+    A run that follows is shared by its callers, so it is nobody's child, and it keeps its start time. Once it
+    is ready, over five seconds old and still has callers waiting for its lock, later calls go to a new run
+    behind it. A retry or a fork waits behind the other runs of the id, and a schedule skips an occurrence
+    while the id is in use.
     """
     if not options.follows_or_replaces:
         return insert()

@@ -11,12 +11,15 @@ import pytest
 from django_durable import conf
 from django_durable.core.states import LABELS, TRANSITIONS, Status
 from django_durable.worker.options import add_arguments
+from tests.docs.blocks import FENCED
 from tests.docs.page import DOCS, find_snippet, path_of_tests, snippets
+from tests.meta.tree import ROOT
 
 GUIDES = sorted(f"guides/{path.name}" for path in (DOCS / "guides").glob("*.md"))
 PAGES_AT_TOP = (
     "agents",
     "coming-from",
+    "concepts",
     "deploying",
     "django-tasks",
     "guarantees",
@@ -59,10 +62,23 @@ def test_the_docs_list_each_status_and_each_transition():
     ]
 
 
-@pytest.mark.parametrize("page", sorted(path.relative_to(DOCS).as_posix() for path in DOCS.rglob("*.md")))
+def anchors(path):
+    headings = re.findall(r"^#+ (.+)", FENCED.sub("", path.read_text()), re.MULTILINE)
+    return {re.sub(r"[^\w -]", "", heading).lower().replace(" ", "-") for heading in headings}
+
+
+def leads_somewhere(link, page):
+    name, _, anchor = link.partition("#")
+    target = page.parent / name if name else page
+    return target.exists() and (not anchor or anchor in anchors(target))
+
+
+@pytest.mark.parametrize(
+    "page", sorted([*ROOT.glob("*.md"), *DOCS.rglob("*.md")]), ids=lambda path: path.name
+)
 def test_links_between_pages_lead_somewhere(page):
-    links = re.findall(r"\]\((?!https?:|#|mailto:)([^)#]+)", (DOCS / page).read_text())
-    assert [link for link in links if not (DOCS / page).parent.joinpath(link).exists()] == []
+    links = re.findall(r"\]\((?!https?:|mailto:)([^)]+)", FENCED.sub("", page.read_text()))
+    assert [link for link in links if not leads_somewhere(link, page)] == []
 
 
 def test_the_page_of_settings_has_each_key_with_its_default():

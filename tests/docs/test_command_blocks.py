@@ -21,6 +21,7 @@ import pytest
 import yaml
 from django.core.management import CommandError, call_command, load_command_class
 from django.db import connection, connections
+from packaging.requirements import Requirement
 
 from django_durable import conf, control, step, workflow
 from django_durable.core.states import Status
@@ -89,9 +90,8 @@ def project_of_the_readme(transactional_db):
     for line in commands_to_run("docs/quickstart.md")[:2]:
         spawn(line)
     address = {**database(os.environ["DATABASE_URL"]), "NAME": connection.settings_dict["NAME"]}
-    del address["ENGINE"]
     (settings,), (workflows,) = blocks("py", "README.md"), blocks("python", "README.md")
-    write_file(Path(), f"{settings}DATABASES['default'] |= {address!r}")
+    write_file(Path(), f"{settings}INSTALLED_APPS += ['shop']\nDATABASES = {{'default': {address!r}}}")
     write_file(Path(), re.sub(r"time\.sleep\(\d+\)", "pass", workflows))
 
 
@@ -279,6 +279,14 @@ def test_pip_is_asked_for_extras_that_exist():
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     asked = ",".join(re.findall(r"pip install .*?\[(.+?)\]", "".join(blocks("sh"))))
     assert set(asked.split(",")) <= set(project["optional-dependencies"])
+
+
+def test_the_line_for_requirements_names_the_project_and_its_extras():
+    project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
+    (line,) = blocks("requirements")
+    requirement = Requirement(line.strip())
+    assert requirement.name == project["name"]
+    assert requirement.extras <= set(project["optional-dependencies"])
 
 
 def test_each_command_that_is_excused_from_running_is_still_on_a_page():

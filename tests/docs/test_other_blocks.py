@@ -34,12 +34,14 @@ TESTED = {
     "ini": {"docs/deploying.md"},
     "py": {
         "README.md",
+        "docs/celery.md",
         "docs/coming-from.md",
         "docs/guides/testing.md",
         "docs/monitoring.md",
         "docs/quickstart.md",
     },
     "python": {"README.md", "docs/quickstart.md", *(f"docs/{page}" for page in PAGES)},
+    "requirements": {"docs/installing.md"},
     "sh": {
         "README.md",
         "docs/agents.md",

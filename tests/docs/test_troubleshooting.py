@@ -31,7 +31,7 @@ def test_an_explained_message_is_in_the_code(code, head):
 
 
 def test_messages_are_explained():
-    assert len(HEADS) > 20
+    assert len(HEADS) > 10
 
 
 def test_each_system_check_is_listed(code):

@@ -21,6 +21,10 @@ from tests.stack.processes import Process, free_port
 PASSWORD = "only for this test"
 # Replaces the pause in which the reader kills the worker, so that the test does not depend on timing.
 SLEEP_UNTIL_KILLED = 'while not __import__("os").path.exists("killed"): time.sleep(0.05)'
+EXISTING_SETTINGS = """# mysite/settings.py (add at the end)
+DATABASES = {"default": {"ENGINE": "django.db.backends.postgresql"}}
+INSTALLED_APPS += ["shop"]
+"""
 
 
 class Reader:
@@ -107,6 +111,7 @@ def test_the_worker_of_the_readme_is_killed_and_its_successor_skips_the_recorded
     reader = read("README.md")
     for command in commands_to_run("docs/quickstart.md")[:2]:  # a new project with an app
         reader.type(command)
+    reader.write(EXISTING_SETTINGS)
     reader.sees_in_terminal()
     assert "Charged" not in reader.sees_in_terminal().output
 

@@ -11,8 +11,9 @@ from tests.docs.blocks import blocks
 from tests.stack.processes import Project
 from tests.stack.servers import Postgres
 
-GUIDE = "docs/guides/tenants.md"
+GUIDE = "docs/guides/context.md"
 SETTINGS = """
+TENANT_APPS = ["shop"]
 DATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"
 DATABASE_ROUTERS = ["django_tenants.routers.TenantSyncRouter"]
 INSTALLED_APPS = ["django_tenants", "django.contrib.contenttypes", "django_durable", "app", "shop"]
@@ -20,7 +21,27 @@ TENANT_MODEL, TENANT_DOMAIN_MODEL = "app.Client", "app.Domain"
 TENANT_LIMIT_SET_CALLS = "LIMIT_SET_CALLS" in os.environ
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 SHARED_APPS = INSTALLED_APPS  # With a table in the public schema too, a query in the wrong one succeeds.
-DURABLE["CONTEXT"].append("app.workflows.Counter")
+DURABLE = {"CONTEXT": ["shop.context.Tenant", "app.workflows.Counter"]}
+"""
+REPORTS = """
+from django.db import connection
+from django_tenants.utils import schema_context
+
+from django_durable import step, workflow
+
+@step
+def write_report():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT current_schema()")
+        return cursor.fetchone()[0]
+
+@workflow
+def report_on_all(schemas):
+    reports = {}
+    for schema in schemas:
+        with schema_context(schema):
+            reports[schema] = write_report()
+    return reports
 """
 MODELS = """
 from django.db import models
@@ -212,13 +233,13 @@ for schema in {SCHEMAS}:
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory):
     """The project of the guide. The only note of each schema holds that schema's name."""
-    settings, hook, workflows = blocks("python", GUIDE)
+    hook = blocks("python", GUIDE)[-1]
     folder = tmp_path_factory.mktemp("shop")
     with closing(Postgres()) as postgres, closing(Project(folder, postgres.create().url())) as project:
-        project.write("settings.py", settings + SETTINGS)
+        project.write("settings.py", SETTINGS)
         project.write("shop/__init__.py", "")
         project.write("shop/context.py", hook)
-        project.write("shop/workflows.py", workflows)
+        project.write("shop/workflows.py", REPORTS)
         project.write("shop/models.py", NOTES)
         project.write("app/models.py", MODELS)
         project.write("app/workflows.py", WORKFLOWS)
@@ -309,7 +330,7 @@ report([[run.result(timeout=0) for run in runs], counted.result(timeout=0)])
     assert entries == 1
 
 
-def test_the_example_of_the_guide(shop):
+def test_a_workflow_can_switch_between_tenants(shop):
     source = f"""
 from shop.workflows import report_on_all
 run = report_on_all.enqueue({SCHEMAS})

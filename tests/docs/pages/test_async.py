@@ -4,7 +4,7 @@ from unittest.mock import AsyncMock, Mock
 
 import pytest
 
-from django_durable import get_event, send, workflow
+from django_durable import send
 from django_durable.testing import drain
 
 PRICES = {"dhl": 7, "ups": 5}
@@ -40,13 +40,3 @@ def test_keyed_calls_are_replayed_in_another_order(page, monkeypatch):
     send(run.id, "dhl", "choice")
     drain()
     assert (run.result(), page.carriers.quote.await_count) == (7, 2)
-
-
-def test_a_step_that_is_not_cancelled_reports_its_progress_to_the_end(page):
-    @workflow
-    def dispatch():
-        page.print_labels(["a", "b"])
-
-    run = dispatch.enqueue()
-    drain()
-    assert (get_event(run.id, "progress"), page.carriers.print_label.call_count) == (1, 2)

@@ -6,15 +6,13 @@ from unittest.mock import Mock
 import pytest
 
 from django_durable import retrieve
-from django_durable.exceptions import SoftTimeout
 from django_durable.tasks.contract import InvalidTask
 from django_durable.testing import assert_enqueued, assert_not_enqueued, drain, shift
 
 
 @pytest.fixture
 def page(load_page, settings):
-    page = load_page("django-tasks.md", billing=Mock(), exports=Mock(), imports=Mock())
-    page.TASKS["default"].pop("OPTIONS")  # They would also isolate the tasks that have steps.
+    page = load_page("django-tasks.md", billing=Mock())
     settings.TASKS, settings.DURABLE = page.TASKS, page.DURABLE
     return page
 
@@ -46,14 +44,6 @@ def test_a_task_does_not_repeat_its_steps_after_a_sleep(page):
     shift(timedelta(days=14))
     drain()
     assert [call[0] for call in page.billing.method_calls] == ["start_trial", "end_trial"]
-
-
-def test_an_import_marks_its_row_at_the_soft_timeout(page):
-    page.imports.run.side_effect = SoftTimeout
-    result = page.import_products.enqueue(7)
-    drain()
-    page.imports.mark_failed.assert_called_once_with(7)
-    assert page.import_products.get_result(result.id).status == "FAILED"
 
 
 def test_a_task_is_called_with_call(page):

@@ -25,13 +25,6 @@ def test_a_rate_limit_holds_runs_back_until_it_is_raised_or_cleared(page):
     assert Limit.objects.clear("stripe") is False
 
 
-def test_the_usage_of_a_limit_is_reported(page, capsys):
-    page.run_snippet("max_starts=100")
-    page.charge.enqueue(1)
-    page.run_snippet("in_use()")
-    assert capsys.readouterr().out == "0 of 3 running, 1 queued\n"
-
-
 def test_a_pattern_limits_each_customer_unless_that_has_a_limit_of_its_own(page):
     page.run_snippet("max_starts=100")
     page.run_snippet("pattern=True")

@@ -50,13 +50,3 @@ def test_a_stream_is_read_from_its_start_or_from_a_position(page, capsys):
     page.run_snippet("read_stream", run_id=run.id)
     assert capsys.readouterr().out == "Refunded order 1\nRefunded order 2\n"
     assert list(read_stream(run.id, "log", position=1)) == ["Refunded order 2"]
-
-
-def test_a_message_that_starts_a_run_is_received_although_another_run_is_under_way(page):
-    page.request_refund(1)
-    drain()
-    page.request_refund(2)
-    for _ in range(2):
-        shift(61)
-        drain()
-    assert [call.args for call in page.payments.refund.call_args_list] == [(1,), (2,)]

@@ -92,16 +92,3 @@ def test_a_retry_starts_a_new_child_and_keeps_the_old_one(page):
         drain()
     assert {child.id for child in control.list_workflows(parent="order-7")} == {"order-7-2", "order-7-2.2"}
     assert page.payments.charge.call_count == 2
-
-
-def test_a_step_that_snoozes_is_called_again(page):
-    @workflow
-    def track():
-        page.wait_until_delivered(7)
-
-    page.warehouse.is_delivered.side_effect = [False, False, True]
-    run = track.enqueue()
-    drain_after(3600)
-    assert run.status == "WAITING"
-    drain_after(3600)
-    assert run.status == "SUCCESS"

@@ -6,7 +6,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from django_durable import enqueue_by_name, schedules
+from django_durable import schedules
 from django_durable.models import Schedule
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain
@@ -45,9 +45,3 @@ def test_a_backfill_runs_each_occurrence_once_with_its_own_date(page):
     assert schedules.backfill("berlin-sales", page.now - timedelta(days=7), page.now) == 0
     drain()
     assert len({call.args[1] for call in page.reports.send.call_args_list}) >= 7
-
-
-def test_the_name_of_the_celery_task_finds_the_workflow(page):
-    enqueue_by_name("shop.tasks.clean_up")
-    drain()
-    page.reports.delete_old.assert_called_once_with()

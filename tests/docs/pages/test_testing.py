@@ -19,7 +19,7 @@ def test_the_tests_of_the_page_pass(load_page):
     result = unittest.TestResult()
     for case in cases:
         case(result)
-    assert (result.errors, result.failures, result.testsRun) == ([], [], 8)
+    assert (result.errors, result.failures, result.testsRun) == ([], [], 7)
 
 
 def test_a_stricter_check_fails_with_the_quoted_message(load_page):

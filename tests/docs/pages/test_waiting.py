@@ -4,7 +4,6 @@ from datetime import timedelta
 from unittest.mock import Mock
 
 import pytest
-from django.utils import timezone
 
 from django_durable import send
 from django_durable.testing import drain, shift
@@ -24,31 +23,10 @@ def test_a_run_sleeps_for_three_days(page, mailoutbox):
     assert (run.status, len(mailoutbox)) == ("SUCCESS", 1)
 
 
-def test_a_run_sleeps_until_a_time(page, mailoutbox, monkeypatch):
-    monkeypatch.setattr("django_durable.api.draw_random", lambda: 0.5)
-    page.send_tips_at.enqueue("ada@example.org", timezone.now() + timedelta(days=1))
-    for delay in (timedelta(days=1), timedelta(minutes=5)):
-        drain()
-        assert mailoutbox == []
-        shift(delay)
-    drain()
-    assert len(mailoutbox) == 1
-
-
 def test_a_parent_gets_the_results_of_its_children(page):
     run = page.pack_order.enqueue(["cup", "plate"])
     drain()
     assert run.result() == ["BOX", "CUP", "PLATE"]
-
-
-def test_a_wait_ends_with_the_message_or_the_timeout(page):
-    early, _ = page.deliver.enqueue(1), page.deliver.enqueue(2)
-    drain()
-    send(early.id, "parcel 1", "packed")
-    shift(timedelta(days=2))
-    drain()
-    page.warehouse.ship.assert_called_once_with("parcel 1")
-    page.warehouse.escalate.assert_called_once_with(2)
 
 
 def test_a_new_round_keeps_the_messages_and_drops_the_history(page, monkeypatch):

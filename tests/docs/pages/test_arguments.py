@@ -1,0 +1,59 @@
+from __future__ import annotations
+
+from fractions import Fraction
+from unittest.mock import patch
+
+import pytest
+from django.contrib.auth.models import User
+from django.core.files.uploadedfile import SimpleUploadedFile
+
+from django_durable import workflow
+from django_durable.exceptions import NotSerializable, ReferenceLost
+from django_durable.payloads import supported_types
+from django_durable.testing import drain
+
+
+@pytest.fixture
+def page(load_page):
+    with patch.dict(supported_types.BY_TAG), patch.dict(supported_types.FAMILIES):  # It registers a codec.
+        yield load_page("guides/arguments.md")
+
+
+def test_a_job_sees_the_row_as_it_is_when_it_runs(page, mailoutbox):
+    user = User.objects.create(username="ada", first_name="Ada", email="ada@example.org")
+    user.first_name = "Unsaved"
+    page.welcome.enqueue(user)
+    User.objects.update(first_name="Augusta")
+    drain()
+    assert mailoutbox[0].body == "Hello, Augusta!"
+
+
+def test_a_deleted_row_fails_the_run(page):
+    run = page.welcome.enqueue(User.objects.create(username="ada"))
+    User.objects.all().delete()
+    drain()
+    with pytest.raises(ReferenceLost):
+        run.result()
+
+
+def test_unsaved_instances_querysets_and_uploads_are_rejected(page):
+    for value in (User(), User.objects.all(), SimpleUploadedFile("a.csv", b"")):
+        with pytest.raises(NotSerializable):
+            page.welcome.enqueue(value)
+
+
+def test_an_upload_is_passed_by_its_name(page, settings, tmp_path):
+    settings.MEDIA_ROOT = tmp_path
+    run = page.start_import(SimpleUploadedFile("rows.csv", b"a\nb\n"))
+    drain()
+    assert run.result() == 2
+
+
+def test_a_registered_type_is_restored(page):
+    @workflow
+    def double(number):
+        return 2 * number
+
+    run = double.enqueue(Fraction(1, 3))
+    drain()
+    assert run.result() == Fraction(2, 3)

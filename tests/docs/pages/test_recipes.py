@@ -1,0 +1,113 @@
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+from django.db import connection, models
+from django.test.utils import isolate_apps
+
+from django_durable import control
+from django_durable.models import Message
+from django_durable.testing import crash_at, drain, shift
+
+
+@pytest.fixture
+def page(load_page):
+    modules = {name: Mock() for name in ("crm", "devices", "payments", "warehouse")}
+    return load_page("guides/recipes.md", models=Mock(Device=Device), **modules)
+
+
+@pytest.fixture
+def device(db):
+    with connection.schema_editor() as editor:
+        editor.create_model(Device)
+    return Device.objects.create()
+
+
+with isolate_apps("tests.testapp"):
+
+    class Device(models.Model):
+        owner = models.CharField(max_length=255, default="")
+
+        class Meta:
+            app_label = "testapp"
+
+        def __str__(self):
+            return self.owner
+
+
+def test_a_webhook_that_arrives_early_and_twice_is_received_once(page, rf):
+    page.payments.verify_event.return_value = Mock(id="event-1", reference=7, status="paid")
+    assert page.payment_webhook(rf.post("/")).status_code == 404
+    paid, unpaid = page.start_collecting(7), page.start_collecting(8)
+    assert [page.payment_webhook(rf.post("/")).status_code for _ in range(2)] == [200, 200]
+    assert Message.objects.count() == 1
+    drain()
+    shift(3600)
+    drain()
+    assert (paid.result(), unpaid.result()) == ("paid", "expired")
+
+
+@pytest.mark.parametrize("crashes", [1, 3])
+def test_each_request_gets_its_own_reply_despite_crashes(page, crashes):
+    page.issue_numbers.using(id="numbers").enqueue()
+    runs = [page.get_number.enqueue() for _ in range(3)]
+    with crash_at(page.post, when="after", times=crashes):
+        drain()
+    assert sorted(run.result() for run in runs) == [1, 2, 3]
+
+
+def test_a_message_that_starts_a_run_is_received_although_another_run_is_under_way(page):
+    page.request_refund(1)
+    drain()
+    page.request_refund(2)
+    for _ in range(2):
+        shift(61)
+        drain()
+    assert [call.args for call in page.payments.refund.call_args_list] == [(1,), (2,)]
+
+
+def test_polling_ends_with_the_delivery_or_the_timeout(page):
+    page.warehouse.is_delivered.return_value = False
+    delivered, lost = page.track.enqueue(7), page.track.enqueue(8)
+    drain()
+    assert delivered.status == "WAITING"
+    page.warehouse.is_delivered.side_effect = lambda order_id: order_id == 7
+    for delay in (3600, 14 * 24 * 3600):
+        shift(delay)
+        drain()
+    assert (delivered.status, lost.status) == ("SUCCESS", "CANCELLED")
+
+
+def test_a_cursor_survives_a_crash_and_a_new_round(page, monkeypatch):
+    monkeypatch.setattr("shop.workflows.range", lambda stop: range(2), raising=False)  # short rounds
+    following = {None: "b", "b": "c", "c": None}
+    page.crm.fetch.side_effect = lambda cursor: Mock(contacts=cursor, next_cursor=following[cursor])
+    run = page.import_contacts.enqueue()
+    with crash_at(page.import_page, when="after"):
+        drain()
+    assert [call.args[0] for call in page.crm.save.call_args_list] == [None, None, "b", "c"]
+    assert (run.status, len(run.steps())) == ("SUCCESS", 1)
+
+
+def test_a_run_waits_for_a_device_and_returns_it_even_if_it_fails(page, device):
+    page.devices.run_tests.side_effect = [OSError, "passed"]
+    Device.objects.update(owner="someone")
+    runs = [page.check_build.enqueue(build) for build in (1, 2)]
+    drain()
+    assert {run.status for run in runs} == {"WAITING"}
+    Device.objects.update(owner="")
+    for _ in range(2):
+        shift(30)
+        drain()
+    assert {run.status for run in runs} == {"ERROR", "SUCCESS"}
+    assert Device.objects.get().owner == ""
+
+
+def test_the_window_never_has_more_children_than_its_size(page):
+    unfinished = []
+    filters = {"has_parent": True, "status": ["queued", "running"]}
+    page.crm.push.side_effect = lambda customer_id: unfinished.append(len(control.list_workflows(**filters)))
+    run = page.sync_customers.enqueue([1, 2, 3, 4, 5], size=2)
+    drain()
+    assert (run.status, len(unfinished), max(unfinished)) == ("SUCCESS", 5, 2)

@@ -1,0 +1,42 @@
+from __future__ import annotations
+
+from unittest.mock import Mock
+
+import pytest
+
+from django_durable import control, workflow, workflow_id
+from django_durable.exceptions import SoftTimeout
+from django_durable.tasks.contract import task_backends
+from django_durable.testing import drain
+
+
+@pytest.fixture
+def page(load_page):
+    return load_page("guides/time-limits.md", carriers=Mock(), exports=Mock(), imports=Mock())
+
+
+def test_an_import_marks_its_row_at_the_soft_timeout(page):
+    page.imports.run.side_effect = SoftTimeout
+    result = page.import_products.enqueue(7)
+    drain()
+    page.imports.mark_failed.assert_called_once_with(7)
+    assert page.import_products.get_result(result.id).status == "FAILED"
+
+
+@pytest.mark.parametrize(("is_cancelled", "labels"), [(False, 2), (True, 1)])
+def test_a_step_prints_labels_until_its_run_is_cancelled(page, monkeypatch, is_cancelled, labels):
+    monkeypatch.setattr("django_durable.workflows.calls.events.INTERVAL", 0)  # between two checks
+
+    @workflow
+    def dispatch():
+        page.print_labels(["a", "b"])
+
+    page.carriers.print_label.side_effect = lambda parcel: is_cancelled and control.cancel(workflow_id())
+    dispatch.enqueue()
+    drain()
+    assert page.carriers.print_label.call_count == labels
+
+
+def test_the_limits_for_all_tasks_are_valid(page, settings):
+    settings.TASKS = page.TASKS
+    assert list(task_backends["default"].check()) == []
