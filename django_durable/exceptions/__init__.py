@@ -209,12 +209,12 @@ class UnexpectedStep(DurableError):
 
     def __init__(self, workflow: str, number: int, recorded: str, called: str) -> None:
         super().__init__(
-            f"workflow {workflow!r} called {called!r} as step {number}, but its history has {recorded!r}. "
+            f"run {workflow!r} called {called!r} as step {number}, but its history has {recorded!r}. "
             "A workflow must make the same durable calls in the same order in every replay. If its code "
-            "changed while the run was in progress, restore the old code, retry the run, and make the change "
-            "with patch(). Otherwise, it depends on a value that varies, such as the time, a random number "
-            "or a database row. A model instance in the arguments is fetched again in each replay. Read such "
-            "values in a step."
+            "changed while the run was in progress, restore the old code, make the change with patch(), and "
+            "retry the run if it has failed. Otherwise, it depends on a value that varies, such as the time, "
+            "a random number or a database row. A model instance in the arguments is fetched again in each "
+            "replay. Read such values in a step."
         )
         self.workflow = workflow
         self.number = int(number)  # An int subclass would be stored by its import path.
@@ -228,9 +228,9 @@ class CallLeftBehind(UnexpectedStep):
     def __init__(self, workflow: str, number: int, recorded: str, key: str) -> None:
         DurableError.__init__(
             self,
-            f"workflow {workflow!r} skipped {recorded!r}, step {number} in its history (key {key!r}). "
+            f"run {workflow!r} skipped {recorded!r}, step {number} in its history (key {key!r}). "
             "If its code changed while the run was in progress, restore the old code or keep it behind "
-            "patch(), and retry the run.",
+            "patch(), and retry the run if it has failed.",
         )
         self.workflow = workflow
         self.number = int(number)  # An int subclass would be stored by its import path.
@@ -244,7 +244,7 @@ class ReplayFailed(UnexpectedStep):
     def __init__(self, workflow: str, number: int, recorded: str, error: BaseException) -> None:
         DurableError.__init__(
             self,
-            f"workflow {workflow!r} raised {type(error).__name__} before it reached {recorded!r}, step "
+            f"run {workflow!r} raised {type(error).__name__} before it reached {recorded!r}, step "
             f"{number} in its history. If its code changed while the run was in progress, restore the old "
             "code. To undo the run instead, cancel it.",
         )
@@ -531,7 +531,7 @@ class UnknownPatch(ControlFlow):
     def __init__(self, workflow: str, number: int, mark: str, called: str) -> None:
         name = mark.partition(":")[2]
         super().__init__(
-            f"workflow {workflow!r} recorded patch({name!r}) as step {number}, but this worker's code "
+            f"run {workflow!r} recorded patch({name!r}) as step {number}, but this worker's code "
             f"{called}. The run is left for workers with newer code. If there are none, restore "
             f"patch({name!r}), or replace it with deprecate_patch({name!r})."
         )
