@@ -1,7 +1,9 @@
 from __future__ import annotations
 
-from django_durable import workflow
-from django_durable.testing import drain
+from django_durable import recv, sleep, workflow
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain, shift
+from tests.testapp.models import Customer, Order
 
 
 def test_the_admin_shows_neither_secret_fields_nor_error_messages(load_page, settings, admin_client):
@@ -17,3 +19,25 @@ def test_the_admin_shows_neither_secret_fields_nor_error_messages(load_page, set
     assert "Lovelace" in html
     assert "•••" in html
     assert "DE001234" not in html
+
+
+def test_a_person_is_erased_with_all_runs(load_page):
+    page = load_page("guides/privacy.md")
+    person = Order.objects.create(customer=Customer.objects.create())
+
+    @workflow
+    def child(name):
+        recv("never")
+
+    @workflow(on_failure=workflow(name="handler")(lambda run: sleep(30)))
+    def parent(name):
+        child(name)
+
+    parent.using(about=person).enqueue("Lovelace")
+    drain()
+    page.forget(person)
+    for _ in range(2):
+        drain()
+        shift(61)
+    drain()
+    assert [run.name for run in WorkflowStatus.objects.all()] == [page.erase_runs.name]

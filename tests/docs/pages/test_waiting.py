@@ -36,3 +36,16 @@ def test_a_new_round_keeps_the_messages_and_drops_the_history(page, monkeypatch)
         send(run, points, "points")
     drain()
     assert (run.result(), len(run.steps())) == (6, 2)
+
+
+def test_a_note_does_not_restart_the_deadline_and_a_cancel_ends_the_wait(page):
+    late, cancelled = page.follow_delivery.enqueue(1), page.follow_delivery.enqueue(2)
+    drain()
+    shift(timedelta(days=1))
+    send(late, "Ring twice", "note")
+    send(cancelled, "Changed my mind", "cancel")
+    drain()
+    assert (late.status, cancelled.result()) == ("WAITING", "cancelled")
+    shift(timedelta(days=1, seconds=1))
+    drain()
+    assert late.result() == "late"
