@@ -136,7 +136,7 @@ class Slots:
         self.on_end = on_end
         self.on_superseded = on_superseded
         self.event_loop = EventLoop(using)
-        self.runner = Runner(writer, using, self.event_loop.await_step)
+        self.runner = Runner(writer, using, self.event_loop.await_step, in_worker=True)
         self._defaults = default_context(using)
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
@@ -247,7 +247,10 @@ class Slots:
         Return False if the slots are closed or no thread can be started. The caller must then release them.
         """
         histories = self._read_histories([run.id for run in runs if run.has_history])
-        executions = [Execution(run, self._written, histories.get(run.id)) for run in runs]
+        has_spare = self.free_slots > len(runs)
+        executions = [
+            Execution(run, self._written, histories.get(run.id), has_spare_slot=has_spare) for run in runs
+        ]
         with self._lock:
             if not self._is_open:
                 return False
