@@ -195,10 +195,8 @@ class Claimer:
                 if batch or ahead:
                     result = self._claim(queue, request)
                 else:
-                    with_cursors = [queue] if self.cursors.is_used_for(queue) else []
-                    result = self.cursors.with_fallback(
-                        with_cursors, partial(self._claim_alone, queue, slots)
-                    )
+                    queues = [queue] if self.cursors.is_used_for(queue) else []
+                    result = self.cursors.with_fallback(queues, partial(self._claim_alone, queue, slots))
             except BaseException:
                 self.numbers.forget()  # The counts may have seen outcomes that were rolled back.
                 raise
@@ -231,6 +229,7 @@ class Claimer:
         if result.met_peers:
             hints.contended_until = time.monotonic() + CONTENTION_PERIOD
         if request.tries_again(result):
+            # It has committed without taking its plan. The second try keeps its transaction open.
             return self._claim(queue, Request(request.slots))
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)

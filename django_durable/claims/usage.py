@@ -359,7 +359,7 @@ class UsageCounter:
                 self.oldest.record(limit_bucket(key), first)
         counted = {name: ScopeUsage(*counts) for name, *counts in rows["select_running_by_partition"]}
         in_flight = self._by_partition or counted
-        starts = dict(rows["select_start_counts"])
+        starts: dict[str, int] = dict(rows["select_start_counts"])
         for bucket, partition in buckets.items():
             fleet, here, _ = in_flight.get(partition, ScopeUsage())
             self.usage.partitions[partition] = ScopeUsage(fleet, here, starts.get(bucket, 0))
