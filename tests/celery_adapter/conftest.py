@@ -49,7 +49,6 @@ def app(_installed, db):
     cached = (runs.declare, worker.load_app, attempts._warn_about_threads)
     for function in (*cached, transport._warn_about_events):
         function.cache_clear()
-    runs.known_queues.clear()
     project.calls.clear()
     project.app.set_current()
     project.app.set_default()

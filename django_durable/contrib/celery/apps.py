@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from django.apps import AppConfig
 from django.core.checks import register
+from django.db.models.signals import post_migrate
 
 from django_durable.signals import code_loaded, process_started, process_stopping
 
@@ -16,9 +17,10 @@ class CeleryConfig(AppConfig):
     def ready(self) -> None:
         from celery.signals import beat_init
 
-        from django_durable.contrib.celery import beat, checks, worker  # These need the models.
+        from django_durable.contrib.celery import beat, checks, runs, worker  # These need the models.
 
         register(checks.check_celery, "durable")
+        post_migrate.connect(runs.forget_queues)
         code_loaded.connect(worker.load_project)
         process_started.connect(worker.start_process)
         process_stopping.connect(worker.stop_process)

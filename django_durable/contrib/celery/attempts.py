@@ -66,25 +66,23 @@ def make_attempt(message: Message, idempotency_key: str = "") -> dict[str, Any]:
     links = [request.get("callbacks"), request.get("errbacks")]
     _assign_ids(links, (str(uuid5(NAMESPACE_OID, f"{idempotency_key}/{number}")) for number in count()))
     with _executing_as(Attempt(message, idempotency_key)) as attempt:
-        state, value = _trace(task, request)
-        if attempt.retry is not None:
-            eta = attempt.retry.get_time("eta")
-            return _describe_retry(
-                value, attempt.retry, (eta - datetime.now(UTC)).total_seconds() if eta else 0
-            )
-        if state == states.FAILURE:
-            raise value
-        if state == states.REJECTED and value.requeue:
-            message.envelope["redelivered"] = True
-            return _describe_retry(value, message, REQUEUE_DELAY)
-        if state == states.REJECTED:
-            _fail(task, request, value)
-        if (
-            state == states.IGNORED
-            and attempt.last_sent
-            and not control.list_workflows(ids=attempt.last_sent)
-        ):
-            _fail(task, request, RuntimeError(ROLLED_BACK))
+        return _conclude(attempt, task, request, *_trace(task, request))
+
+
+def _conclude(attempt: Attempt, task: Any, request: dict[str, Any], state: str, value: Any) -> dict[str, Any]:
+    """Do what a Celery worker does after its tracer. Raise the task's error if it has failed."""
+    if attempt.retry is not None:
+        eta = attempt.retry.get_time("eta")
+        return _describe_retry(value, attempt.retry, (eta - datetime.now(UTC)).total_seconds() if eta else 0)
+    if state == states.FAILURE:
+        raise value
+    if state == states.REJECTED and value.requeue:
+        attempt.message.envelope["redelivered"] = True
+        return _describe_retry(value, attempt.message, REQUEUE_DELAY)
+    if state == states.REJECTED:
+        _fail(task, request, value)
+    if state == states.IGNORED and attempt.last_sent and not control.list_workflows(ids=attempt.last_sent):
+        _fail(task, request, RuntimeError(ROLLED_BACK))
     is_shown = state == states.SUCCESS and not (request.get("ignore_result") or task.ignore_result)
     return {"state": state, "result": value if is_shown else None}
 

@@ -39,11 +39,9 @@ def revoke(task_ids: object, *, terminate: bool) -> None:
     for task_id in ids:
         runs = control.list_workflows(ids=task_id, status=UNFINISHED)
         runs += control.list_workflows(attributes={"task_id": task_id}, status=UNFINISHED)
-        with suppress(TransitionRefused):  # The run has just ended.
-            control.cancel(
-                [run.id for run in runs if terminate or run.status != Status.PENDING], reason=REASON
-            )
         running = [run for run in runs if run.status == Status.PENDING]
+        with suppress(TransitionRefused):  # The run has just ended.
+            control.cancel([run.id for run in runs if terminate or run not in running], reason=REASON)
         for run in running:
             if terminate and not any(get_time_limits(current_app.tasks.get(run.name))):
                 logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})

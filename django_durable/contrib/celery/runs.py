@@ -37,7 +37,7 @@ HIGHEST_PRIORITY = 100
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
 KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its end
 
-known_queues: set[str] = set()
+_known_queues: set[str] = set()
 
 
 def enqueue(message: Message, sender: str | None) -> Handle:
@@ -71,10 +71,15 @@ def clamp_priority(priority: int) -> int:
 
 def create_queue(name: str) -> None:
     """Create the queue on its first use, as Celery does."""
-    if name not in known_queues:
+    if name not in _known_queues:
         queues = Queue.objects.for_queue(name)
         queues.bulk_create([Queue(name=name)], ignore_conflicts=True)
-        transaction.on_commit(partial(known_queues.add, name), using=queues.db)
+        transaction.on_commit(partial(_known_queues.add, name), using=queues.db)
+
+
+def forget_queues(**_: Any) -> None:
+    """Create the queues again after a flush, as in a TransactionTestCase."""
+    _known_queues.clear()
 
 
 @cache
@@ -127,11 +132,11 @@ def _configure_step(hard: float | None, soft: float | None, key: str | None) -> 
 @step(name="report")
 def _report_ending(run: Handle) -> None:
     error = _read_error(run)
-    declare(run.record.name)
+    declare(run.record.name)  # This worker may not know the task.
+    message = Message(**run.arguments())
     if isinstance(error, WorkflowCancelled):
-        _report_revoked(Message(**run.arguments()), is_expired=error.reason == attempts.EXPIRED)
+        _report_revoked(message, is_expired=error.reason == attempts.EXPIRED)
     elif isinstance(error, StepTimeout | StepProcessDied | WorkflowParked | Fail):
-        message = Message(**run.arguments())
         kind = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
         if (task := current_app.tasks.get(message.name)) is None:
             current_app.backend.mark_as_failure(message.id, kind(str(error)))
