@@ -11,11 +11,12 @@ from contextvars import ContextVar
 
 import pytest
 from asgiref.sync import async_to_sync, sync_to_async
+from django.core.management import call_command
 from django.db import connection, transaction
 
 from django_durable import Status, control, step, workflow
 from django_durable.exceptions import TransactionLeftOpen
-from django_durable.models import Executor, WorkflowStatus
+from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
@@ -403,3 +404,18 @@ def test_a_cancel_reaches_a_step_that_the_body_does_not_await_itself(worker, kin
     worker.stop()
     assert left.wait(LONGEST)
     worker.await_ends(1)
+
+
+def test_hundreds_of_runs_that_only_wait_all_run_at_once():
+    count = 400
+    barrier = asyncio.Barrier(count)
+
+    @workflow
+    async def meets():
+        async with asyncio.timeout(120):
+            return await barrier.wait()
+
+    Queue.objects.get_or_create(name="default")
+    runs = meets.enqueue_many([((), {})] * count)
+    call_command("run_queues", "--burst", verbosity=0)
+    assert sorted(run.result(timeout=1) for run in runs) == list(range(count))
