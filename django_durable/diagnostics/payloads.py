@@ -1,4 +1,7 @@
-"""Shows payloads as text of limited length and checks edited ones, without decoding them into objects."""
+"""Shows payloads as text of limited length and checks edited ones.
+
+JSON is never decoded into objects. What the project's own serializer wrote is converted to JSON first.
+"""
 
 from __future__ import annotations
 
@@ -9,19 +12,21 @@ from inspect import Parameter
 from typing import Any, NamedTuple
 
 from django.core.exceptions import ValidationError
-from django.db.models import F
+from django.db.models import Case, F, When
 from django.db.models.functions import Left, Length
 from django.utils.translation import gettext as _
 
 from django_durable.exceptions.messages import excerpt, legible, quoted
 from django_durable.payloads.errors import Failure, root_cause
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
+from django_durable.payloads.serializer import NATIVE, convert_to_json
 from django_durable.payloads.supported_types import PLAIN_TAGS
 from django_durable.payloads.values import DATA, MARK
 from django_durable.registry import get_signature, workflows
 
 PAYLOAD_CHARACTERS = 20_000  # characters of a payload shown on a page
 LONGEST_RECORD = 1_000_000  # characters read from a recorded error
+LONGEST_DECODED = 100_000  # characters of a payload that the project's serializer decodes for a page
 LONGEST_TRACEBACK = 70_000
 LINE_WIDTH = 72
 DEEPEST = 20  # levels of nesting that are shown
@@ -34,20 +39,37 @@ class Payload(NamedTuple):
 
     beginning: str
     size: int
+    serialization: str = NATIVE
 
     @classmethod
     def columns(cls, name: str, longest: int = PAYLOAD_CHARACTERS) -> dict[str, Any]:
         """Return annotations that select the column's length and its first `longest` characters."""
-        return {f"{name}_beginning": Left(F(name), longest), f"{name}_size": Length(F(name))}
+        # Another serializer can decode only the whole payload.
+        length = Case(When(serialization=NATIVE, then=longest), default=max(longest, LONGEST_DECODED))
+        return {f"{name}_beginning": Left(F(name), length), f"{name}_size": Length(F(name))}
 
     @classmethod
-    def of(cls, row: object, name: str) -> Payload | None:
+    def of(cls, row: Any, name: str) -> Payload | None:
         beginning = getattr(row, f"{name}_beginning")
-        return None if beginning is None else cls(beginning, getattr(row, f"{name}_size"))
+        return None if beginning is None else cls(beginning, getattr(row, f"{name}_size"), row.serialization)
 
     @property
     def is_whole(self) -> bool:
         return self.size == len(self.beginning)
+
+    def decode(self) -> Payload:
+        """Convert the payload to JSON, or to a note that says why that is impossible."""
+        if self.serialization == NATIVE:
+            return self
+        if not self.is_whole:
+            text = _("Hidden: %(count)s characters are too many to be decoded on this page.") % {
+                "count": f"{self.size:,}"
+            }
+        else:
+            text = convert_to_json(self.beginning, self.serialization) or _(
+                "Hidden: this server cannot show what the serializer '%(tag)s' has stored."
+            ) % {"tag": self.serialization}
+        return Payload(text, len(text))
 
     def parse(self) -> Any:
         """Return the payload as plain JSON data, or UNREADABLE if it is truncated or not JSON."""
@@ -55,6 +77,8 @@ class Payload(NamedTuple):
 
     def text(self, workflow: str, what: str, step: str | None = None) -> str:
         """Return the redacted text. Complete JSON is formatted, and anything else is shown as stored."""
+        if self.serialization != NATIVE:
+            return self.decode().text(workflow, what, step)
         return self._format(self._redact(workflow, what, step)) if self.is_whole else self._truncate()
 
     def list_arguments(self, workflow: str) -> list[tuple[str, str]]:
@@ -62,6 +86,8 @@ class Payload(NamedTuple):
 
         If the payload cannot be read as a call, return all of it under an empty name.
         """
+        if self.serialization != NATIVE:
+            return self.decode().list_arguments(workflow)
         if not self.is_whole:
             return [("", self._truncate())]
         match call := self._redact(workflow, "input", None):

@@ -44,7 +44,7 @@ from django_durable.workflows.history import (
     History,
     describe_call,
     parse_cursor,
-    parse_percent,
+    read_percent,
     round_wait,
     to_utc,
 )
@@ -96,7 +96,7 @@ def describe_run(run: Any) -> Iterator[str]:
         label = "worker" if run.executor_id else "last worker"
         yield printable(f"{label}: {worker or f'{worker_id} (no longer running)'}")
     yield from _format_reasons(reasons)
-    if run.status != Status.SUCCESS and (percent := parse_percent(run.progress)) is not None:
+    if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
     if follows := run.headers.get("follows"):
         yield printable(f"{'undo' if run.name == UNDO_WORKFLOW else 'failure handler'} of run {follows}")
@@ -243,11 +243,12 @@ def _format_duration(span: timedelta) -> str:
 
 
 def _format_payloads(run: WorkflowStatus) -> Iterator[str]:
-    arguments = Payload(run.input, len(run.input)).list_arguments(run.name)
+    arguments = Payload(run.input, len(run.input), run.serialization).list_arguments(run.name)
     given = ", ".join(f"{name} = {text}" if name else text for name, text in arguments)
     yield f"input: {_shorten(given or 'no arguments')}"
     if run.output is not None:
-        yield f"output: {_shorten(Payload(run.output, len(run.output)).text(run.name, 'output'))}"
+        output = Payload(run.output, len(run.output), run.serialization)
+        yield f"output: {_shorten(output.text(run.name, 'output'))}"
 
 
 def _shorten(text: str) -> str:

@@ -5,11 +5,15 @@ to a function.
 
 A step's error is always rebuilt from its record before it is raised, even the first time. That way, a
 workflow's `except` clauses behave the same during a replay.
+
+If the project's serializer covers errors, the record is *sealed*: it is stored through that serializer,
+inside an envelope that has only what SQL statements and retries need.
 """
 
 from __future__ import annotations
 
 import json
+import logging
 import re
 import traceback
 from collections.abc import Mapping, Sequence
@@ -20,11 +24,12 @@ from typing import Any, NamedTuple
 
 from django.core.exceptions import ValidationError
 
-from django_durable.exceptions import ControlFlow, StepFailed, StepRetriesExhausted
+from django_durable.exceptions import ControlFlow, PayloadUnreadable, StepFailed, StepRetriesExhausted
 from django_durable.exceptions.messages import excerpt, legible
 from django_durable.exceptions.tracebacks import TracebackNote, leave_out_package
 from django_durable.payloads import third_party  # noqa: F401 - it registers them
 from django_durable.payloads.classes import format_path, get_class_path, native_base, set_attribute, type_name
+from django_durable.payloads.configured import covers_errors, own
 from django_durable.payloads.error_classes import (
     create_error,
     drop_suggestion_hints,
@@ -54,6 +59,11 @@ RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may
 RETRIES_EXHAUSTED = get_class_path(StepRetriesExhausted)
 # Release 0.1.0 stored no cause with a StepRetriesExhausted, but its message names the last error.
 LAST_ERROR = re.compile(r"; the last error was (\w+)\((.*)\)", re.DOTALL)
+SEALED = "sealed"  # the key of the envelope that holds the record
+NOT_STORED = "<not stored, because the serializer failed>"
+NOT_SEALED = "The serializer raised %s for an error of type %s, so only that type is stored."
+
+logger = logging.getLogger("django_durable.outcomes")
 
 _listing: ContextVar[int] = ContextVar("django_durable_listing_errors", default=0)
 
@@ -68,6 +78,45 @@ class Failure(NamedTuple):
 
 def describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> str:
     """Serialize an error to a string, and never raise. `beside` is plain JSON data to store with it."""
+    record = _describe(error, beside)
+    try:
+        return _seal(record) if covers_errors() else record
+    except Exception as fault:
+        logger.warning(NOT_SEALED, type_name(type(fault)), type_name(type(error)))
+        # With empty arguments and state, the error is still restored with its class.
+        return ENCODER.encode(_build_envelope(record) | {"message": NOT_STORED, "args": "[]", "state": {}})
+
+
+def _build_envelope(record: str) -> Data:
+    data = json.loads(record)
+    return {key: data[key] for key in ("type", "root", "beside") if key in data}
+
+
+def _seal(record: str) -> str:
+    sealed = {"serialization": own().tag, SEALED: own().dumps(record, "an error")}
+    return storable(ENCODER.encode(_build_envelope(record) | sealed))
+
+
+def may_be_sealed(text: str | None) -> bool:
+    """Return whether reading a record may call the project's serializer. False positives are possible."""
+    return text is not None and f'"{SEALED}":' in text
+
+
+def unseal(text: str) -> str:
+    """Return the record inside an envelope, or any other string as it is. May raise PayloadUnreadable."""
+    envelope = _parse_outside(text) if may_be_sealed(text) else {}
+    if SEALED not in envelope:
+        return text
+    tag = envelope.get("serialization")
+    if tag != own().tag:
+        raise PayloadUnreadable(f"DURABLE['SERIALIZER'] is not the serializer {tag!r} that wrote this error")
+    try:
+        return str(own().loads(envelope[SEALED]))
+    except Exception as fault:
+        raise PayloadUnreadable(f"serializer {tag!r} raised {type_name(type(fault))}") from fault
+
+
+def _describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> str:
     try:
         described = _Description(_listing.get())
         traceback = described.text(_format_traceback(error), TRACEBACK)
@@ -108,7 +157,7 @@ def _unwrap(data: Data) -> Data:
 
 def beside(text: str) -> Data:
     """Return the data that was passed to `describe` as `beside`."""
-    kept = _parse(text).get("beside")
+    kept = _parse_outside(text).get("beside")
     return kept if isinstance(kept, dict) else {}
 
 
@@ -347,6 +396,16 @@ def _parse(text: str) -> Data:
     A string that is not a valid record becomes the message of an unknown error.
     """
     try:
+        return _parse_outside(unseal(text))
+    except PayloadUnreadable as unreadable:
+        envelope, message = _parse_outside(text), f"<{unreadable}>"
+        cause = {"type": envelope["root"], "message": message} if "root" in envelope else None
+        return envelope | {"message": message, "cause": cause}
+
+
+def _parse_outside(text: str) -> Data:
+    """Work like `_parse`, but leave an envelope closed."""
+    try:
         data = json.loads(text)
     except (RecursionError, TypeError, ValueError):
         data = None
@@ -363,7 +422,7 @@ def _summarize(data: Data) -> Failure:
 def _dump_error(error: BaseException) -> str:
     if _listing.get() == INSIDE_OTHER_ERROR:
         raise TypeError("a nested error is stored as an attribute of the outer error")
-    return describe(error)
+    return _describe(error)
 
 
 add_codec(Codec("error", BaseException, _dump_error, restore, (str,)))

@@ -11,12 +11,10 @@ Identity is not preserved: an object that is referenced twice is restored as two
 from __future__ import annotations
 
 from collections.abc import Iterator, Sequence
-from functools import lru_cache
-from typing import Any, Protocol
+from typing import Any
 
-from django.core.exceptions import ImproperlyConfigured, ObjectDoesNotExist
+from django.core.exceptions import ObjectDoesNotExist
 from django.db import Error
-from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.exceptions import (
@@ -29,27 +27,14 @@ from django_durable.exceptions import (
 )
 from django_durable.payloads import supported_types, values
 from django_durable.payloads.classes import type_name
-from django_durable.payloads.errors import describe, restore
+from django_durable.payloads.configured import Serializer as Serializer
+from django_durable.payloads.configured import own as own
+from django_durable.payloads.errors import describe, restore, unseal
 from django_durable.payloads.values import ROOT, UNREADABLE, from_json, to_json
 
 NATIVE = "json"
 CALL = {"args", "kwargs"}
 FROM_DECODING = "_django_durable_decoding"  # the attribute that marks an error of `Serializer.loads()`
-
-
-class Serializer(Protocol):
-    """Converts values to strings that contain no NUL characters or lone surrogates, and back.
-
-    `tag` is stored with the string and selects the serializer that reads it. `where` names the value in error
-    messages. The arguments of a call are passed as `{"args": [...], "kwargs": {...}}`.
-
-    If `loads()` raises an exception in a run, the worker leaves that run to others.
-    """
-
-    @property
-    def tag(self) -> str: ...
-    def dumps(self, value: Any, where: str) -> str: ...
-    def loads(self, text: str) -> Any: ...
 
 
 class JsonSerializer:
@@ -181,11 +166,6 @@ def _build_unstorable_error(where: str, serializer: Serializer, what: str) -> No
     return NotSerializable(where, ROOT, "str", hint)
 
 
-def own() -> Serializer:
-    """Return the serializer that new rows are written with."""
-    return _import_serializer(settings().serializer)
-
-
 def by_tag(tag: str) -> Serializer:
     """Return the serializer that a row was written with.
 
@@ -217,20 +197,29 @@ def may_query(text: str, tag: str) -> bool:
     return any(f'"{codec.tag}"' in text for codec in supported_types.FAMILIES.values())
 
 
-encode_error = describe
-decode_error = restore
-
-
-@lru_cache(maxsize=8)
-def _import_serializer(path: str) -> Serializer:
+def convert_to_json(text: str, tag: str) -> str | None:
+    """Return a payload as the default serializer would store it, or None if this process can't convert it."""
+    if tag == NATIVE:
+        return text
     try:
-        found: Serializer = import_string(path)
-    except ImportError as error:
-        raise ImproperlyConfigured(f"DURABLE['SERIALIZER'] cannot be imported: {error}") from error
-    missing = [name for name in ("tag", "dumps", "loads") if not hasattr(found, name)]
-    if missing:
-        raise ImproperlyConfigured(
-            f"DURABLE['SERIALIZER'] is {path!r}, which has no {', '.join(missing)}. "
-            "It must refer to an object like django_durable.payloads.serializer.json_serializer."
-        )
-    return found
+        return to_json(decode(text, tag), ROOT, None)
+    except Exception as error:
+        if is_unreadable(error) or isinstance(error, DurableError | ObjectDoesNotExist):
+            return None
+        raise
+
+
+def is_same(text: str, tag: str, other: str, other_tag: str) -> bool:
+    """Return whether two payloads hold the same value. Encryption gives a different string each time."""
+    if (text, tag) == (other, other_tag):
+        return True
+    plain = convert_to_json(text, tag)
+    return plain is not None and plain == convert_to_json(other, other_tag)
+
+
+encode_error = describe
+
+
+def decode_error(text: str, *, in_body: bool = False) -> BaseException:
+    """Work like `restore`, but raise PayloadUnreadable rather than return less than the whole error."""
+    return restore(unseal(text), in_body=in_body)

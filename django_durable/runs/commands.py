@@ -39,6 +39,7 @@ from django_durable.exceptions import (
 from django_durable.exceptions.messages import excerpt, legible
 from django_durable.models.transitions import announce
 from django_durable.models.workflow import WorkflowStatus
+from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import beside, describe, root_cause
 from django_durable.runs import refusals
 from django_durable.runs.checkpoints import FailureOrigin
@@ -373,7 +374,10 @@ def _record_restarts(verb: str, rows: Sequence[tuple[Any, ...]], using: str) -> 
         entries[workflow_id] = {"event": verb, "started_at": started_at, "ended_at": ended_at}
         if status == Status.ERROR and error:
             cause = root_cause(error)
-            entries[workflow_id] |= {"error": cause.type, "message": cause.message}
+            entries[workflow_id] |= {
+                "error": cause.type,
+                "message": None if covers_errors() else cause.message,
+            }
     record_activity(entries, using)
     return {row[0]: row[1] for row in rows}
 

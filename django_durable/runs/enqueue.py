@@ -43,7 +43,13 @@ from django_durable.models.sync import create_missing_queues
 from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.runs.headers import build_about_headers, build_handler_headers, build_keep_header, capture
+from django_durable.runs.headers import (
+    build_about_headers,
+    build_handler_headers,
+    build_keep_header,
+    build_serializer_headers,
+    capture,
+)
 from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
 
@@ -99,10 +105,10 @@ def find_existing(
     Return None if that run has ended since the insert. `call_hash` is the new run's CALL_HEADER.
     """
     runs = WorkflowStatus.objects.using(using)
-    taken = runs.filter(pk=workflow_id).values_list("name", "input").first()
+    taken = runs.filter(pk=workflow_id).values_list("name", "input", "serialization").first()
     if taken is not None:
         _check_same_id(name, taken[0], workflow_id, options)
-        if taken[1] != given:
+        if not serializer.is_same(*taken[1:], given, serializer.own().tag):
             _keep_dropped_arguments(workflow_id, given, using)
         return workflow_id
     live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)
@@ -208,6 +214,7 @@ def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
             workflow_id=workflow_id,
             topic=DROPPED_ARGUMENTS,
             payload=given[:KEPT_CHARACTERS],
+            serialization=serializer.own().tag,
             sent_at=ClockTimestamp(),
         )
 
@@ -475,6 +482,7 @@ def run_params(
         "headers": _json(
             {**capture(), **build_turn_headers(options), **build_keep_header(options), **headers}
             | build_about_headers(options)
+            | build_serializer_headers()
         ),
     }
 

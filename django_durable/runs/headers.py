@@ -26,11 +26,13 @@ from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
 from django_durable.models.workflow import ABOUT_HEADER
 from django_durable.payloads import serializer
+from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.row_keys import RowKey, build_row_keys
 from django_durable.registry import WorkflowDeclaration
 
 FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
 ABOUT_FORMAT = 4  # Older workers would not pass the rows on to children.
+SEALED_ERRORS_FORMAT = 4  # Older workers would store errors in plain form, and misread sealed ones.
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
 UNCHANGED = nullcontext()
 LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
@@ -98,6 +100,10 @@ def build_keep_header(options: Options) -> dict[str, Any]:
 def build_about_headers(options: Options) -> dict[str, Any]:
     keys = build_row_keys(options.about)
     return {ABOUT_HEADER: keys, "min_format": ABOUT_FORMAT} if keys else {}
+
+
+def build_serializer_headers() -> dict[str, Any]:
+    return {"min_format": SEALED_ERRORS_FORMAT} if covers_errors() else {}
 
 
 def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:

@@ -76,7 +76,8 @@ def _is_renamed(old: Schedule, new: Schedule) -> bool:
     declaration = declared[new.name].target.declaration
     names = {declaration.name, *declaration.aliases}
     has_default_names = {old.name, new.name} <= names
-    is_unchanged = (old.cron, old.interval, old.input) == (new.cron, new.interval, new.input)
+    has_same_input = serializer.is_same(old.input, old.serialization, new.input, new.serialization)
+    is_unchanged = has_same_input and (old.cron, old.interval) == (new.cron, new.interval)
     return old.workflow in names and (has_default_names or is_unchanged)
 
 

@@ -28,6 +28,7 @@ from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import MAX_BYTES, check_boolean, check_duration, check_template
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
+from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.imports import find_loaded
 from django_durable.payloads.row_keys import RowKey, Rows, build_row_keys
 from django_durable.registry import (
@@ -403,9 +404,10 @@ def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, An
 
 
 def build_deduplication_id(task: AnyTask, *call: Any) -> str:
-    """Build a deduplication id from the task's name and the call, hashing it if it is too long."""
+    """Build a deduplication id from the task's name and the call, hashing it if it is too long or secret."""
     text = _describe_call(task, call, ensure_ascii=False)
-    return text if len(text.encode()) <= MAX_BYTES else sha256(text.encode()).hexdigest()
+    is_readable = len(text.encode()) <= MAX_BYTES and not covers_errors()
+    return text if is_readable else sha256(text.encode()).hexdigest()
 
 
 def hash_call(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:

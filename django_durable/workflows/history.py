@@ -19,7 +19,7 @@ from itertools import pairwise
 from typing import Any, NamedTuple
 
 from django.db.models import Case, OuterRef, Q, Subquery, TextField, When
-from django.db.models.functions import Left
+from django.db.models.functions import JSONObject, Left
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
@@ -30,6 +30,7 @@ from django_durable.diagnostics.payloads import Payload
 from django_durable.diagnostics.waiting import has_missed_heartbeats
 from django_durable.models import Executor, Message
 from django_durable.models.history import Event, StepOutput
+from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs.checkpoints import CURSOR, Cursor
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import numbering
@@ -47,9 +48,11 @@ MOST_MEASURED = 10_000  # A run with more records than this has no working and w
 LAST_STEP = numbering.LAST
 UNIX_TIME = re.compile(r'(?:^|"until": ?)(\d{1,11}(?:\.\d+)?)(?![\d.e])')
 TIME_CHARACTERS = 2_000  # The time is near the start of an output, at most after the name of a step.
-# An annotation for runs: the start of the value that progress() last reported. See `parse_percent()`.
+# An annotation for runs: the start of the value that progress() last reported. See `read_percent()`.
 REPORTED_PROGRESS = Subquery(
-    Event.objects.filter(workflow_id=OuterRef("pk"), key=PROGRESS).values(start=Left("value", 30))
+    Event.objects.filter(workflow_id=OuterRef("pk"), key=PROGRESS).values(
+        reported=JSONObject(start=Left("value", 1000), tag="serialization")
+    )
 )
 
 # For each magnitude of a duration, the smallest unit that is displayed.
@@ -523,6 +526,11 @@ def parse_cursor(output: Payload | None) -> Cursor | None:
     """Return the cursor in the record of an in_batches() call, or None if it can't be read."""
     state = output.parse() if output else None
     return Cursor(**state) if isinstance(state, dict) and state.keys() == set(Cursor._fields) else None
+
+
+def read_percent(run: Any) -> int | None:
+    """Return the percentage that a run has reported. It needs REPORTED_PROGRESS as `progress`."""
+    return parse_percent(run.progress and convert_to_json(run.progress["start"], run.progress["tag"]))
 
 
 def parse_percent(reported: str | None) -> int | None:

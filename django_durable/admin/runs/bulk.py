@@ -43,6 +43,7 @@ from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import AbleWorkers, format_time
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.history import StepOutput
+from django_durable.payloads.serializer import convert_to_json
 from django_durable.runs import enqueue, refusals
 from django_durable.runs.commands import preview
 from django_durable.workflows.calls.handle import Handle
@@ -165,8 +166,9 @@ def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
     if run.name != NAME:
         return None
     steps = StepOutput.objects.using(using).filter(workflow_id=run.pk, output__isnull=False)
-    last = steps.order_by("-step").values_list("output", flat=True).first()
-    found: dict[str, Any] = json.loads(last) if last else {"changed": 0, "left": {}}
+    last = steps.order_by("-step").values_list("output", "serialization").first()
+    text = last and convert_to_json(*last)
+    found: dict[str, Any] = json.loads(text) if text else {"changed": 0, "left": {}}
     return BulkProgress(
         title=run.attributes.get("change", ""),
         command=COMMANDS.get(str(run.attributes.get("command"))),

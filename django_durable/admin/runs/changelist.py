@@ -71,14 +71,14 @@ from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows
 from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
-from django_durable.workflows.history import REPORTED_PROGRESS, parse_percent
+from django_durable.workflows.history import REPORTED_PROGRESS, read_percent
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
 SHOWN_CHARACTERS = 120  # of a message, or of the arguments
 # The fields that a row shows, and the parts that it shows of those that are too large to load whole.
 ROW_FIELDS = (
-    *("name", "status", "queue", "claims", "wait_topic"),
+    *("name", "status", "queue", "claims", "wait_topic", "serialization"),
     *("created_at", "started_at", "completed_at", "deadline", "timeout"),
 )
 ROW_EXCERPTS: dict[str, Any] = {
@@ -335,7 +335,7 @@ class ListRows:
         for run in runs:
             run.state = format_html(state, self.render_chip(get_label(run)), title, run.queue)
             run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
-            run.arguments = self._format_arguments(run.name, run.input_start, run.shown_attributes)
+            run.arguments = self._format_arguments(run)
             run.time = self._render_time(run, getattr(run, column))
             known = facts.get(run.pk)  # It is missing if the run has just been deleted.
             run.button = self._render_button(run, known) if known else ""
@@ -347,7 +347,7 @@ class ListRows:
     def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
         """Render the state of the run's undo, the run that it follows, and its progress."""
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
-        if run.status != Status.SUCCESS and (percent := parse_percent(run.progress)) is not None:
+        if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
             notes.append(format_html(bar, percent, self.gettext("Progress")))
         return list(filter(None, notes))
@@ -387,12 +387,15 @@ class ListRows:
                 return describe_crashes(run.claims, run.last_event)
         return ""
 
-    def _format_arguments(self, workflow: str, stored: str, attributes: dict[str, Any]) -> str:
+    def _format_arguments(self, run: Any) -> str:
         """Format the arguments and the attributes as `name=value`, which is what the search accepts."""
         if not self.shows_payloads:
             return ""
+        stored, attributes = run.input_start, run.shown_attributes
         is_whole = len(stored) < LONGEST_INPUT
-        arguments = Payload(stored, len(stored)).list_arguments(workflow) if is_whole else []
+        arguments = (
+            Payload(stored, len(stored), run.serialization).list_arguments(run.name) if is_whole else []
+        )
         given = [*arguments, *((name, format_value(value)) for name, value in attributes.items())]
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 

@@ -79,6 +79,7 @@ from django_durable.workflows.history import (
     describe_call,
     parse_percent,
     parse_time,
+    read_percent,
     to_utc,
 )
 
@@ -221,7 +222,7 @@ class RunPage:
             "status": status,
             "undo_status": undo_chip(self.facts),
             "follows": describe_follow_up(self.facts, self.links),
-            "percent": None if run.status == Status.SUCCESS else parse_percent(run.progress),
+            "percent": None if run.status == Status.SUCCESS else read_percent(run),
             # The headline continues the chip, so it doesn't repeat the chip's words.
             "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
             "has_code": run.name in workflows,

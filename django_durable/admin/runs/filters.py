@@ -26,7 +26,7 @@ from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database import statements
 from django_durable.database.statements import LAST_LETTER
-from django_durable.diagnostics.payloads import list_parameters
+from django_durable.diagnostics.payloads import Payload, list_parameters
 from django_durable.diagnostics.reasons import format_error_type, format_time
 from django_durable.diagnostics.stats import (
     APPROVAL,
@@ -275,9 +275,9 @@ def waits_for_approval() -> Q:
 
 def calls_to_approve(run: Any, using: str) -> list[OpenApproval]:
     """Return the run's tool calls that have not been approved or denied yet."""
-    events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT, serialization="json")
+    events = Event.objects.using(using).filter(workflow_id=run.pk, key=APPROVAL_EVENT)
     event = events.first() if run.status == Status.WAITING else None
-    calls = json.loads(event.value) if event else None
+    calls = Payload(event.value, len(event.value), event.serialization).decode().parse() if event else None
     if not isinstance(calls, list) or any(
         not isinstance(call, dict) or call.keys() != KEYS for call in calls
     ):

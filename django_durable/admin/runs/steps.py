@@ -169,7 +169,7 @@ class Steps:
         if not numbers:
             return {}
         steps = StepOutput.objects.using(self.history.using).filter(workflow_id=self.run.pk, step__in=numbers)
-        rows: Any = steps.annotate(**columns).values_list("step", *columns, named=True)
+        rows: Any = steps.annotate(**columns).values_list("step", "serialization", *columns, named=True)
         return {row.step: row for row in rows}
 
     def _read_children(self, ids: list[str]) -> dict[str, Any]:
@@ -218,6 +218,8 @@ class Steps:
     def _add_outcome(self, row: StepRow, call: Call, payloads: Any) -> None:
         output, error = Payload.of(payloads, "output"), Payload.of(payloads, "error")
         name = call.record.name if call.record else call.name
+        if output and (self.with_payloads or name in (ENQUEUE_MANY, RECV, GET_EVENT)):
+            output = output.decode()
         if name == GIVEN_UP:
             kept = output.parse() if output else None
             row.detail = str(kept.get("call", "")) if isinstance(kept, dict) else ""

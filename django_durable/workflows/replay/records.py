@@ -16,7 +16,7 @@ from typing import Any, NamedTuple
 from django_durable.core.run import Run
 from django_durable.exceptions import ControlFlow
 from django_durable.payloads import serializer
-from django_durable.payloads.errors import as_recorded
+from django_durable.payloads.errors import as_recorded, may_be_sealed
 from django_durable.payloads.model_references import may_hold
 from django_durable.runs.checkpoints import Checkpoint, StepNumber, StoredCheckpoint
 from django_durable.runs.writes import Receipt
@@ -123,7 +123,7 @@ def is_light(recorded: StoredCheckpoint) -> bool:
 
     Large results, model instances and codecs may need one.
     """
-    if recorded.later is not None or may_hold(recorded.error):
+    if recorded.later is not None or may_hold(recorded.error) or may_be_sealed(recorded.error):
         return False
     return recorded.output is None or not serializer.may_query(recorded.output, recorded.serialization)
 

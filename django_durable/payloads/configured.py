@@ -1,0 +1,54 @@
+"""Defines the interface of DURABLE["SERIALIZER"], and loads the object that it names."""
+
+from __future__ import annotations
+
+from functools import lru_cache
+from typing import Any, Protocol
+
+from django.core.exceptions import ImproperlyConfigured
+from django.utils.module_loading import import_string
+
+from django_durable.conf import settings
+
+
+class Serializer(Protocol):
+    """Converts values to strings that contain no NUL characters or lone surrogates, and back.
+
+    `tag` is stored with the string and selects the serializer that reads it. `where` names the value in error
+    messages. The arguments of a call are passed as `{"args": [...], "kwargs": {...}}`.
+
+    If `loads()` raises an exception in a run, the worker leaves that run to others.
+
+    If the serializer has `covers_errors = True`, each error passes through it too, as a string. Only its
+    class stays readable. These calls may happen on an event loop, so they must not use the ORM.
+    """
+
+    @property
+    def tag(self) -> str: ...
+    def dumps(self, value: Any, where: str) -> str: ...
+    def loads(self, text: str) -> Any: ...
+
+
+def own() -> Serializer:
+    """Return the serializer that new rows are written with."""
+    return _import_serializer(settings().serializer)
+
+
+def covers_errors() -> bool:
+    """Return whether errors are stored through the project's serializer, which is a sign that it encrypts."""
+    return bool(getattr(own(), "covers_errors", False))
+
+
+@lru_cache(maxsize=8)
+def _import_serializer(path: str) -> Serializer:
+    try:
+        found: Serializer = import_string(path)
+    except ImportError as error:
+        raise ImproperlyConfigured(f"DURABLE['SERIALIZER'] cannot be imported: {error}") from error
+    missing = [name for name in ("tag", "dumps", "loads") if not hasattr(found, name)]
+    if missing:
+        raise ImproperlyConfigured(
+            f"DURABLE['SERIALIZER'] is {path!r}, which has no {', '.join(missing)}. "
+            "It must refer to an object like django_durable.payloads.serializer.json_serializer."
+        )
+    return found
