@@ -8,7 +8,7 @@ from django.contrib import admin
 from django.db.models import Model
 from django.http import HttpRequest
 
-from django_durable.admin import batch_action
+from django_durable.admin import RunsPanel, batch_action
 from shop.models import (
     BodyRun,
     CatalogueImport,
@@ -58,11 +58,15 @@ class OrderLineInline(Lines):
 
 
 @admin.register(Order)
-class OrderAdmin(ReadOnly):
+class OrderAdmin(RunsPanel, ReadOnly):
     list_display = ["number", "email", "state", "total", "created_at"]
     list_filter = ["state", "card"]
     search_fields = ["=id", "email"]
     inlines = [OrderLineInline]
+
+    def has_delete_permission(self, request: HttpRequest, obj: object = None) -> bool:
+        """Deleting an order cancels its runs. One that has shipped is protected by its shipment."""
+        return request.user.has_perm("shop.delete_order")
 
 
 @admin.register(Stock)

@@ -22,7 +22,7 @@ def place_order(email: str, card: str, basket: Sequence[tuple[Product, int]]) ->
         OrderLine(order=order, product=product, quantity=quantity, unit_price=product.price)
         for product, quantity in basket
     )
-    fulfil.using(id=order.workflow_id).enqueue(order.pk)
+    fulfil.using(id=order.workflow_id, about=order).enqueue(order.pk)
     return order
 
 
@@ -39,4 +39,5 @@ def start_import(rows: int | None = None) -> CatalogueImport:
 
 def ask_support(order: Order, question: str) -> str:
     """Enqueue the answer to a customer's question; the id of its workflow."""
-    return support.using(id=f"question-{order.pk}-{uuid4().hex[:12]}").enqueue(order.pk, question).id
+    run_id = f"question-{order.pk}-{uuid4().hex[:12]}"
+    return support.using(id=run_id, about=order).enqueue(order.pk, question).id

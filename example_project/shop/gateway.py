@@ -34,8 +34,8 @@ def charge(order_number: str, amount: Decimal, card: str, *, idempotency_key: st
     return payment.reference
 
 
-def has_charged(order_number: str) -> bool:
-    return Payment.objects.using("outside").filter(order_number=order_number).exists()
+def find_charge(order_number: str) -> Payment | None:
+    return Payment.objects.using("outside").filter(order_number=order_number).order_by("pk").first()
 
 
 def refund(order_number: str, amount: Decimal) -> str:

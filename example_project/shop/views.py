@@ -63,7 +63,7 @@ def order(request: HttpRequest, pk: int) -> HttpResponse:
 def order_letter(request: HttpRequest, pk: int) -> HttpResponse:
     """Send the letter about an order once more."""
     chosen = get_object_or_404(Order, pk=pk)
-    tasks.send_letter_again.enqueue(chosen.pk)
+    tasks.send_letter_again.using(about=chosen).enqueue(chosen.pk)
     return redirect(chosen)
 
 

@@ -36,6 +36,8 @@ def close_order(run: Handle[str]) -> None:
     if run.status not in (Status.ERROR, Status.CANCELLED):
         return  # It is quarantined, or somebody has restarted it.
     order_id = run.arguments()["order_id"]
+    if not order_exists(order_id):
+        return
     try:
         run.result()
     except (warehouse.OutOfStock, gateway.CardDeclined) as refusal:
@@ -54,9 +56,19 @@ def fulfil(order_id: int) -> str:
     return confirm(order_id)
 
 
+@step(name="order_exists")
+def order_exists(order_id: int) -> bool:
+    return Order.objects.filter(pk=order_id).exists()
+
+
+def get_order_to_undo(order_id: int) -> Order:
+    """Deleting an order starts its undo too. Then only its id is left."""
+    return Order.objects.filter(pk=order_id).first() or Order(pk=order_id)
+
+
 @step(name="release", atomic=True)
 def release(order_id: int) -> None:
-    order = Order.objects.get(pk=order_id)
+    order = get_order_to_undo(order_id)
     journal.began(order.workflow_id, "release")
     if order.state != Order.State.SHIPPED:  # The run can still fail after the parcel has left.
         warehouse.release(order)
@@ -65,10 +77,10 @@ def release(order_id: int) -> None:
 @step(name="refund", max_attempts=5)
 def refund(order_id: int) -> None:
     """This also follows a charge that failed, because the provider's answer may have been lost."""
-    order = Order.objects.get(pk=order_id)
+    order = get_order_to_undo(order_id)
     journal.began(order.workflow_id, "refund")
-    if order.state != Order.State.SHIPPED and gateway.has_charged(order.number):
-        gateway.refund(order.number, order.total)
+    if order.state != Order.State.SHIPPED and (payment := gateway.find_charge(order.number)):
+        gateway.refund(order.number, payment.amount)
 
 
 @step(name="reserve", atomic=True, undo=release)

@@ -7,6 +7,7 @@ from decimal import Decimal
 from django.db import models
 from django.urls import reverse
 
+from django_durable import Runs
 from shop.models.product import Product
 
 
@@ -31,6 +32,8 @@ class Order(models.Model):
     note = models.CharField(max_length=200, blank=True, help_text="Why it was declined.")
     total = models.DecimalField(max_digits=10, decimal_places=2, default=Decimal(0))
     created_at = models.DateTimeField(auto_now_add=True)
+
+    runs = Runs(on_delete="cancel")
 
     class Meta:
         ordering = ["-pk"]

@@ -36,7 +36,10 @@ class StockMovement(models.Model):
         RELEASE = "release", "Released again"
 
     product = models.ForeignKey(Product, models.CASCADE, related_name="movements")
-    order = models.ForeignKey(Order, models.CASCADE, null=True, blank=True, related_name="movements")
+    # The book outlives a deleted order, so that its reservation can still be released.
+    order = models.ForeignKey(
+        Order, models.DO_NOTHING, db_constraint=False, null=True, blank=True, related_name="movements"
+    )
     quantity = models.IntegerField(help_text="Negative: taken from the shelf.")
     from_shelf = models.BooleanField(
         default=True, help_text="False: printed to order, the shelf is not touched."
