@@ -209,11 +209,23 @@ def gather(*runs: AnyRun, return_exceptions: bool = False) -> Sequence[Any]:
 def wait_first(*runs: Handle[T]) -> Handle[T]: ...
 @overload
 def wait_first(*runs: AnyRun) -> Handle: ...
-def wait_first(*runs: AnyRun) -> Handle:
-    """Wait until one of the runs has ended, and return its handle. The other runs continue."""
+@overload
+def wait_first(*runs: AnyRun, timeout: timedelta | float | None) -> Handle | None: ...
+@overload
+def wait_first(
+    *runs: AnyRun, topics: Iterable[str], timeout: timedelta | float | None = None
+) -> Handle | str | None: ...
+def wait_first(
+    *runs: AnyRun, topics: Iterable[str] = (), timeout: timedelta | float | None = None
+) -> Handle | str | None:
+    """Wait until one of the runs has ended, and return its handle. The other runs continue.
+
+    If a message on one of the `topics` was sent first, return its topic and leave the message for `recv()`.
+    Return None if nothing has happened after `timeout`.
+    """
     from django_durable.workflows.calls import gather as gathering
 
-    return perform("wait_first()", lambda: gathering.wait_first(runs))
+    return perform("wait_first()", lambda: gathering.wait_first(runs, topics, timeout))
 
 
 def in_batches(
@@ -333,7 +345,13 @@ if TYPE_CHECKING:  # mypy loses the overloads in twin().
     async def await_first(*runs: Handle[T]) -> Handle[T]: ...
     @overload
     async def await_first(*runs: AnyRun) -> Handle: ...
-    async def await_first(*runs: Any) -> Any: ...
+    @overload
+    async def await_first(*runs: AnyRun, timeout: timedelta | float | None) -> Handle | None: ...
+    @overload
+    async def await_first(
+        *runs: AnyRun, topics: Iterable[str], timeout: timedelta | float | None = None
+    ) -> Handle | str | None: ...
+    async def await_first(*runs: Any, **options: Any) -> Any: ...
 
 else:
     agather = twin(gather)

@@ -279,6 +279,7 @@ MAILBOX = {
     "insert_event": Wanted({**CALL, "key": "key", **VALUE}, inserts=True),
     "insert_stream_value": Wanted({**CALL, "id": "ended7", "key": "log", **VALUE, "closes": False}),
     "update_message_received": Wanted({**CALL, "topic": "t"}),
+    "select_oldest_message": Wanted({"id": IDS[0], "topics": ["t", "u"], "ended": "ended7"}, sorts=True),
     "select_stream": Wanted({"workflow": IDS[0], "key": "log", "position": 0, "batch": 100}, 50, sorts=True),
     "lock_receivers": Wanted({"ids": IDS}, 200, sorts=True),
 }

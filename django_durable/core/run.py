@@ -19,6 +19,7 @@ class Fence(NamedTuple):
         return hash(self.workflow_id)
 
 
+MOST_LISTED = 100  # message topics that are stored with a waiting run
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
@@ -115,10 +116,14 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """The topics of an "any" wait. Messages and children need none, as they wake the run by its id."""
+        """The topics of an "any" wait.
+
+        Messages and children wake the run by its id. The first messages are listed only to explain the wait.
+        """
         if self.topic != "any":
             return []
-        return self._of_events if self.children_only else self._of_others
+        messages = [f"message {topic}" for topic in self.mailboxes[:MOST_LISTED]]
+        return [*(self._of_events if self.children_only else self._of_others), *messages]
 
     @property
     def _of_others(self) -> list[str]:

@@ -217,6 +217,8 @@ def _explain_runs(kind: str, rest: str, run: Any, using: str) -> Reason:
         return Reason(cause=Cause.RUN, text=text % {"count": count}, **facts)
     others = [topic.partition(" ")[2] for topic in run.wait_topics or () if topic.startswith("run ")]
     text = _("Waiting for one of several messages, events or runs.")
+    if topics := [each.partition(" ")[2] for each in run.wait_topics or () if each.startswith("message ")]:
+        text += " " + _("Message topics: %(topics)s.") % {"topics": ", ".join(map(repr, topics))}
     runs = tuple(dict.fromkeys([*others, *ids]))[:MOST_RUNS]
     return Reason(cause=Cause.MESSAGE, text=text, runs=runs, until=run.wake_at)
 

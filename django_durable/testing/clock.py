@@ -16,9 +16,10 @@ from django_durable.database.statements import aware
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.queue import HELD_UNTIL
+from django_durable.workflows.replay import branches
 from django_durable.workflows.runtime.driver import call_hooks
 
-TIMERS = ["durable.sleep", "durable.recv.timer", "durable.get_event.timer", "durable.result.timer"]
+TIMERS = ["durable.sleep", *branches.TIMERS]
 
 
 def shift(by: timedelta | float) -> None:

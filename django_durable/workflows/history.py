@@ -40,7 +40,7 @@ SLEEP, RETRIES = "durable.sleep", "durable.retries"
 RECV, GET_EVENT, RESULT = "durable.recv", "durable.get_event", "durable.result"
 WAIT_FIRST, GIVEN_UP = "durable.wait_first", "durable.given_up"
 WAITS = frozenset({RECV, GET_EVENT, RESULT, WAIT_FIRST})
-TIMERS = frozenset(f"{name}.timer" for name in (RECV, GET_EVENT, RESULT))
+TIMERS = frozenset(f"{name}.timer" for name in WAITS)
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
 RECORDS_READ = 500  # in each direction from the step that a page shows
@@ -66,7 +66,7 @@ TITLES = {
     RECV: gettext_lazy("Wait for message"),
     GET_EVENT: gettext_lazy("Wait for event"),
     RESULT: gettext_lazy("Wait for run"),
-    WAIT_FIRST: gettext_lazy("Wait for first run"),
+    WAIT_FIRST: gettext_lazy("Wait for first"),
     GIVEN_UP: gettext_lazy("Cancelled call"),
     ENQUEUE_MANY: gettext_lazy("Enqueue runs"),
     "durable.send": gettext_lazy("Send message"),

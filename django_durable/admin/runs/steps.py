@@ -31,6 +31,7 @@ from django_durable.workflows.history import (
     RETRIES,
     SLEEP,
     TITLES,
+    WAIT_FIRST,
     WAITS,
     Call,
     History,
@@ -44,6 +45,7 @@ from django_durable.workflows.replay.records import ENQUEUE_MANY
 
 STEPS_PER_PAGE = 50
 STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens
+TIMED_WAITS = (RECV, GET_EVENT, WAIT_FIRST)  # These return None when they time out.
 LONGEST_RESULT = 2_000
 LONGEST_ERROR = 100_000
 LONGEST_RETRIES = 300_000
@@ -218,7 +220,7 @@ class Steps:
     def _add_outcome(self, row: StepRow, call: Call, payloads: Any) -> None:
         output, error = Payload.of(payloads, "output"), Payload.of(payloads, "error")
         name = call.record.name if call.record else call.name
-        if output and (self.with_payloads or name in (ENQUEUE_MANY, RECV, GET_EVENT)):
+        if output and (self.with_payloads or name in (ENQUEUE_MANY, *TIMED_WAITS)):
             output = output.decode()
         if name == GIVEN_UP:
             kept = output.parse() if output else None
@@ -233,7 +235,7 @@ class Steps:
             if output and isinstance(ids := output.parse(), list):
                 row.note = ngettext("%(count)s run", "%(count)s runs", len(ids)) % {"count": len(ids)}
         elif output and output.beginning == "null":
-            has_timed_out = call.until is not None and call.end == call.until and name in (RECV, GET_EVENT)
+            has_timed_out = call.until is not None and call.end == call.until and name in TIMED_WAITS
             row.note = _("Timed out") if has_timed_out else ""
         elif output and self.with_payloads and name != SLEEP and (name == RESULT or not call.child):
             row.result = output.text(self.run.name, "output", name)

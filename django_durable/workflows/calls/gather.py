@@ -1,14 +1,19 @@
-"""gather() and wait_first(), which wait for all of several runs or for the first to end."""
+"""gather() and wait_first(), which wait for all of several runs or for whatever happens first."""
 
 from __future__ import annotations
 
-from collections.abc import Collection, Sequence
+import time
+from collections.abc import Collection, Iterable, Sequence
+from datetime import timedelta
 from typing import Any
 
 from django.db import connections
 from django.utils import timezone
 
 from django_durable.core.run import Wait
+from django_durable.core.validators import check_identifier
+from django_durable.database import statements
+from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import (
     InvalidIdentifier,
     InvalidOption,
@@ -18,6 +23,7 @@ from django_durable.exceptions import (
     WorkflowNotFound,
 )
 from django_durable.exceptions.messages import quoted
+from django_durable.registry import several
 from django_durable.runs.tasks import AnyTaskResult, find_task
 from django_durable.workflows.calls.base import (
     RunAddress,
@@ -38,11 +44,12 @@ from django_durable.workflows.calls.results import (
     record_results,
     result_checkpoint,
 )
-from django_durable.workflows.calls.sleep import wait_for
+from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
-from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
+from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 
 WAIT_FIRST = "durable.wait_first"
+WAIT_FIRST_TIMER = "durable.wait_first.timer"
 HANDLES = "handles or ids of runs, not their results"
 HINT = f"gather() takes {HANDLES}"
 
@@ -67,8 +74,8 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
                     "when it continues. Enqueue them from a workflow."
                 )
         elif not isinstance(run, str | Handle):
-            several = isinstance(run, list | tuple | set | dict)
-            hint = f"put a * before the {type(run).__name__}" if several else f"{call} takes {HANDLES}"
+            is_collection = isinstance(run, list | tuple | set | dict)
+            hint = f"put a * before the {type(run).__name__}" if is_collection else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
             raise InvalidIdentifier("workflow id", fault)
     return [get_run_id(run) for run in runs]
@@ -122,42 +129,76 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
     return [value.error if isinstance(value, Raised) else value for value in values]
 
 
-def wait_first(runs: Sequence[str | Handle | AnyTaskResult]) -> Operation:
-    """Wait for the first run to end, and return its handle. Inside a body this is recorded."""
-    context, ids = current(), _ids("wait_first()", runs)
-    if not ids or len(set(ids)) < len(ids):
-        raise InvalidOption("wait_first() needs one or more runs, without duplicates")
-    if len(ids) == 1:
+def wait_first(
+    runs: Sequence[str | Handle | AnyTaskResult], topics: Iterable[str], timeout: timedelta | float | None
+) -> Operation:
+    """Return the handle of a run, the topic of a message, or None for the timeout. A body records it."""
+    ids, seconds = _ids("wait_first()", runs), check_timeout("wait_first()", timeout)
+    topics = tuple(dict.fromkeys(check_identifier("topic", each) for each in several("topics", topics)))
+    if not (ids or topics) or len(set(ids)) < len(ids):
+        raise InvalidOption("wait_first() needs one or more runs or topics, and no run twice")
+    context = required("wait_first() with topics") if topics else current()
+    if len(ids) == 1 and not topics and seconds is None:
         check_not_own_run(enclosing_workflow(), ids, "wait_first()")
     if context is None:
-        return _wait_first_outside(get_addresses(runs))
+        return _wait_first_outside(get_addresses(runs), seconds)
     context.check_no_transaction("wait_first()")
-    return converted(_wait_first(context, context.take_number(), ids), Handle)
+    number = context.take_number()
+    # Without a timeout, the call takes a single number, as it did in earlier releases.
+    timer = None if seconds is None else (context.take_number(), seconds)
+    waiting = _wait_first(context, number, ids, topics, timer)
+    return converted(
+        waiting, lambda first: Handle(first) if isinstance(first, str) else first and first["topic"]
+    )
 
 
-def _wait_first(context: WorkflowContext, number: int, ids: Sequence[str]) -> Operation:
+def _wait_first(
+    context: WorkflowContext,
+    number: int,
+    ids: Sequence[str],
+    topics: tuple[str, ...],
+    timer: tuple[int, float] | None,
+) -> Operation:
+    """Return the winner as it is recorded: the id of a run, {"topic": …} or None."""
     recorded = context.find(number, WAIT_FIRST)
     if recorded is not None:
         winner = replayed(recorded)
-        if not isinstance(winner, Raised) and winner not in ids:
+        possible = [*ids, *({"topic": topic} for topic in topics), *([None] if timer else [])]
+        if not isinstance(winner, Raised) and winner not in possible:
             context.broken_by = UnexpectedStep(
-                context.run.id, number, f"{WAIT_FIRST} of {winner}", WAIT_FIRST
+                context.run.id, number, f"{WAIT_FIRST} of {winner or 'a timeout'}", WAIT_FIRST
             )
             raise context.broken_by
         return winner
-    if len(behind := find_runs_behind(context, ids)) == len(ids):
+    if not (topics or timer) and len(behind := find_runs_behind(context, ids)) == len(ids):
         return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
+    until = None if timer is None else start_timer(context, timer[0], WAIT_FIRST_TIMER, timer[1])
 
-    def poll(_: Wait | None) -> str | Wait:
-        found = poll_statuses(context, ids)
+    def poll(_: Wait | None) -> str | dict[str, str] | Wait:
+        found = poll_statuses(context, ids) if ids else {}
+        ended = _find_first(ids, found)
+        if topics and (topic := _find_oldest_topic(context, topics, ended)):
+            return {"topic": topic}
         are_children = all(run.parent == context.run.id for run in found.values())
-        return _find_first(ids, found) or Wait(runs=tuple(ids), children_only=are_children)
+        return ended or Wait(mailboxes=topics, runs=tuple(ids), children_only=are_children)
 
     try:
-        first = yield from wait_for(context, poll, None)
+        first = yield from wait_for(context, poll, until)
     except WorkflowNotFound as missing:
         first = Raised(missing)
-    return record_result(context, number, WAIT_FIRST, first)
+    return record_result(context, number, WAIT_FIRST, None if first is TIMED_OUT else first)
+
+
+def _find_oldest_topic(context: WorkflowContext, topics: Sequence[str], ended: str | None) -> str | None:
+    """Return the topic of the oldest pending message, unless it was sent after the run `ended` had ended."""
+    params = {"id": context.run.id, "topics": statements.text_array(topics), "ended": ended}
+    rows = retry_on_outage(
+        lambda: statements.fetch("select_oldest_message", params, context.using), context.using
+    )
+    if not rows:
+        return None
+    context.topics_until, context.topics = 0.0, None  # The next recv() must not take the mailbox for empty.
+    return str(rows[0][0])
 
 
 def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:
@@ -165,8 +206,9 @@ def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:
     return next((run.id for run in found.values() if run.has_ended), None)
 
 
-def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
-    if len(behind := find_runs_behind(enclosing_workflow(), [run.id for run in runs])) == len(runs):
+def _wait_first_outside(runs: Sequence[RunAddress], seconds: float | None) -> Operation:
+    behind = find_runs_behind(enclosing_workflow(), [run.id for run in runs])
+    if seconds is None and len(behind) == len(runs):
         raise behind[runs[0].id]
     groups = by_database(runs)
 
@@ -175,9 +217,10 @@ def _wait_first_outside(runs: Sequence[RunAddress]) -> Operation:
         ended = [Handle(first, using) for using, first in firsts.items() if first is not None]
         if len(ended) > 1:
             ended.sort(key=lambda run: run.record.completed_at or timezone.now())
-        return ended[0] if ended else _keep_waiting(groups)
+        return ended[0] if ended else Wait() if seconds == 0 else _keep_waiting(groups)
 
-    return (yield from wait_for(None, poll, None))
+    first = yield from wait_for(None, poll, None if seconds is None else time.monotonic() + seconds)
+    return None if first is TIMED_OUT else first
 
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:

@@ -28,9 +28,7 @@ from django_durable.exceptions import PayloadUnreadable
 from django_durable.payloads.configured import _import_serializer
 from django_durable.tasks import task
 from django_durable.testing import shift
-from tests.docs.page import Page
-
-pytestmark = pytest.mark.django_db
+from tests.factories import ExecutorFactory
 
 RUNS = "/admin/durable/workflowstatus/"
 OLD_KEY, NEW_KEY = Fernet.generate_key(), Fernet.generate_key()
@@ -43,9 +41,9 @@ class Declined(Exception):
 
 
 @pytest.fixture(autouse=True)
-def encrypted(settings, monkeypatch):
+def encrypted(load_page, settings, monkeypatch):
     monkeypatch.setenv("PAYLOAD_KEYS", OLD_KEY.decode())
-    page = Page("guides/encryption.md", monkeypatch)
+    page = load_page("guides/encryption.md")
     settings.PAYLOAD_KEYS, settings.DURABLE = page.PAYLOAD_KEYS, page.DURABLE
     yield page.encrypted
     _import_serializer.cache_clear()
@@ -98,8 +96,7 @@ def remind(address):
     pass
 
 
-def test_the_database_has_no_payload_in_plain_form(pay, drain, settings, monkeypatch):
-    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+def test_the_database_has_no_payload_in_plain_form(pay, drain, monkeypatch):
     monkeypatch.setitem(globals(), "remind", task(unique=True)(remind))
 
     @workflow(max_attempts=2, schedulable=True)
@@ -243,11 +240,12 @@ def test_the_same_arguments_are_recognized(pay, caplog):
     assert "other arguments" not in caplog.text
 
 
-def test_a_bulk_change_shows_its_progress(pay, drain, admin_client):
+def test_a_bulk_change_shows_its_progress(pay, drain, admin_client, monkeypatch):
+    monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
+    ExecutorFactory()
     run = pay.using(delay=60).enqueue("card")
-    question = f"{RUNS}ask/cancel/?status=DELAYED"
-    hidden = dict(re.findall(r'type="hidden" name="(\w+)" value="([^"]*)"', admin_client.get(question).text))
-    bulk = admin_client.post(question, hidden).url
+    question = admin_client.get(f"{RUNS}ask/cancel/?status=DELAYED", follow=True)
+    bulk = admin_client.post(question.context["address"]).url
     drain()
     assert run.status == Status.CANCELLED
     assert admin_client.get(bulk).context["durable"]["progress"].changed == 1
