@@ -13,6 +13,7 @@ import tempfile
 from pathlib import Path
 
 import django
+from cryptography.fernet import Fernet
 
 from tests.stress.soak.server import SoakServer
 
@@ -58,6 +59,7 @@ def main(name=None):
             "APP_VERSION": "1" if name == "two versions" else "",
             "DATABASE_URL": server.address if server else "postgresql:///unused",
             "DJANGO_SETTINGS_MODULE": "tests.combinations.settings",
+            "PAYLOAD_KEYS": Fernet.generate_key().decode() if name == "key rotation" else "",
             "SCENARIO_FOLDER": folder,
         }
         django.setup()

@@ -13,7 +13,7 @@ def check_cell(world, feature, event, health):
     existing = {run.id for run in world.refresh()}
     runs = [run for run in world.seen.values() if feature.owns(run)]
     entries = ledger.read()
-    problems = [*world.problems, *check_order(feature, runs, entries)]
+    problems = [*world.problems, *check_order(feature, runs, entries), *feature.check(world, runs)]
     for run in runs:
         counts = Counter((what, item) for id, what, item in entries if id == run.id)
         found = [*check_effects(feature, event, run, counts), *check_overlaps(counts)]

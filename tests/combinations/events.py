@@ -5,6 +5,7 @@ To add one, write a function with @event. It gets the world and the ids of those
 
 from __future__ import annotations
 
+import os
 import re
 import signal
 import threading
@@ -13,6 +14,7 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from html import unescape
 
+from cryptography.fernet import Fernet
 from django.contrib.auth.models import User
 from django.db import connection, transaction
 from django.test import Client
@@ -20,7 +22,7 @@ from django.test import Client
 from django_durable import Status, control, send
 from django_durable.exceptions import TransitionRefused
 from tests.combinations import ledger, workflows
-from tests.combinations.world import manage
+from tests.combinations.world import PATIENCE, manage
 from tests.meta.tree import ROOT
 
 
@@ -33,6 +35,7 @@ class Event:
 
 
 EVENTS = {}
+PARENTS = ("parent", "about a row")
 
 
 def event(name, **attributes):
@@ -77,6 +80,17 @@ def delete(world, ids):
     world.check_bystanders()
 
 
+@event("delete of a row")
+def delete_of_a_row(world, ids):
+    runs = User.objects.get(username="row").runs
+    doomed = {run.id for run in runs}
+    world.may_fail.update(doomed)
+    User.objects.all().delete()
+    if {run.id for run in runs.filter(status=Status.CANCELLED)} != doomed:
+        world.problems.append("the runs of the row were not all cancelled")
+    world.check_bystanders()
+
+
 @event("pruning")
 def pruning(world, ids):
     def prune():
@@ -88,6 +102,8 @@ def pruning(world, ids):
     prune()
     world.check_bystanders()
     world.settle(meanwhile=prune)
+    workflows.kept.enqueue(False).result(timeout=PATIENCE)
+    prune()
 
 
 def fail_all(world):
@@ -173,7 +189,7 @@ def bad_deploy(world, ids):
     world.stop_workers()
     world.start_worker(INCOMPATIBLE="1")
     world.check_bystanders()
-    world.settle(lambda run: run.completed_at or run.status == Status.DELAYED or run.name == "parent")
+    world.settle(lambda run: run.completed_at or run.status == Status.DELAYED or run.name in PARENTS)
     world.expect(lambda: manage("durable_health", "--deep") != "healthy\n", "stuck runs look healthy")
     world.stop_workers()
     world.start_worker()
@@ -190,6 +206,20 @@ def two_versions(world, ids):
     world.may_fail.update(reserved)
     control.cancel(sorted(reserved))
     world.check_bystanders()
+
+
+@event("key rotation", repeats=1)
+def key_rotation(world, ids):
+    """Everything in this scenario is encrypted. The runs continue with a new key, and some are undone."""
+    world.stop_workers()
+    os.environ["PAYLOAD_KEYS"] = f"{Fernet.generate_key().decode()},{os.environ['PAYLOAD_KEYS']}"
+    world.start_worker()
+    reserved = {run for run, what, _ in ledger.read() if what == "reserve"}
+    world.may_fail.update(reserved, (world.seen[id].parent_id for id in reserved))
+    control.cancel(sorted(reserved), reason="a secret")
+    world.settle()
+    if any('"args"' in run.input or "a secret" in (run.error or "") for run in world.refresh()):
+        world.problems.append("a payload is stored in plain form")
 
 
 @event("open transaction")

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from django.contrib.auth.models import Group
+from django.contrib.auth.models import Group, User
 
 from django_durable import Status, schedules, send
 from django_durable.models import Limit
@@ -38,6 +38,10 @@ class Feature:
 
     def unblock(self, runs):
         """Let the runs continue. This is called repeatedly once the gate is open."""
+
+    def check(self, world, runs):
+        """Return the problems that only this feature can have."""
+        return ()
 
 
 class Task(Feature):
@@ -84,6 +88,34 @@ class Message(Feature):
         for run in runs:
             if run.status == Status.WAITING:
                 send(run.id, None, "go", idempotency_key="go")
+
+
+class AboutRow(Child):
+    """A parent that is about a row, and its child. The event "delete of a row" deletes that row."""
+
+    def owns(self, run):
+        return run.name in (self.name, "child about a row")
+
+    def get_items(self, run):
+        return () if run.name == self.name else self.items
+
+    def start(self, undoable, options):
+        self.row, _ = User.objects.get_or_create(username="row")
+        super().start(undoable, options | {"about": self.row})
+
+    def check(self, world, runs):
+        ids, found = {run.id for run in runs}, {run.id for run in self.row.runs}
+        for run in world.refresh():
+            if (run.id in ids or run.headers.get("follows") in ids) != (run.id in found):
+                yield f"{run.name} {run.id} is {'wrongly' if run.id in found else 'not'} about the row"
+
+
+class Kept(Feature):
+    def check(self, world, runs):
+        existing = {run.id for run in world.refresh()}
+        return [
+            f"{run.id} was pruned" for run in runs if run.status == Status.SUCCESS and run.id not in existing
+        ]
 
 
 class Ordered(Feature):
@@ -147,4 +179,7 @@ FEATURES = [
     Duplicate("replace", workflows.replacing),
     StepLimit("step limit", workflows.with_step_limit),
     Schedule("schedule", workflows.scheduled),
+    AboutRow("about a row", workflows.about_a_row),
+    Message("first of several", workflows.with_wait_first),
+    Kept("kept run", workflows.kept),
 ]

@@ -17,5 +17,7 @@ DURABLE = {
     "SUSPEND_AFTER": 0.3,
     "APP_VERSION": os.environ["APP_VERSION"] or None,
 }
+if os.environ["PAYLOAD_KEYS"]:
+    DURABLE["SERIALIZER"] = "tests.combinations.encryption.encrypted"
 INSTALLED_APPS = [*INSTALLED_APPS[:-1], "django_durable.contrib.celery", "tests.combinations"]  # noqa: F405
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

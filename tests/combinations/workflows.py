@@ -11,10 +11,10 @@ import os
 from contextlib import nullcontext
 
 from celery import Celery
-from django.contrib.auth.models import Group
+from django.contrib.auth.models import Group, User
 from django.db import transaction
 
-from django_durable import in_batches, recv, schedule, step, workflow, workflow_id
+from django_durable import Runs, in_batches, recv, schedule, step, wait_first, workflow, workflow_id
 from django_durable.tasks import task
 from tests.combinations import ledger
 
@@ -22,6 +22,9 @@ IS_INCOMPATIBLE = "INCOMPATIBLE" in os.environ
 
 celery = Celery()
 celery.config_from_object("django.conf:settings", namespace="CELERY")
+
+
+User.add_to_class("runs", Runs(on_delete="cancel"))
 
 
 def work(run, *, key=None, item="", atomic=False):
@@ -156,6 +159,30 @@ def with_message(undoable):
     prepare(undoable)
     recv("go")
     plain_step(workflow_id())
+
+
+@workflow(name="first of several")
+def with_wait_first(undoable):
+    prepare(undoable)
+    recv(wait_first(topics=["stop", "go"], timeout=3600))
+    plain_step(workflow_id())
+
+
+@workflow(name="kept run", keep=3600)
+def kept(undoable):
+    prepare(undoable)
+    plain_step(workflow_id())
+
+
+@workflow(name="child about a row")
+def child_about_a_row(undoable):
+    prepare(undoable)
+    plain_step(workflow_id())
+
+
+@workflow(name="about a row")
+def about_a_row(undoable):
+    child_about_a_row(undoable)
 
 
 @step
