@@ -11,6 +11,7 @@ from weakref import WeakKeyDictionary
 
 from django.db import connections, models
 from django.db.models.functions import Cast
+from django.db.models.lookups import IsNull
 from django.db.models.signals import class_prepared, post_delete, pre_delete
 
 from django_durable import compat
@@ -67,30 +68,32 @@ class Runs:
 
         return build_queryset(Filters(about=instance), routing.current()).order_by("-created_at", "-id")
 
-    def exists(self, **filters: Any) -> models.Exists:
+    def exists(self, **filters: Any) -> IsNull:
         """Return a condition for the rows that have a run which matches the filters of `list_workflows()`."""
-        from django_durable.models.workflow import is_about
+        from django_durable.models.about import HasRowKey
         from django_durable.workflows.filters import build_filters, build_queryset
 
         runs = build_queryset(build_filters(None, filters), routing.current())
-        return models.Exists(runs.filter(is_about(OuterRowKeys(self.model))))
+        runs = runs.filter(HasRowKey("headers", OuterRowKey(self.model)))
+        # PostgreSQL would turn EXISTS into a join, which may compare every row with every matching run.
+        return IsNull(models.Subquery(runs.values("pk")[:1]), False)
 
 
-class OuterRowKeys(models.Func):
-    """An array with the key of the row in the query two levels up, which is where `is_about()` needs it."""
+class OuterRowKey(models.Func):
+    """The key of the outer query's row."""
+
+    template = "%(expressions)s"
+    arg_joiner = " || ',' || "
+    output_field = models.TextField()
 
     def __init__(self, model: type[models.Model]) -> None:
-        columns = (models.OuterRef(models.OuterRef(field.attname)) for field in model._meta.pk_fields)
-        super().__init__(
-            *(Cast(each, models.TextField()) for each in columns), output_field=models.TextField()
-        )
+        columns = (models.OuterRef(field.attname) for field in model._meta.pk_fields)
+        super().__init__(*(Cast(each, models.TextField()) for each in columns))
         self.model = model
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
-        pk, params = super().as_sql(
-            compiler, connection, template="%(expressions)s", arg_joiner=" || ',' || "
-        )
-        return f"ARRAY[%s::text || {pk}]", (build_prefix(self.model, connection.alias), *params)
+        pk, params = super().as_sql(compiler, connection)
+        return f"(%s::text || {pk})", (build_prefix(self.model, connection.alias), *params)
 
 
 def _collect_key(instance: models.Model, using: str, **kwargs: Any) -> None:

@@ -110,24 +110,6 @@ class ErrorCause(models.Func):
         return sql.load_schema("0020_error_class").replace("w.error", column), params
 
 
-class InArrayOf(models.Func):
-    """Tests whether a column is among the values of a subquery, which PostgreSQL then has to run first."""
-
-    template = "%(expressions)s)"
-    arg_joiner = " = ANY(ARRAY"
-    output_field = models.BooleanField()
-    arity = 2
-
-
-class HasAnyElement(models.Func):
-    """Tests whether a JSON array contains any of the strings in an SQL array."""
-
-    template = "(%(expressions)s::text[])"
-    arg_joiner = " ?| "
-    output_field = models.BooleanField()
-    arity = 2
-
-
 class KeyField(TextColumn):
     """A text primary key without Django's extra index for LIKE, which every claim would have to update."""
 

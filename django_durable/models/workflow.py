@@ -26,8 +26,6 @@ from django_durable.models.fields import (
     ContentsIndex,
     ElementsIndex,
     ErrorCause,
-    HasAnyElement,
-    InArrayOf,
     Joined,
     KeyField,
     TextsField,
@@ -59,22 +57,6 @@ else:
 class WorkflowQuerySet(BaseQuerySet):
     def active(self) -> Self:
         return self.filter(status__in=sorted(ACTIVE))
-
-
-def is_about(keys: Sequence[str] | models.Func) -> Q:
-    """Match the runs that are about any of these rows.
-
-    The subquery makes PostgreSQL start with the index. It expects a key to match one run in a hundred, so for
-    the latest few runs it would rather scan the table.
-    """
-    wanted: models.Expression
-    if isinstance(keys, models.Func):
-        wanted = keys
-    else:
-        wanted = models.Value(text_array(filter(statements.is_storable, keys)))
-    has_key = HasAnyElement(KeyTransform(ABOUT_HEADER, "headers"), wanted)
-    found = WorkflowStatus.objects.filter(has_key, headers__has_key=ABOUT_HEADER)
-    return Q(InArrayOf("pk", models.Subquery(found.values("pk"))))
 
 
 class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]

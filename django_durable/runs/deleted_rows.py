@@ -11,7 +11,8 @@ from django.db import transaction
 from django_durable.core.states import sources
 from django_durable.database import routing
 from django_durable.exceptions import TransitionRefused, WorkflowNotFound
-from django_durable.models.workflow import WorkflowStatus, is_about
+from django_durable.models.about import is_about
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs import commands
 
 

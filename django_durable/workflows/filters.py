@@ -21,7 +21,8 @@ from django_durable.database import statements
 from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, has_status
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
-from django_durable.models.workflow import WorkflowStatus, is_about
+from django_durable.models.about import is_about
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.runs.refusals import STAND_IN
 from django_durable.workflows.calls.handle import AnyRun, get_run_ids, to_list

@@ -72,6 +72,8 @@ def test_rows_are_filtered_by_their_runs(fulfil, order, customer):
 
     assert list(Order.objects.filter(Order.runs.exists(status="CANCELLED"))) == [order]
     assert list(RushOrder.objects.filter(~RushOrder.runs.exists(status="cancelled"))) == [other]
+    assert list(Order.objects.exclude(Order.runs.exists(status="CANCELLED"))) == [other]
+    assert Order.objects.filter(Order.runs.exists(status="CANCELLED") | models.Q(pk=other.pk)).count() == 2
     assert Customer.objects.annotate(is_busy=Customer.runs.exists()).get().is_busy
     with pytest.raises(InvalidOption, match="status"):
         Order.runs.exists(staus="ERROR")

@@ -39,9 +39,9 @@ from django_durable.diagnostics.stats import (
 )
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
+from django_durable.models.about import is_about
 from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
-from django_durable.models.workflow import is_about
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows

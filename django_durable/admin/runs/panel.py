@@ -13,7 +13,8 @@ from django.utils.html import format_html
 from django_durable.admin.base import may
 from django_durable.admin.display import Links, explain, moment, run_chip, short
 from django_durable.database import routing
-from django_durable.models.workflow import WorkflowStatus, is_about
+from django_durable.models.about import is_about
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.row_keys import build_row_keys, parse_row_key
 
 MOST_SHOWN = 20  # runs in a panel, and rows on the page of a run
