@@ -78,7 +78,7 @@ def set_attribute(instance: Any, name: str, value: Any) -> None:
 GENERIC_ALIAS = "__orig_class__"
 
 
-class Record(NamedTuple):
+class StoredInstance(NamedTuple):
     """An instance in stored form: the path of its class, and its attribute values by name."""
 
     path: str
@@ -112,7 +112,7 @@ def load_enum(data: list[Any]) -> Enum:
     return member
 
 
-def dump_dataclass(instance: Any) -> Record:
+def dump_dataclass(instance: Any) -> StoredInstance:
     """Store all fields and other attributes of a dataclass, except values that a descriptor cached."""
     kind = type(instance)
     path = _get_importable_path(kind)
@@ -122,7 +122,7 @@ def dump_dataclass(instance: Any) -> Record:
         values = {field.name: getattr(instance, field.name) for field in dataclasses.fields(kind)}
     except AttributeError as error:
         raise ValueError(f"one of its fields is not set: {error}") from None
-    return Record(path, values | _get_extra_attributes(instance, values))
+    return StoredInstance(path, values | _get_extra_attributes(instance, values))
 
 
 def load_dataclass(data: list[Any]) -> Any:
@@ -140,12 +140,12 @@ def load_dataclass(data: list[Any]) -> Any:
     return instance
 
 
-def dump_namedtuple(instance: Any) -> Record:
+def dump_namedtuple(instance: Any) -> StoredInstance:
     kind = type(instance)
     path = _get_importable_path(kind)
     if getattr(instance, "__dict__", None):
         raise ValueError("it has attributes other than its fields; pass plain data instead")
-    return Record(path, dict(zip(kind._fields, instance, strict=True)))
+    return StoredInstance(path, dict(zip(kind._fields, instance, strict=True)))
 
 
 def load_namedtuple(data: list[Any]) -> Any:

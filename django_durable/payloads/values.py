@@ -22,7 +22,7 @@ from django.http import HttpRequest, HttpResponseBase
 from django.utils.datastructures import MultiValueDict
 
 from django_durable.exceptions import MalformedPayload, NotSerializable, PayloadTooLarge, PayloadUnreadable
-from django_durable.payloads.classes import Record, type_name
+from django_durable.payloads.classes import StoredInstance, type_name
 from django_durable.payloads.supported_types import (
     BIG_INT,
     BY_TAG,
@@ -192,7 +192,7 @@ class _Builder:
             return self._convert_list(node, value)
         if kind is dict:
             return self._convert_dict(node, value)
-        if kind is Record:
+        if kind is StoredInstance:
             return self._convert_record(node, value)
         codec = codec_for(kind)
         if codec is None:
@@ -251,7 +251,7 @@ class _Builder:
             self._put(pair, 1, ValueAtPath(value, node, f"[{_format_key(key)}]", node.depth + 3))
         return _tag(PAIRS, written)
 
-    def _convert_record(self, node: ValueAtPath, record: Record) -> list[Any]:
+    def _convert_record(self, node: ValueAtPath, record: StoredInstance) -> list[Any]:
         values: dict[str, Any] = dict.fromkeys(record.values)
         self.count += len(values)
         for name, value in record.values.items():

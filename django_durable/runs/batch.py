@@ -142,16 +142,22 @@ class MixedBatch(Batch):
         self._changes = changes
         self._checkpoints = [*((each, write.checkpoint) for each, write in children), *kinds[Checkpoint]]
 
+        # The order matters. The first four may skip a run, so they precede its writes. That includes waking:
+        # a write whose waiter is locked must not happen now, or the waiter would never learn of it.
         self._lock_writers(outcomes, waits)
         self._lock_receivers(changes)
         self._check_ids(children)
         self._wake(outcomes, changes, waits)
+        # These write what runs can wait for.
         self._insert_children(children)
         self._insert_checkpoints("insert_steps")
         self._change([(receipt, change) for receipt, change in changes if not change.is_poll])
         self._settle(outcomes)
+        # `_wake` has missed the runs that begin to wait now. So the suspension must see the writes above, and
+        # leave out a run whose wait they have ended. That run's poll comes next, and finds the value.
         self._suspend(kinds[Waiting])
         self._change([(receipt, change) for receipt, change in changes if change.is_poll])
+        # A start is found by its run's claim, which deferring or releasing the run ends.
         self._uncount_starts([*kinds[Deferred], *kinds[Released]])
         self._defer(kinds[Deferred])
         self._release(kinds[Released])

@@ -195,8 +195,8 @@ class SeenFailures:
         """
         found: list[SeenFailure] = []
         seen: set[int] = set()
-        # Each error is paired with a count, and is skipped if more failures than that have been found by its
-        # turn.
+        # Each error is paired with a count, and is skipped if more failures than that have been found when
+        # it is reached.
         waiting: list[tuple[BaseException | None, float]] = [(error, math.inf)]
         while waiting:
             each, enough = waiting.pop()

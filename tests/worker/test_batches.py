@@ -115,7 +115,7 @@ def test_the_forgotten_attempts_of_a_batch_do_not_count_as_a_lost_commit(worker)
 
 
 def test_a_queued_run_gets_the_slot_after_a_turn(worker, monkeypatch):
-    monkeypatch.setattr(batches, "LONGEST_TURN", 0)
+    monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
     monkeypatch.setattr(batches, "BREAK", 3600)
     others = []
     run = enqueue(lambda call: others.append(echo.enqueue(1)))

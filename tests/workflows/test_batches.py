@@ -407,7 +407,7 @@ def test_the_run_waits_while_its_condition_holds():
 
 @both_bodies
 def test_the_slot_is_given_back_after_each_turn(monkeypatch, is_async):
-    monkeypatch.setattr(batches, "LONGEST_TURN", 0)
+    monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
     run = enqueue(is_async=is_async)
     assert drain() == 4
     assert (run.result(timeout=0), amounts()) == (10, [1] * 10)

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 
-from django_durable.workflows.replay.branches import TURNS, ResultOrder
+from django_durable.workflows.replay.branches import ITERATIONS_TO_REACT, ResultOrder
 from django_durable.workflows.replay.numbering import Numbering
 
 
@@ -14,7 +14,7 @@ async def turns_of(deliveries: ResultOrder, calls: int) -> list[int]:
     turn = 0
 
     async def call() -> None:
-        await deliveries.turn()
+        await deliveries.wait_for_earlier()
         given.append(turn)
 
     tasks = [asyncio.create_task(call()) for _ in range(calls)]
@@ -29,8 +29,8 @@ def test_branches_have_time_to_act_on_one_result_before_the_next_arrives():
     numbering.is_concurrent = True
     first, second, third = asyncio.run(turns_of(ResultOrder({}, numbering), 3))
     assert first == 0
-    assert second - first >= TURNS
-    assert third - second >= TURNS
+    assert second - first >= ITERATIONS_TO_REACT
+    assert third - second >= ITERATIONS_TO_REACT
 
 
 def test_a_result_that_arrives_alone_is_delivered_at_once():
@@ -42,7 +42,7 @@ def test_a_result_that_arrives_alone_is_delivered_at_once():
         return [await turns_of(deliveries, 1), await rested(), await turns_of(deliveries, 1)]
 
     async def rested() -> list[int]:
-        for _ in range(TURNS + 2):
+        for _ in range(ITERATIONS_TO_REACT + 2):
             await asyncio.sleep(0)
         return []
 

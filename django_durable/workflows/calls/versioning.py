@@ -64,7 +64,7 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
 
 
 def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
-    """Reset the run and suspend it with no delay, which gives other runs or a shutdown a turn first."""
+    """Reset the run and suspend it with no delay, so that other runs or a shutdown can go first."""
     params = {"input": given.input, "serialization": given.serialization}
     context.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
     return Waiting(Wait(until=context.run.started_at, purpose="its next round"))

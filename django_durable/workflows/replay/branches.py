@@ -30,7 +30,12 @@ WHY = "several concurrent tasks make durable calls"
 INSTEAD = "make the body async, so that a replay can tell their calls apart"
 CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body awaits a call
 
-TURNS = 24  # loop iterations for branches to get from a result to their next call
+# The loop iterations between two deliveries. asyncio can't tell when a body has finished with a result,
+# so this is a generous bound: each gather(), wait(), TaskGroup or queue on the way takes one to three. A body
+# that needs more gets the next result while it is still reacting. Each call still gets its own result, but
+# its tasks may interleave differently in a replay. A run may also be suspended before such a task has made
+# its next call, which then waits until the run is woken.
+ITERATIONS_TO_REACT = 24
 SKIP_AFTER = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
 UNRECORDED = 1 << 62
 LEAVING = UNRECORDED + 1  # the index of a branch that may suspend once all results are delivered
@@ -257,7 +262,7 @@ class ResultOrder:
 
     @contextmanager
     def replaying(self, index: int) -> Iterator[None]:
-        """Hold back later results, without a timeout, until the call in the block asks for its turn.
+        """Hold back later results, without a timeout, until the call in the block has its own.
 
         It may have to load its result first, or wait to be cancelled again.
         """
@@ -270,7 +275,7 @@ class ResultOrder:
                 self.delivered(index)
                 self._schedule_delivery()
 
-    async def turn(self, index: int = UNRECORDED) -> None:
+    async def wait_for_earlier(self, index: int = UNRECORDED) -> None:
         """Wait until all earlier results are delivered to the body."""
         self._replaying.pop(current_task(), None)
         if not self._numbering.is_concurrent:
@@ -302,12 +307,12 @@ class ResultOrder:
             self._skip_timer = None
         if not self._is_delivery_scheduled:
             self._is_delivery_scheduled = True
-            asyncio.get_running_loop().call_soon(self._deliver_after_turns, TURNS)
+            asyncio.get_running_loop().call_soon(self._deliver_after, ITERATIONS_TO_REACT)
 
-    def _deliver_after_turns(self, turns: int) -> None:
+    def _deliver_after(self, iterations: int) -> None:
         loop = asyncio.get_running_loop()
-        if turns:
-            loop.call_soon(self._deliver_after_turns, turns - 1)
+        if iterations:
+            loop.call_soon(self._deliver_after, iterations - 1)
             return
         self._is_delivery_scheduled = False
         while self._waiters and self._waiters[0].is_next.done():  # The waiter was cancelled.

@@ -257,13 +257,13 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
         if index != UNRECORDED:
             with context.deliveries.replaying(index):
                 result = await adrive(context, begun, on_cancel)
-                await context.deliveries.turn(index)
+                await context.deliveries.wait_for_earlier(index)
             return result
         if context.history and call.number not in context.history:
             await context.fit.catch_up(call.number)
         result = await adrive(context, begun, on_cancel)
         if context.numbering.has_tasks:
-            await context.deliveries.turn()
+            await context.deliveries.wait_for_earlier()
         return result
     except asyncio.CancelledError as cancel:
         await give_up(context, call, cancel)

@@ -37,7 +37,13 @@ from django_durable.exceptions import (
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.writes import Change
-from django_durable.workflows.replay.branches import CHECK_INTERVAL, LEAVING, THREAD_WAITS, Branches
+from django_durable.workflows.replay.branches import (
+    CHECK_INTERVAL,
+    ITERATIONS_TO_REACT,
+    LEAVING,
+    THREAD_WAITS,
+    Branches,
+)
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
 from django_durable.workflows.runtime.context import GIVEN_UP, WorkflowContext, current
 from django_durable.workflows.runtime.guards import (
@@ -53,8 +59,7 @@ ENDS_THE_EXECUTION = (DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStop
 MARGIN = 5.0  # extra seconds that a replay waits for a cancellation, beyond the recorded time
 POLL_DURATION = 0.002  # seconds that one poll of a waiting branch takes
 LINGER = 0.25  # seconds between polls of a waiting branch while other branches still run
-TURNS = 3  # loop iterations before suspending, in which a branch may make another call
-TURNS_AFTER = 24  # loop iterations before suspending, in which branches may react to a result
+ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branch may make another call
 
 
 class tasks_as_branches:
@@ -221,21 +226,21 @@ def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
 
 async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
     """Suspend the run if all its branches wait. Otherwise return after a pause, to poll again."""
-    await context.deliveries.turn(LEAVING)
+    await context.deliveries.wait_for_earlier(LEAVING)
     branches = context.branches
     branches.waits.append(wait)
     try:
-        suspend_soon(context, TURNS)
+        suspend_soon(context, ITERATIONS_AFTER_WAIT)
         await _linger(branches)
     finally:
         branches.waits.remove(wait)
 
 
-def suspend_soon(context: WorkflowContext, turns: int = TURNS_AFTER) -> None:
-    """Suspend the run if all its active calls are waiting after `turns` loop iterations."""
+def suspend_soon(context: WorkflowContext, iterations: int = ITERATIONS_TO_REACT) -> None:
+    """Suspend the run if all its active calls are waiting after this many loop iterations."""
     branches = context.branches
-    if turns:
-        asyncio.get_running_loop().call_soon(suspend_soon, context, turns - 1)
+    if iterations:
+        asyncio.get_running_loop().call_soon(suspend_soon, context, iterations - 1)
     elif branches.waits and len(branches.waits) == branches.running and branches.left_for is None:
         _suspend_unless_on_thread(context)
 

@@ -205,8 +205,9 @@ async def _drive_on_loop(call: StepCall) -> Any:
     operation, answer, result = call.run(), None, None
     try:
         while True:
-            turn = operation.send(answer)
-            answer = await (turn.begin() if isinstance(turn, AwaitAttempt) else asyncio.sleep(turn.seconds))
+            request = operation.send(answer)
+            is_attempt = isinstance(request, AwaitAttempt)
+            answer = await (request.begin() if is_attempt else asyncio.sleep(request.seconds))
     except StopIteration as end:
         result = end.value
     if isinstance(result, Raised):

@@ -52,7 +52,7 @@ from django_durable.workflows.steps.rows import MatchingRows, SelectedRows
 R = TypeVar("R")
 
 FORMAT_HEADER = {"min_format": 3}  # Older workers can't read a cursor or a selection.
-LONGEST_TURN = 30.0  # seconds after which the run gives its slot back
+MAX_TIME_IN_SLOT = 30.0  # seconds after which the run gives its slot back
 BREAK = 1.0  # seconds for which it then stays away, because a run that is due goes ahead of queued runs
 RECHECK_AFTER = 10.0  # seconds between calls of `pause_while`, as long as it returns True
 OTHER_DATABASE = (
@@ -128,7 +128,7 @@ class BatchLoop:
         self.context, self.rows, self.bound = context, rows, bound
         self.cursor_number, self.number = cursor_number, number
         self.is_queue_paused = False
-        self._turn_ends = context.began + LONGEST_TURN
+        self._leaves_slot_at = context.began + MAX_TIME_IN_SLOT
         self.began = time.monotonic()  # when the work since the last pause began
 
     def run(self, size: int, pause: float, pause_while: Callable[[], object] | None) -> Operation:
@@ -202,11 +202,11 @@ class BatchLoop:
         while self.is_queue_paused or (context.stopping is not None and context.stopping.is_set()):
             yield Wait(until=context.run.started_at)
             self.is_queue_paused = retry_on_outage(paused.exists, context.using)
-        if time.monotonic() >= self._turn_ends:
+        if time.monotonic() >= self._leaves_slot_at:
             # Without a worker, nothing would continue the run after a break.
             until = database_time(context) + (BREAK if context.in_worker else 0)
             yield Wait(until=from_microseconds(int(until * 1_000_000)))
-            self._turn_ends = time.monotonic() + LONGEST_TURN
+            self._leaves_slot_at = time.monotonic() + MAX_TIME_IN_SLOT
 
 
 class BatchCall(RecordedStepCall):

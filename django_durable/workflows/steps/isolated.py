@@ -65,7 +65,7 @@ LATE_THREADS = "%s has returned, but its threads were killed before they had fin
 logger = logging.getLogger("django_durable.outages")
 
 _fork_server = fork_server.ForkServer()
-_turns: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKeyDictionary()
+_process_slots: WeakKeyDictionary[asyncio.AbstractEventLoop, asyncio.Semaphore] = WeakKeyDictionary()
 
 
 async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
@@ -88,7 +88,7 @@ async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[st
             "Run the worker there, or remove isolated=True."
         )
     pickled = _pickle_call(target, args, kwargs)
-    async with _wait_for_turn():
+    async with _wait_for_process_slot():
         ending = await _repeat_if_interrupted(target, pickled)
     result = ending.result
     if ending.interruption == NO_FORK_SERVER:
@@ -142,12 +142,12 @@ async def _repeat_if_interrupted(target: Target, pickled: bytes) -> ProcessEndin
             raise stopping
 
 
-def _wait_for_turn() -> AbstractAsyncContextManager[None]:
+def _wait_for_process_slot() -> AbstractAsyncContextManager[None]:
     """Limit the processes of async runs, so that more runs don't need more connections or memory."""
     context = enclosing_workflow()
     if context is None or not context.is_async:
         return nullcontext()
-    return _turns.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(ASYNC_PROCESSES))
+    return _process_slots.setdefault(asyncio.get_running_loop(), asyncio.Semaphore(ASYNC_PROCESSES))
 
 
 async def _run_process(target: Target, pickled: bytes) -> ProcessEnding:

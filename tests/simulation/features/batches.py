@@ -121,7 +121,11 @@ class Batches(Family):
         self.size, self.pause = rng.choice([1, 2, 2]), rng.choice([0, 0, 0, SHORT, LONG])
         self._answers = rng.choice([[], [], [False, True]])
         self._grown_at = math.inf
-        batches.LONGEST_TURN, batches.BREAK, batches.RECHECK_AFTER = rng.choice([0.0, 30, 30, 30]), LONG, LONG
+        batches.MAX_TIME_IN_SLOT, batches.BREAK, batches.RECHECK_AFTER = (
+            rng.choice([0.0, 30, 30, 30]),
+            LONG,
+            LONG,
+        )
         if "fill_failing" in self.kinds:
             self.world.events.append("retry")
         if rng.random() < 0.3:
