@@ -156,7 +156,7 @@ class Runner:
     ) -> None:
         self.writer = writer
         self.using = using
-        self.in_worker = in_worker or await_on_loop is not None
+        self.in_worker = in_worker
         self.deferrals = Deferrals()
         self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
         self._await_on_loop = await_on_loop
