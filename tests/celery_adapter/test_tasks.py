@@ -12,6 +12,7 @@ import pytest
 from celery import signals
 from celery.exceptions import Reject, TaskRevokedError, WorkerLostError
 from django.core.management import call_command
+from django.core.management.commands import flush
 from django.db import transaction
 from django.db.models.functions import Now
 from kombu import Exchange, Queue
@@ -51,6 +52,24 @@ def test_arguments_keep_the_types_that_celery_keeps(options):
     result = echo.apply_async([value], **options)
     drain()
     assert result.get() == value
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_queue_is_created_again_after_the_rollback_or_flush_of_a_projects_test(
+    django_capture_on_commit_callbacks, django_assert_num_queries
+):
+    with transaction.atomic():
+        with django_capture_on_commit_callbacks(execute=True):
+            echo.delay("rolled back")
+        transaction.set_rollback(True)
+    echo.delay(1)
+    drain()
+    call_command(flush.Command(), interactive=False)
+    echo.delay(2)
+    drain()
+    assert calls == [1, 2]
+    with transaction.atomic(), django_assert_num_queries(1):
+        echo.delay(3)
 
 
 def test_countdown_priority_and_expiry():

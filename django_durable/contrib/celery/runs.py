@@ -11,7 +11,7 @@ from celery import current_app, signals
 from celery.app.task import Context
 from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
 from celery.utils.time import maybe_timedelta
-from django.db import transaction
+from django.db import connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
 from django_durable import continue_as_new, retrieve, sleep, step, workflow
@@ -74,7 +74,12 @@ def create_queue(name: str) -> None:
     if name not in _known_queues:
         queues = Queue.objects.for_queue(name)
         queues.bulk_create([Queue(name=name)], ignore_conflicts=True)
-        transaction.on_commit(partial(_known_queues.add, name), using=queues.db)
+        transaction.on_commit(partial(_remember_queue, name, queues.db), using=queues.db)
+
+
+def _remember_queue(name: str, using: str) -> None:
+    if not connections[using].in_atomic_block:  # Tests also call commit hooks, and then roll back.
+        _known_queues.add(name)
 
 
 def forget_queues(**_: Any) -> None:
