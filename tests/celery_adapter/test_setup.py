@@ -10,6 +10,7 @@ import pytest
 from celery import bootsteps, signals
 from celery.beat import Service
 from celery.schedules import crontab, schedule
+from django.apps import apps
 from django.core.checks import run_checks
 from django.core.management import call_command
 from kombu.common import Broadcast
@@ -18,7 +19,8 @@ from django_durable import retrieve, schedules
 from django_durable.contrib.celery import gradual
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.testing import drain
-from tests.celery_adapter.project import calls, echo
+from tests.celery_adapter.project import ADAPTER, CONFIG, calls, echo
+from tests.docs.blocks import blocks
 
 
 class Conditional(schedule):
@@ -95,6 +97,19 @@ assert find_related_module("django_durable", "tasks") is None
     subprocess.run([sys.executable, "-c", program], check=True)
 
 
+def test_the_settings_and_the_app_of_the_guide_work(settings):
+    setup, moving = blocks("py", "docs/celery.md")
+    given = {"INSTALLED_APPS": []}
+    exec(setup, given)
+    assert given["INSTALLED_APPS"] == ["django_durable", ADAPTER]
+    assert {name: given[f"CELERY_{name.upper()}"] for name in CONFIG} == CONFIG
+
+    settings.CELERY_DURABLE_QUEUES = ["mail"]
+    exec(moving, given)
+    assert check() == []
+    assert retrieve(given["app"].send_task("echo", [1], queue="mail").id).status == "ENQUEUED"
+
+
 def test_a_plain_setup_passes_the_checks():
     assert check() == []
 
@@ -117,6 +132,11 @@ def test_what_would_not_work_is_reported_with_an_alternative(new_app, config, pr
     new_app(**config)
     (message,) = check()
     assert (message.id, bool(message.hint)) == (f"durable.{problem}", True)
+
+
+def test_periodic_tasks_in_the_tables_of_django_celery_beat_are_reported(monkeypatch):
+    monkeypatch.setattr(apps, "is_installed", lambda name: True)
+    assert [each.id for each in check()] == ["durable.W031"]
 
 
 def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, caplog):

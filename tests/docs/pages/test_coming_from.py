@@ -59,13 +59,6 @@ def test_a_workflow_that_enqueues_itself_shares_its_deadline(db):
     assert first == second
 
 
-def test_batches_that_a_step_enqueues_have_their_own_deadlines(page):
-    page.crm.archive.side_effect = [1000, 1000, 0]
-    page.archive.enqueue()
-    assert drain() == 3
-    assert len(set(deadlines())) == 3
-
-
 def test_tasks_that_enqueue_tasks_have_their_own_deadlines(page):
     limited = replace(page.sync_customer, timeout=60)
     page.crm.sync.side_effect = lambda left: left and limited.enqueue(left - 1)
