@@ -16,7 +16,9 @@ from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, overload
 
 from django.utils import timezone
 
+from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.options import Options
+from django_durable.core.record_names import build_record_name
 from django_durable.core.validators import check_identifier
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -76,7 +78,7 @@ def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any
             return at_once(generate)
         from django_durable.workflows.calls.base import observe
 
-        return observe(context, f"durable.{name}", generate)
+        return observe(context, build_record_name(name), generate)
 
     return perform(f"{name}()", lambda: converted(begin(), parse))
 
@@ -84,7 +86,7 @@ def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any
 def _read_clock() -> datetime:
     """Return the time, plus the seconds that a test has skipped with `shift()` during the current run."""
     context = enclosing_workflow()
-    shifted = 0 if context is None else json.loads(context.run.headers).get("shifted", 0)
+    shifted = 0 if context is None else json.loads(context.run.headers).get(SHIFTED_HEADER, 0)
     return timezone.now() + timedelta(seconds=shifted)
 
 

@@ -25,6 +25,7 @@ from django.db.models import Q
 from django.db.models.signals import post_migrate
 from django.dispatch import receiver
 
+from django_durable.core.header_keys import BACKFILL_HEADER, FORMAT_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.core.validators import check_identifier
@@ -36,7 +37,7 @@ from django_durable.runs import commands, enqueue
 
 __all__ = ["RequireBackfill", "StartBackfill"]
 
-HEADERS = {"is_backfill": True, "min_format": 3}
+HEADERS = {BACKFILL_HEADER: True, FORMAT_HEADER: 3}
 ADVICE = {
     Status.ERROR: "Fix the cause, run `manage.py durable_runs retry {id}`, and wait for it to finish.",
     Status.CANCELLED: "Run `manage.py durable_runs resume {id}`, and wait for it to finish.",

@@ -20,6 +20,7 @@ from django.utils.translation import gettext as _
 
 from django_durable.admin.base import log_once, may
 from django_durable.admin.display import Links
+from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
 from django_durable.decorators import Enqueuer
@@ -29,13 +30,13 @@ from django_durable.payloads.model_references import SELECTION, Selection
 from django_durable.runs.ids import uuid7
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.context import check_outside_workflow
-from django_durable.workflows.steps.batches import FORMAT_HEADER
+from django_durable.workflows.steps.batches import BATCH_HEADERS
 from django_durable.workflows.steps.rows import KEYS_PER_ENTRY, find_class, get_class_name, select_keys
 
 P = ParamSpec("P")
 R = TypeVar("R")
 
-CUSTOM_CLASS_HEADER = {"min_format": 4}  # Older workers would bypass the methods of the queryset's class.
+CUSTOM_CLASS_HEADER = {FORMAT_HEADER: 4}  # Older workers would bypass the methods of the queryset's class.
 
 
 def enqueue_selection(
@@ -74,7 +75,7 @@ def enqueue_selection(
         run = WorkflowStatus.objects.using(using).filter(pk=run_id)
         headers = run.values_list("headers", flat=True).get()
         run.update(
-            headers=FORMAT_HEADER | headers if type(queryset) is QuerySet else headers | CUSTOM_CLASS_HEADER
+            headers=BATCH_HEADERS | headers if type(queryset) is QuerySet else headers | CUSTOM_CLASS_HEADER
         )
     return handle
 

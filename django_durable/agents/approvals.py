@@ -19,6 +19,7 @@ from pydantic_ai.tools import DeferredToolRequests, DeferredToolResults, RunCont
 
 from django_durable import arecv, aset_event
 from django_durable.agents.operations import key_calls, run_as_step
+from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT
 from django_durable.workflows.calls.base import guarded
@@ -138,5 +139,5 @@ def _exclude_older_workers(workflow: WorkflowContext) -> None:
     """Increase the run's `min_format` to SUFFIX_FORMAT. The caller must have locked the run's row."""
     run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
     headers = run.values_list("headers", flat=True).get()
-    if headers.get("min_format", 0) < SUFFIX_FORMAT:
-        run.update(headers=headers | {"min_format": SUFFIX_FORMAT})
+    if headers.get(FORMAT_HEADER, 0) < SUFFIX_FORMAT:
+        run.update(headers=headers | {FORMAT_HEADER: SUFFIX_FORMAT})

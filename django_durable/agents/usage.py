@@ -22,6 +22,7 @@ from weakref import WeakKeyDictionary
 from pydantic_ai.concurrency import AbstractConcurrencyLimiter
 from pydantic_ai.usage import RunUsage
 
+from django_durable.core.header_keys import USAGE_HEADER
 from django_durable.core.validators import is_number
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
@@ -72,7 +73,7 @@ def track_usage(workflow: WorkflowContext, usage: RunUsage) -> UsageTotals:
 
 def _get_earlier_usage(workflow: WorkflowContext) -> dict[str, float]:
     """Return the totals at the run's last continue_as_new(). The attribute could hold anything."""
-    stored = json.loads(workflow.run.headers).get("earlier_usage") if workflow.run.restarts else None
+    stored = json.loads(workflow.run.headers).get(USAGE_HEADER) if workflow.run.restarts else None
     if not isinstance(stored, dict):
         return {}
     return {name: stored[name] for name in (*COUNTS, "cost") if is_number(stored.get(name))}

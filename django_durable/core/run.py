@@ -9,6 +9,8 @@ from datetime import UTC, datetime, timedelta
 from typing import NamedTuple
 from uuid import UUID
 
+from django_durable.core.header_keys import FOLLOWS_HEADER, RESTARTS_HEADER
+
 
 class Fence(NamedTuple):
     workflow_id: str
@@ -59,12 +61,12 @@ class Run(NamedTuple):
     @property
     def restarts(self) -> int:
         """How many times the run has called continue_as_new()."""
-        return int(json.loads(self.headers).get("restarts", 0)) if "restarts" in self.headers else 0
+        return int(json.loads(self.headers).get(RESTARTS_HEADER, 0)) if RESTARTS_HEADER in self.headers else 0
 
     @property
     def follows(self) -> str | None:
         """For a failure handler or an undo, the id of the run that ended."""
-        return json.loads(self.headers).get("follows") if "follows" in self.headers else None
+        return json.loads(self.headers).get(FOLLOWS_HEADER) if FOLLOWS_HEADER in self.headers else None
 
     @property
     def created_at(self) -> datetime:

@@ -16,6 +16,7 @@ from django.db.models import Case, F, When
 from django.db.models.functions import Left, Length
 from django.utils.translation import gettext as _
 
+from django_durable.core.record_names import RETRIES
 from django_durable.exceptions.messages import excerpt, legible, quoted
 from django_durable.payloads.errors import Failure, root_cause
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
@@ -146,7 +147,7 @@ def parse_retries(record: Payload | None, failures: int, workflow: str, step: st
     name = name if isinstance(name, str) else None
     texts = [str(each) for each in errors] if isinstance(errors, list) else []
     numbered = zip(range(failures, 0, -1), reversed(texts), strict=False)
-    parsed = [(number, parse_failure(text, workflow, name or "durable.retries")) for number, text in numbered]
+    parsed = [(number, parse_failure(text, workflow, name or RETRIES)) for number, text in numbered]
     return Retries(name, failures, most if isinstance(most, int) else None, parsed)
 
 

@@ -21,6 +21,7 @@ from django_durable.claims.readers import FrontReader
 from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.conf import settings
 from django_durable.core.durations import in_words
+from django_durable.core.record_names import CURSOR
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
@@ -31,7 +32,7 @@ from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
-from django_durable.runs.checkpoints import CURSOR, Cursor
+from django_durable.runs.checkpoints import Cursor
 
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
 MOST_RUNS = 5  # the maximum number of awaited runs that a reason lists

@@ -9,6 +9,8 @@ from typing import Any
 
 from django_durable import control
 from django_durable.core.durations import in_words
+from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
+from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES
 from django_durable.core.states import LABELS, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -32,16 +34,14 @@ from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
-from django_durable.runs.checkpoints import CURSOR, Cursor
+from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_row_keys
 from django_durable.workflows.history import (
-    GIVEN_UP,
     LAST_STEP,
-    RETRIES,
     WAITS,
-    Call,
     History,
+    RunCall,
     describe_call,
     parse_cursor,
     read_percent,
@@ -87,7 +87,7 @@ def describe_run(run: Any) -> Iterator[str]:
     yield f"{format_status(run, reasons)}, queue {printable(run.queue)}, " + ", ".join(
         f"{name} {format_instant(moment)}" for name, moment in moments.items() if moment
     )
-    if run.schedule_name is not None and (occurrence := run.headers.get("occurrence")):
+    if run.schedule_name is not None and (occurrence := run.headers.get(OCCURRENCE_HEADER)):
         yield printable(f"schedule {run.schedule_name}, for {_format_occurrence(occurrence)}")
     if keys := read_row_keys(run.headers):
         yield printable(f"about: {', '.join(keys)}")
@@ -98,7 +98,7 @@ def describe_run(run: Any) -> Iterator[str]:
     yield from _format_reasons(reasons)
     if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
         yield f"progress: {percent} %"
-    if follows := run.headers.get("follows"):
+    if follows := run.headers.get(FOLLOWS_HEADER):
         yield printable(f"{'undo' if run.name == UNDO_WORKFLOW else 'failure handler'} of run {follows}")
     for follow_up in list_follow_ups(run):
         kind = "undo" if follow_up.name == UNDO_WORKFLOW else f"failure handler {follow_up.name}"
@@ -208,7 +208,7 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
 
 
 def _format_call(
-    call: Call, error: str | None, cursor: Cursor | None, retrying: dict[int, Retries], history: History
+    call: RunCall, error: str | None, cursor: Cursor | None, retrying: dict[int, Retries], history: History
 ) -> tuple[object, ...]:
     name = " ".join(filter(None, [*describe_call(call.name), call.topic]))
     took = (call.end or history.end) - call.begin
@@ -230,7 +230,7 @@ def _format_call(
     return call.number, name, _format_duration(took), f"run {call.child}" if call.child else result
 
 
-def _format_child(call: Call, child: WorkflowStatus, history: History) -> tuple[object, ...]:
+def _format_child(call: RunCall, child: WorkflowStatus, history: History) -> tuple[object, ...]:
     end = to_utc(child.completed_at or history.now)
     if call.record and call.record.name in WAITS:  # A later retry of the child is not part of this call.
         end = min(end, call.record.completed_at)

@@ -31,9 +31,7 @@ from django_durable.planner.limits import COUNTS, LIMITS, PERIODS, QueueLimits, 
 DEFAULT_QUEUE = "default"
 SHORTEST_POLL, LONGEST_POLL = 0.01, 86_400  # seconds
 
-TURN_HEADER = "turn"  # the run header that holds the key of its Turn
 BY_LIMIT_KEY = "limit"  # A trigger appends the run's limit key to this value of TURN_HEADER.
-AFTER_HEADER = "after"  # marks a run that cleans up after another, and so goes to the front of its key
 HELD_UNTIL = datetime(9800, 1, 1, tzinfo=UTC)  # the `delay_until` of a run that waits for its turn
 
 

@@ -15,6 +15,7 @@ from django.db.models.functions import Coalesce
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.header_keys import ABOUT_HEADER, CALL_HEADER, KEEP_HEADER, VERSION_HEADER
 from django_durable.core.options import EARLIEST, LATEST
 from django_durable.core.run import Run
 from django_durable.core.states import ACTIVE, FINAL, LABELS, Status
@@ -39,9 +40,6 @@ from django_durable.planner.limits import SEPARATOR
 
 # The run header that stores the hash of the call, for tasks that have unique=True.
 UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
-CALL_HEADER = "unique_call"
-# The keys of the rows that a run is about. Follow-ups inherit the headers that have a dot in their name.
-ABOUT_HEADER = "durable.about"
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
 NO_KEYS = {"keys": "", "oldest": "", "wanted": "{}", "counts_starts": "{}"}  # for a plan without limited keys
 
@@ -372,13 +370,13 @@ INDEXES = [
     ),
     models.Index(
         fields=["app_version"],
-        condition=Q(completed_at__isnull=True, headers__has_key="preferred_version"),
+        condition=Q(completed_at__isnull=True, headers__has_key=VERSION_HEADER),
         name="durable_versioned_follow_ups",
     ),
     models.Index(
         models.F("headers__keep"),
         models.F("completed_at"),
-        condition=Q(status=Status.SUCCESS, headers__has_key="keep"),
+        condition=Q(status=Status.SUCCESS, headers__has_key=KEEP_HEADER),
         name="durable_kept",
     ),
     ElementsIndex(

@@ -12,8 +12,6 @@ from uuid import UUID
 from django_durable.core.run import Fence, Run
 from django_durable.database.statements import plain_array, text_array
 
-CURSOR = "durable.batches:"  # followed by the step's name, this names the cursor of in_batches()
-
 
 class StepNumber(int):
     """The position of a durable call among the calls of its run.

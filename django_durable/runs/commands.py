@@ -21,6 +21,7 @@ from typing import Any, NamedTuple
 
 from django.db import IntegrityError
 
+from django_durable.core.header_keys import FOLLOW_UPS_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import TRANSITIONS, Status, sources
 from django_durable.core.validators import LARGEST_INTEGER, check_identifier, check_integer
@@ -183,7 +184,7 @@ def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
 
 def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
     """Return the undo and the failure handlers that were enqueued for a run, oldest first."""
-    ids = run.headers.get("follow_ups")
+    ids = run.headers.get(FOLLOW_UPS_HEADER)
     if not isinstance(ids, list):
         return []
     runs = WorkflowStatus.objects.using(run._state.db).defer("input", "output", "error")

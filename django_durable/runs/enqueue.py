@@ -15,6 +15,7 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
 from django_durable.conf import settings
+from django_durable.core.header_keys import AFTER_HEADER, CALL_HEADER, FORMAT_HEADER, TURN_HEADER
 from django_durable.core.options import Options
 from django_durable.core.run import from_microseconds
 from django_durable.core.states import ACTIVE
@@ -38,9 +39,9 @@ from django_durable.exceptions import (
     WorkflowIDInUse,
 )
 from django_durable.models.history import Message
-from django_durable.models.queue import AFTER_HEADER, BY_LIMIT_KEY, DEFAULT_QUEUE, TURN_HEADER, Queue, Turn
+from django_durable.models.queue import BY_LIMIT_KEY, DEFAULT_QUEUE, Queue, Turn
 from django_durable.models.sync import create_missing_queues
-from django_durable.models.workflow import CALL_HEADER, WorkflowStatus
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
 from django_durable.runs.headers import (
@@ -138,11 +139,11 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
     if not options.takes_turns:
         return {}
     if options.ordered:
-        return {TURN_HEADER: BY_LIMIT_KEY, "min_format": TURNS_FORMAT}
+        return {TURN_HEADER: BY_LIMIT_KEY, FORMAT_HEADER: TURNS_FORMAT}
     if options.deduplication_id is None:
         raise InvalidOption(f"on_duplicate={options.on_duplicate!r} needs a deduplication_id")
     key = _build_turn_key(options.queue or DEFAULT_QUEUE, options.deduplication_id)
-    return {TURN_HEADER: key, "min_format": TURNS_FORMAT}
+    return {TURN_HEADER: key, FORMAT_HEADER: TURNS_FORMAT}
 
 
 def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
@@ -153,7 +154,7 @@ def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
     key = headers.get(TURN_HEADER, "")
     if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
         return {}
-    return {TURN_HEADER: key, "min_format": TURNS_FORMAT}
+    return {TURN_HEADER: key, FORMAT_HEADER: TURNS_FORMAT}
 
 
 def _build_turn_key(queue: str, deduplication_id: str) -> str:

@@ -19,12 +19,19 @@ from django.utils import timezone, translation
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.core.header_keys import (
+    ABOUT_HEADER,
+    FORMAT_HEADER,
+    HANDLER_HEADER,
+    KEEP_HEADER,
+    LANGUAGE_HEADER,
+    TIMEZONE_HEADER,
+)
 from django_durable.core.options import Options
 from django_durable.database import tenants
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
-from django_durable.models.workflow import ABOUT_HEADER
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.row_keys import RowKey, build_row_keys
@@ -68,10 +75,10 @@ def capture() -> dict[str, Any]:
     headers: dict[str, Any] = {}
     language, zone = translation.get_language(), timezone.get_current_timezone()
     if language is not None and language != django_settings.LANGUAGE_CODE:
-        headers["language"] = language
+        headers[LANGUAGE_HEADER] = language
     default = timezone.get_default_timezone()
     if zone is not default and _dump_zone(zone) != _dump_zone(default):
-        headers["timezone"] = _dump_zone(zone)
+        headers[TIMEZONE_HEADER] = _dump_zone(zone)
     for path in settings().context:
         value = _load_hook(path).capture()
         if value is not None:
@@ -83,7 +90,11 @@ def capture() -> dict[str, Any]:
 def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
     """Give the runs that the block enqueues the context in these headers, and none of the caller's."""
     # The keys of hooks are dotted paths.
-    context = {key: value for key, value in headers.items() if key in ("language", "timezone") or "." in key}
+    context = {
+        key: value
+        for key, value in headers.items()
+        if key in (LANGUAGE_HEADER, TIMEZONE_HEADER) or "." in key
+    }
     context.pop(ABOUT_HEADER, None)
     token = _inherited.set(context)
     try:
@@ -94,16 +105,16 @@ def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
 
 def build_keep_header(options: Options) -> dict[str, Any]:
     """Store `keep` with the run, in seconds, because the worker that prunes it may not have its code."""
-    return {"keep": round(options.keep.total_seconds())} if isinstance(options.keep, timedelta) else {}
+    return {KEEP_HEADER: round(options.keep.total_seconds())} if isinstance(options.keep, timedelta) else {}
 
 
 def build_about_headers(options: Options) -> dict[str, Any]:
     keys = build_row_keys(options.about)
-    return {ABOUT_HEADER: keys, "min_format": ABOUT_FORMAT} if keys else {}
+    return {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys else {}
 
 
 def build_serializer_headers() -> dict[str, Any]:
-    return {"min_format": SEALED_ERRORS_FORMAT} if covers_errors() else {}
+    return {FORMAT_HEADER: SEALED_ERRORS_FORMAT} if covers_errors() else {}
 
 
 def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
@@ -119,7 +130,7 @@ def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
     # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
     empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
     given = {column: value for column, value in columns.items() if value}
-    return {header: {"name": name, **empty, **given}, "min_format": FOLLOW_UP_FORMAT}
+    return {header: {"name": name, **empty, **given}, FORMAT_HEADER: FOLLOW_UP_FORMAT}
 
 
 def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None) -> dict[str, Any]:
@@ -130,7 +141,7 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
     if options.queue is not None and (using := routed(queue)) is not None:
         require_queue_in(using, options.queue, SAME_DATABASE)
     return build_follow_up(
-        "on_failure",
+        HANDLER_HEADER,
         handler.name,
         queue=options.queue,
         priority=options.priority,
@@ -170,11 +181,11 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
 @contextmanager
 def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) -> Iterator[None]:
     with ExitStack() as stack:
-        if not has_defaults or "language" in given:
-            stack.enter_context(translation.override(_load_language(given.get("language"))))
-        if not has_defaults or "timezone" in given:
+        if not has_defaults or LANGUAGE_HEADER in given:
+            stack.enter_context(translation.override(_load_language(given.get(LANGUAGE_HEADER))))
+        if not has_defaults or TIMEZONE_HEADER in given:
             # None selects the default zone. The override also undoes any zone that the body activates.
-            stack.enter_context(timezone.override(_load_zone(given.get("timezone"), workflow_id)))
+            stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
         for path in settings().context if given else ():

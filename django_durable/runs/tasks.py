@@ -15,12 +15,11 @@ from typing import Any, ClassVar, Protocol, runtime_checkable
 from django.conf import settings
 from django.db import Error, transaction
 
+from django_durable.core.header_keys import TASK_HEADER
 from django_durable.core.run import Outcome, Run
 from django_durable.core.states import FINAL
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.registry import WorkflowDeclaration, workflows
-
-HEADER = "task"  # the run header that holds a task's backend and run_after
 
 logger = logging.getLogger("django_durable.tasks")
 
@@ -87,7 +86,7 @@ def send_finished(ids: Sequence[str], using: str) -> None:
     if not ids or not uses_tasks():
         return
     try:
-        rows = list(WorkflowStatus.objects.using(using).filter(pk__in=ids, headers__has_key=HEADER))
+        rows = list(WorkflowStatus.objects.using(using).filter(pk__in=ids, headers__has_key=TASK_HEADER))
     except Error:
         logger.exception("Could not read %d finished runs, so task_finished is not sent for them", len(ids))
         return

@@ -12,12 +12,12 @@ from typing import Any
 
 from django.db import transaction
 
+from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.options import Options
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import run_in_transaction
 from django_durable.exceptions import Deduplicated, WorkflowCancelled
-from django_durable.models.queue import TURN_HEADER
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import describe
 from django_durable.runs import commands, enqueue

@@ -11,6 +11,7 @@ from typing import Any, Protocol, TypeVar
 from django.utils.timezone import get_default_timezone_name
 
 from django_durable.core.cron import LONGEST_NAME, build_times
+from django_durable.core.header_keys import OCCURRENCE_HEADER
 from django_durable.core.options import Options
 from django_durable.core.validators import check_identifier, check_optional_duration
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption
@@ -170,5 +171,5 @@ def occurrence() -> datetime | None:
     Return None if the run was not started by a schedule.
     """
     context = enclosing_workflow()
-    timestamp = None if context is None else json.loads(context.run.headers).get("occurrence")
+    timestamp = None if context is None else json.loads(context.run.headers).get(OCCURRENCE_HEADER)
     return None if timestamp is None else datetime.fromisoformat(timestamp)

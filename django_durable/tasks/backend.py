@@ -17,6 +17,7 @@ from django.utils import timezone
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.core.header_keys import TASK_HEADER
 from django_durable.core.options import OnDuplicate, Options
 from django_durable.database.statements import aware, is_storable
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
@@ -191,7 +192,7 @@ class DurableBackend(BaseBackend):
         if not isinstance(result_id, str) or not is_storable(result_id):
             raise TaskResultDoesNotExist(result_id)
         runs = WorkflowStatus.objects.using(find_database(result_id))
-        run = runs.filter(pk=result_id, headers__has_key="task").first()
+        run = runs.filter(pk=result_id, headers__has_key=TASK_HEADER).first()
         if run is None:
             raise TaskResultDoesNotExist(result_id)
         return build_result(run)

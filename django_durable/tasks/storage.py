@@ -11,19 +11,20 @@ from typing import Any
 from django.conf import settings
 from django.utils import timezone
 
+from django_durable.core.header_keys import CALL_HEADER, FORMAT_HEADER, TASK_HEADER
 from django_durable.core.options import Options
+from django_durable.core.record_names import ENQUEUE_TASK
 from django_durable.core.run import Run
 from django_durable.core.states import Status
 from django_durable.database import routing
 from django_durable.models import WorkflowStatus
-from django_durable.models.workflow import CALL_HEADER
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import summary
 from django_durable.payloads.imports import find_stored
 from django_durable.registry import Call, workflows
 from django_durable.runs.enqueue import EnqueueResult
 from django_durable.runs.headers import build_handler_headers
-from django_durable.runs.tasks import HEADER, find_task
+from django_durable.runs.tasks import find_task
 from django_durable.tasks.arguments import TaskCall
 from django_durable.tasks.contract import (
     AnyTask,
@@ -47,7 +48,6 @@ from django_durable.workflows.calls.enqueues import Enqueue, record_enqueue
 from django_durable.workflows.replay.records import Operation, at_once, converted
 from django_durable.workflows.runtime.context import current
 
-ENQUEUE = "durable.enqueue_task"
 ISOLATION_FORMAT = 3  # Older workers would run an isolated task without its limits.
 TYPES_FORMAT = 4  # Older workers would fail a task whose arguments aren't JSON.
 UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
@@ -78,7 +78,7 @@ def begin_enqueue(
     name, args, kwargs = get_run_name(task), call.args, call.kwargs
     headers = build_headers(task)
     if not call.is_json:
-        headers["min_format"] = TYPES_FORMAT
+        headers[FORMAT_HEADER] = TYPES_FORMAT
     if is_unique_call:
         headers[CALL_HEADER] = hash_call(task, args, kwargs)
     extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
@@ -95,7 +95,7 @@ def begin_enqueue(
         child = enqueue_from_body(context, number, name, inherit_rows(context, options), calls[0], **extra)
         return [_announce(backend, task, call, child).id]
 
-    start = record_enqueue(context, Enqueue(ENQUEUE, name, [(tuple(args), kwargs)], insert))
+    start = record_enqueue(context, Enqueue(ENQUEUE_TASK, name, [(tuple(args), kwargs)], insert))
     return converted(start, backend.get_result)
 
 
@@ -120,8 +120,8 @@ def build_headers(task: AnyTask) -> dict[str, Any]:
     stored: dict[str, Any] = {"backend": task.backend, "run_after": run_after}
     if changes := get_isolation_changes(task):
         stored["isolation"] = changes
-    headers = {HEADER: stored, **build_handler_headers(get_handler(task), task.queue_name)}
-    return headers if get_limits(task) is None else {**headers, "min_format": ISOLATION_FORMAT}
+    headers = {TASK_HEADER: stored, **build_handler_headers(get_handler(task), task.queue_name)}
+    return headers if get_limits(task) is None else {**headers, FORMAT_HEADER: ISOLATION_FORMAT}
 
 
 def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
@@ -195,7 +195,7 @@ def import_task(name: str) -> AnyTask:
 def _rebuild_task(name: str, queue: str, priority: int, headers: str | dict[str, Any]) -> AnyTask:
     """Rebuild the task as it was enqueued. Skip validation, because its queue may no longer be configured."""
     declared = import_task(name)
-    stored = (json.loads(headers) if isinstance(headers, str) else headers).get(HEADER) or {}
+    stored = (json.loads(headers) if isinstance(headers, str) else headers).get(TASK_HEADER) or {}
     run_after = stored.get("run_after")
     changes = {
         "priority": priority,

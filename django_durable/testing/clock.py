@@ -9,6 +9,7 @@ from datetime import timedelta
 from django.conf import settings as django_settings
 from django.test import override_settings
 
+from django_durable.core.record_names import SLEEP, TIMERS
 from django_durable.core.states import Status
 from django_durable.core.validators import check_duration
 from django_durable.database import routing, statements
@@ -16,10 +17,9 @@ from django_durable.database.statements import aware
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.queue import HELD_UNTIL
-from django_durable.workflows.replay import branches
 from django_durable.workflows.runtime.driver import call_hooks
 
-TIMERS = ["durable.sleep", *branches.TIMERS]
+TIMED_RECORDS = [SLEEP, *TIMERS]
 
 
 def shift(by: timedelta | float) -> None:
@@ -31,7 +31,7 @@ def shift(by: timedelta | float) -> None:
     length = check_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_start_times"):
         for using in routing.visible():
-            statements.change(statement, {"by": length, "timers": TIMERS}, using)
+            statements.change(statement, {"by": length, "timers": TIMED_RECORDS}, using)
     call_hooks("shift()", None)
 
 

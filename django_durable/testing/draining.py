@@ -20,6 +20,7 @@ from django.db import connections, transaction
 
 from django_durable import compat
 from django_durable.claims.claimer import Claimer
+from django_durable.core.record_names import RESULT
 from django_durable.core.run import Deferred, Failed, Outcome, Run, Waiting
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp, text_array
@@ -32,7 +33,6 @@ from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
 from django_durable.runs.writer import Writer
-from django_durable.workflows.calls.results import RESULT
 from django_durable.workflows.calls.sleep import before_polls
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, interruptions

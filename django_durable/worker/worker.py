@@ -25,6 +25,7 @@ from django.dispatch import Signal
 
 from django_durable import discovery
 from django_durable.conf import Settings, settings
+from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
@@ -32,7 +33,6 @@ from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS,
 from django_durable.database.retry import record_disruption
 from django_durable.database.sessions import close_idle_connections
 from django_durable.maintenance.retention import Pruner
-from django_durable.models.queue import TURN_HEADER
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots

@@ -15,6 +15,8 @@ from django.db import Error, connections, transaction
 from django.db.models import Exists, OuterRef, QuerySet
 
 from django_durable.conf import settings
+from django_durable.core.header_keys import FOLLOWS_HEADER, HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
+from django_durable.core.record_names import ENQUEUES
 from django_durable.core.run import Run, microseconds
 from django_durable.core.states import ACTIVE, Status
 from django_durable.database import clock, statements
@@ -46,7 +48,7 @@ from django_durable.workflows.calls.handle import Handle, decode_arguments
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.follow_ups import load_undo
 from django_durable.workflows.replay.history import read_history
-from django_durable.workflows.replay.records import ENQUEUES, EndOfHistory
+from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.steps.call import call_step
 
@@ -248,7 +250,7 @@ def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus,
 def _find_cause(row: Any, is_known: Callable[[str], bool], using: str) -> str:
     version = settings().app_version
     try:
-        if version and row.app_version not in (None, version) and "preferred_version" not in row.headers:
+        if version and row.app_version not in (None, version) and VERSION_HEADER not in row.headers:
             return _check_follow_ups(row, using)
         if not is_known(row.name):
             return "no workflow has this name"
@@ -268,7 +270,7 @@ def _find_cause(row: Any, is_known: Callable[[str], bool], using: str) -> str:
 def _check_arguments(row: WorkflowStatus, using: str) -> str:
     """Return why the function can't take the run's arguments, or else an empty string."""
     with restored(row.headers, row.id):
-        args, kwargs = decode_arguments(row.input, row.serialization, row.headers.get("follows"), using)
+        args, kwargs = decode_arguments(row.input, row.serialization, row.headers.get(FOLLOWS_HEADER), using)
     try:
         workflows.get(row.name).arguments(args, kwargs)
     except TypeError as error:
@@ -283,9 +285,9 @@ def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
 
 def _check_undos(row: WorkflowStatus, using: str) -> str:
     """Check the stored undos of a run or, if it is an undo itself, those that it has to call."""
-    if row.name != UNDO_WORKFLOW and "undo" not in row.headers:
+    if row.name != UNDO_WORKFLOW and UNDO_HEADER not in row.headers:
         return ""
-    owner = row.headers.get("follows") if row.name == UNDO_WORKFLOW else row.id
+    owner = row.headers.get(FOLLOWS_HEADER) if row.name == UNDO_WORKFLOW else row.id
     with restored(row.headers, row.id):
         for undo in Undo.objects.using(using).filter(workflow_id=owner).order_by("-id"):
             try:
@@ -298,7 +300,7 @@ def _check_undos(row: WorkflowStatus, using: str) -> str:
 
 def _check_handler(headers: dict[str, Any], run: Handle) -> str:
     """Check the failure handler that these headers name, and then the handler of that one."""
-    if not (name := headers.get("on_failure", {}).get("name")):
+    if not (name := headers.get(HANDLER_HEADER, {}).get("name")):
         return ""
     if not workflows.knows(name):
         return f"no workflow has the name of the failure handler, {name!r}"
@@ -306,7 +308,7 @@ def _check_handler(headers: dict[str, Any], run: Handle) -> str:
         workflows.get(name).arguments((run,), {})
     except TypeError as error:
         return f"the failure handler {name!r} cannot be called with a run: {error}"
-    return _check_handler(headers["on_failure"].get("headers", {}), run)
+    return _check_handler(headers[HANDLER_HEADER].get("headers", {}), run)
 
 
 def _call_body(body: Body) -> BodyResult:

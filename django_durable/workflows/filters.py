@@ -14,6 +14,7 @@ from typing import Any
 from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import TruncDay, TruncHour
 
+from django_durable.core.header_keys import BOUNCES_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import LABELS, Status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
@@ -159,7 +160,7 @@ RUN_FILTERS = ("ids", "parent", "forked_from")
 KINDS = {
     "has_parent": Q(parent__isnull=False),
     "is_fork": Q(forked_from__isnull=False),
-    "is_debounced": Q(headers__has_key="bounces"),
+    "is_debounced": Q(headers__has_key=BOUNCES_HEADER),
 }
 TIMESTAMPS = {"created": "created_at", "started": "started_at", "completed": "completed_at"}
 

@@ -12,6 +12,7 @@ from contextlib import nullcontext, suppress
 from functools import cached_property
 from typing import Any
 
+from django_durable.core.header_keys import HANDLER_HEADER, RESTARTS_HEADER, UNDO_HEADER
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryPolicy
 from django_durable.database.retry import retry_on_outage
@@ -47,7 +48,7 @@ COPIED = (
 
 def lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> bool:
     """Return whether the run was enqueued without its handler, for example by SQL or by older code."""
-    return declaration.on_failure is not None and "on_failure" not in json.loads(context.run.headers)
+    return declaration.on_failure is not None and HANDLER_HEADER not in json.loads(context.run.headers)
 
 
 def add_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
@@ -67,7 +68,7 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
         "idempotency_key": key,
         "input": serializer.encode_call(*call, step.parameters),
         "serialization": serializer.own().tag,
-        "headers": json.dumps(build_follow_up("undo", UNDO_WORKFLOW, run=context.run.id)),
+        "headers": json.dumps(build_follow_up(UNDO_HEADER, UNDO_WORKFLOW, run=context.run.id)),
     }
     return Change(context.fence, "insert_undo", params)
 
@@ -162,7 +163,7 @@ class UndoneRun:
     @cached_property
     def _restarts(self) -> int:
         headers = WorkflowStatus.objects.using(self.using).values_list("headers", flat=True)
-        return int(retry_on_outage(lambda: headers.get(pk=self.id), self.using).get("restarts", 0))
+        return int(retry_on_outage(lambda: headers.get(pk=self.id), self.using).get(RESTARTS_HEADER, 0))
 
     def _build_key(self, number: int, call_key: str | None, name: str) -> str:
         return build_idempotency_key(self.id, self._restarts, number, call_key, name)

@@ -24,6 +24,24 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.conf import settings
+from django_durable.core.header_keys import RESTARTED_AT_HEADER
+from django_durable.core.record_names import (
+    CLOSE_STREAM,
+    CURSOR,
+    ENQUEUE_MANY,
+    GET_EVENT,
+    GIVEN_UP,
+    PATCH,
+    RECV,
+    RESULT,
+    RETRIES,
+    SEND,
+    SET_EVENT,
+    SLEEP,
+    TIMERS,
+    WAIT_FIRST,
+    WRITE_STREAM,
+)
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.diagnostics.payloads import Payload
@@ -31,16 +49,11 @@ from django_durable.diagnostics.waiting import has_missed_heartbeats
 from django_durable.models import Executor, Message
 from django_durable.models.history import Event, StepOutput
 from django_durable.payloads.serializer import convert_to_json
-from django_durable.runs.checkpoints import CURSOR, Cursor
+from django_durable.runs.checkpoints import Cursor
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import numbering
-from django_durable.workflows.replay.records import ENQUEUE_MANY, PATCH
 
-SLEEP, RETRIES = "durable.sleep", "durable.retries"
-RECV, GET_EVENT, RESULT = "durable.recv", "durable.get_event", "durable.result"
-WAIT_FIRST, GIVEN_UP = "durable.wait_first", "durable.given_up"
 WAITS = frozenset({RECV, GET_EVENT, RESULT, WAIT_FIRST})
-TIMERS = frozenset(f"{name}.timer" for name in WAITS)
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
 RECORDS_READ = 500  # in each direction from the step that a page shows
@@ -69,10 +82,10 @@ TITLES = {
     WAIT_FIRST: gettext_lazy("Wait for first"),
     GIVEN_UP: gettext_lazy("Cancelled call"),
     ENQUEUE_MANY: gettext_lazy("Enqueue runs"),
-    "durable.send": gettext_lazy("Send message"),
-    "durable.set_event": gettext_lazy("Set event"),
-    "durable.write_stream": gettext_lazy("Write to stream"),
-    "durable.close_stream": gettext_lazy("Close stream"),
+    SEND: gettext_lazy("Send message"),
+    SET_EVENT: gettext_lazy("Set event"),
+    WRITE_STREAM: gettext_lazy("Write to stream"),
+    CLOSE_STREAM: gettext_lazy("Close stream"),
 }
 # pydantic-ai names its steps after the agent, the toolset and the operation.
 TOOL_CALL = re.compile(r"(?P<agent>.+?)__.+\.call_tool:(?P<tool>.+)")
@@ -118,7 +131,7 @@ class Record(NamedTuple):
 
 
 @dataclass(slots=True, kw_only=True)
-class Call:
+class RunCall:
     """One call that the workflow made. `end` is None if it never finished or is still in progress.
 
     `record` holds its outcome, which for a child is the record of its result. `name` is the recorded name,
@@ -170,7 +183,7 @@ class History:
         self.end = to_utc(run.completed_at or run.clock)
         self.claimed_at = run.started_at and to_utc(run.started_at)
         # continue_as_new() deletes the history. A fork copies this header from its original.
-        restarted_at = parse_time(run.headers.get("restarted_at"))
+        restarted_at = parse_time(run.headers.get(RESTARTED_AT_HEADER))
         self.restarted_at = restarted_at if restarted_at and restarted_at > self.created_at else None
         before = self._read(Q(step__gt=0, step__lt=around), "-step") if around > 1 else []
         after = self._read(Q(step__gte=around), "step") if around < LAST_STEP else []
@@ -179,7 +192,7 @@ class History:
         last = LAST_STEP if self.has_end else after[-1].step
         retries = self._read(Q(step__range=(-last, -first)), "step")
         self.records = sorted([*before, *after, *retries], key=lambda record: abs(record.step))
-        self.calls: list[Call] = []
+        self.calls: list[RunCall] = []
         self._periods: list[Period] = []
         self._ready_at: list[datetime] = []  # when a wait ended, so that the run needed a worker again
         self._reached: dict[str, datetime] = {}  # when the last call of each branch ended
@@ -211,14 +224,14 @@ class History:
             for *columns, started, completed, until in rows[: self._most]
         ]
 
-    def is_copied(self, call: Call | Record) -> bool:
+    def is_copied(self, call: RunCall | Record) -> bool:
         """Return whether a fork took the call over from its original."""
-        begin = call.begin if isinstance(call, Call) else call.started_at
+        begin = call.begin if isinstance(call, RunCall) else call.started_at
         return self.run.forked_from is not None and begin < self.created_at
 
     def _build_calls(self) -> None:
         by_number = {record.step: record for record in self.records}
-        children: dict[str, Call] = {}
+        children: dict[str, RunCall] = {}
         for record in self.records:
             if record.name in TIMERS:
                 if record.step - 1 not in by_number:
@@ -254,7 +267,7 @@ class History:
             begin = heartbeat_at - timedelta(seconds=seconds)
             is_of_this_claim = heartbeat_at >= self.claimed_at
             if is_of_this_claim and self.lacks_record(number):
-                call = Call(number=number, name=name, begin=begin, is_first_attempt=True)
+                call = RunCall(number=number, name=name, begin=begin, is_first_attempt=True)
                 insort(self.calls, call, key=lambda call: call.number)
                 self._periods.append(Period(begin, self.end, State.WORKING))
 
@@ -296,16 +309,16 @@ class History:
             reached = max(reached or self.created_at, self._first_due)
         return min(reached or record.started_at, record.started_at)
 
-    def _finish(self, record: Record, call: Call, state: State) -> Call:
+    def _finish(self, record: Record, call: RunCall, state: State) -> RunCall:
         end = call.end or self.end
         self._reached[record.branch] = max(end, self._reached.get(record.branch, end))
         self._periods.append(Period(call.begin, end, state))
         return call
 
-    def _add_step(self, record: Record, retries: Record | None) -> Call:
+    def _add_step(self, record: Record, retries: Record | None) -> RunCall:
         # The record of a cancelled call covers its whole execution, and not just the call.
         begin = self._find_begin(record._replace(started_at=record.completed_at))
-        call = Call(
+        call = RunCall(
             number=record.step,
             name=record.name,
             begin=max(begin, record.started_at) if record.name == GIVEN_UP else record.started_at,
@@ -325,14 +338,16 @@ class History:
     def _add_batches(self, cursor: Record) -> None:
         """Add a call of in_batches(). Its record is only as long as its work. The rest was pauses."""
         begin, end = self._find_first_attempt(cursor), cursor.completed_at
-        call = Call(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
+        call = RunCall(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
         self.calls.append(self._finish(cursor, call, State.WAITING))
         self._periods.append(Period(cursor.started_at, end, State.WORKING))
 
     def _add_unfinished_step(self, retries: Record) -> None:
         begin = self._find_first_attempt(retries)
         until = retries.until if retries.until and retries.until > retries.completed_at else None
-        self.calls.append(Call(number=-retries.step, name=RETRIES, begin=begin, retries=retries, until=until))
+        self.calls.append(
+            RunCall(number=-retries.step, name=RETRIES, begin=begin, retries=retries, until=until)
+        )
         if until is not None:
             self._add_back_off(begin, retries, min(until, self.end))
 
@@ -349,14 +364,14 @@ class History:
     def _add_sleep(self, record: Record) -> None:
         until = max(record.until or record.completed_at, record.started_at)
         end = until if until <= self.end else None
-        call = Call(
+        call = RunCall(
             number=record.step, name=SLEEP, begin=record.started_at, end=end, record=record, until=until
         )
         self.calls.append(self._finish(record, call, State.WAITING))
         if end and (end - call.begin).total_seconds() > settings().suspend_after:
             self._ready_at.append(end)
 
-    def _build_wait(self, record: Record, timer: Record | None) -> Call:
+    def _build_wait(self, record: Record, timer: Record | None) -> RunCall:
         if timer is not None and timer.name != f"{record.name}.timer":
             timer = None
         begin = timer.started_at if timer else self._find_begin(record)
@@ -365,7 +380,7 @@ class History:
         )
         until = timer and timer.until
         end = max(begin, min(record.completed_at, sent_at or until or record.completed_at))
-        call = Call(
+        call = RunCall(
             number=record.step,
             name=record.name,
             begin=begin,
@@ -382,7 +397,9 @@ class History:
 
     def _add_unfinished_wait(self, timer: Record) -> None:
         name = timer.name.removesuffix(".timer")
-        self.calls.append(Call(number=timer.step - 1, name=name, begin=timer.started_at, until=timer.until))
+        self.calls.append(
+            RunCall(number=timer.step - 1, name=name, begin=timer.started_at, until=timer.until)
+        )
         if self.run.status == Status.WAITING or self.run.completed_at:
             self._periods.append(Period(timer.started_at, self.end, State.WAITING))
 

@@ -57,7 +57,7 @@ DELAY_AFTER_CRASH = 5.0  # seconds to defer a run whose execution crashed withou
 DELAY_AFTER_REFUSAL = 5.0  # seconds to defer a run whose transition a signal receiver rejected
 FINAL = (Completed, Failed, Cancelled, Parked)
 
-History = dict[int, StoredCheckpoint]
+Checkpoints = dict[int, StoredCheckpoint]
 
 logger = logging.getLogger("django_durable.outcomes")
 worker_logger = logging.getLogger("django_durable.worker")
@@ -75,7 +75,7 @@ class Execution:
         self,
         run: Run,
         on_written: Callable[[Execution, bool], None] = lambda execution, was_owned: None,
-        history: History | None = None,
+        history: Checkpoints | None = None,
         *,
         has_spare_slot: bool = False,
     ) -> None:
@@ -270,19 +270,19 @@ class Runner:
             history, topics = await in_thread(read)
         return NoLongerOwned()
 
-    def _read_history(self, run: Run) -> History:
+    def _read_history(self, run: Run) -> Checkpoints:
         return retry_on_outage(lambda: self._histories.read(run.id), self.using)
 
     def _read_history_and_topics(
-        self, run: Run, known: History | None = None
-    ) -> tuple[History, frozenset[str]]:
+        self, run: Run, known: Checkpoints | None = None
+    ) -> tuple[Checkpoints, frozenset[str]]:
         history = known or self._read_history(run)
         # Read the topics last. A message that arrived earlier shows up in this result, and one that arrives
         # later wakes the run.
         return history, retry_on_outage(lambda: read_topics(run.id, self.using), self.using)
 
     def _create_context(
-        self, execution: Execution, history: History, previous: WorkflowContext | None
+        self, execution: Execution, history: Checkpoints, previous: WorkflowContext | None
     ) -> WorkflowContext:
         context = WorkflowContext(execution.run, history, self.writer, self.using, call_step, execution.due)
         if previous is not None:

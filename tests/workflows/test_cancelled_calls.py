@@ -8,9 +8,10 @@ from threading import Event
 import pytest
 
 from django_durable import Status, arecv, control, send, step, workflow
+from django_durable.core.record_names import GIVEN_UP
 from django_durable.models import Message, StepOutput
 from django_durable.workflows.runtime import tasks as tasks_module
-from django_durable.workflows.runtime.context import GIVEN_UP, enclosing_workflow
+from django_durable.workflows.runtime.context import enclosing_workflow
 from tests.testapp.models import Ledger
 from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all
 

@@ -15,6 +15,7 @@ from django.test import TestCase
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, gather, retrieve, step, wait_first, workflow, workflow_id
+from django_durable.core.record_names import RESULT
 from django_durable.database.statements import CHARACTERS_A_STATEMENT
 from django_durable.exceptions import (
     InsideTransaction,
@@ -28,7 +29,6 @@ from django_durable.exceptions import (
 )
 from django_durable.testing import adrain, drain
 from django_durable.workflows.calls import results
-from django_durable.workflows.calls.results import RESULT
 from tests.factories import WorkflowFactory
 from tests.testapp.workflows import echo
 from tests.workflows.test_steps import DeclaredFault

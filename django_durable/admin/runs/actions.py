@@ -25,6 +25,7 @@ from django_durable.admin.base import log, require
 from django_durable.admin.display import Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
+from django_durable.core.header_keys import FORMAT_HEADER, TASK_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
@@ -37,7 +38,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 from django_durable.registry import Call, find_row_keys, workflows
-from django_durable.runs import refusals, tasks
+from django_durable.runs import refusals
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
 from django_durable.runs.headers import inheriting_context, read_row_keys
@@ -50,7 +51,7 @@ MOST_TRACEBACKS = 3
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
-KEPT_HEADERS = (tasks.HEADER, "min_format")
+KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER)
 
 EVENTS = {
     "cancel": gettext_lazy("Cancelled"),

@@ -37,6 +37,7 @@ from django_durable.admin.runs.actions import (
     report_result,
 )
 from django_durable.admin.runs.filters import ChosenRuns, instant
+from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.states import FINAL, Status
 from django_durable.core.validators import PRIORITIES
 from django_durable.database import routing, statements
@@ -118,7 +119,7 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
         NAME,
         options,
         enqueue.encoded(NAME, (args, {})),
-        headers={"min_format": COMMANDS[command].min_format},
+        headers={FORMAT_HEADER: COMMANDS[command].min_format},
         using=using,
         makes_queue=routing.has_several(),
     )

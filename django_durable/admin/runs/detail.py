@@ -50,6 +50,7 @@ from django_durable.admin.runs.steps import (
     find_start_near,
 )
 from django_durable.core.durations import in_words
+from django_durable.core.record_names import RECV, RETRIES, SET_EVENT, WRITE_STREAM
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.diagnostics.payloads import Payload, format_value, parse_failure, redact_failure
 from django_durable.diagnostics.reasons import (
@@ -69,12 +70,9 @@ from django_durable.registry import workflows
 from django_durable.runs import enqueue
 from django_durable.runs.commands import list_follow_ups, read_origin
 from django_durable.runs.refusals import STAND_IN, read_facts
-from django_durable.workflows.calls.events import PROGRESS, SET_EVENT
-from django_durable.workflows.calls.messages import RECV
-from django_durable.workflows.calls.streams import WRITE
+from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.history import (
     LAST_STEP,
-    RETRIES,
     History,
     describe_call,
     parse_percent,
@@ -113,7 +111,7 @@ class PublishedValues:
             for row in self._select(Event, "value", "key")
         ]
         return events + [
-            self._build_value(_("Stream '%(key)s'") % {"key": row.key}, row.written_at, row, WRITE)
+            self._build_value(_("Stream '%(key)s'") % {"key": row.key}, row.written_at, row, WRITE_STREAM)
             for row in self._read_streams()
         ]
 

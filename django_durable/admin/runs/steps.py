@@ -14,6 +14,17 @@ from django.utils.translation import ngettext
 
 from django_durable.admin.display import Links, TimeFormat, explain, length, run_chip, short
 from django_durable.admin.runs.timeline import TimelineBar, TimeRange, TimeScale, draw_timeline
+from django_durable.core.record_names import (
+    CURSOR,
+    ENQUEUE_MANY,
+    GET_EVENT,
+    GIVEN_UP,
+    RECV,
+    RESULT,
+    RETRIES,
+    SLEEP,
+    WAIT_FIRST,
+)
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
@@ -22,26 +33,17 @@ from django_durable.diagnostics.waiting import describe_cursor
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
-from django_durable.runs.checkpoints import CURSOR
 from django_durable.workflows.history import (
-    GET_EVENT,
-    GIVEN_UP,
-    RECV,
-    RESULT,
-    RETRIES,
-    SLEEP,
     TITLES,
-    WAIT_FIRST,
     WAITS,
-    Call,
     History,
     Record,
+    RunCall,
     describe_call,
     parse_cursor,
     round_wait,
     to_utc,
 )
-from django_durable.workflows.replay.records import ENQUEUE_MANY
 
 STEPS_PER_PAGE = 50
 STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens
@@ -158,7 +160,7 @@ class Steps:
             is_shortened=self._draw(rows),
         )
 
-    def build_rows(self, calls: Sequence[Call]) -> list[StepRow]:
+    def build_rows(self, calls: Sequence[RunCall]) -> list[StepRow]:
         records = [call.record.step for call in calls if call.record]
         columns = {**Payload.columns("output", LONGEST_RESULT), **Payload.columns("error", LONGEST_ERROR)}
         payloads = self._read_payloads(records, columns)
@@ -183,7 +185,7 @@ class Steps:
             explain(waiting, runs.db)  # Their chips say whether they are retrying.
         return {child.pk: child for child in children}
 
-    def _build_row(self, call: Call, payloads: dict[int, Any], child: Any) -> StepRow:
+    def _build_row(self, call: RunCall, payloads: dict[int, Any], child: Any) -> StepRow:
         title, detail = describe_call(call.name)
         is_wait = call.name == SLEEP or call.name in WAITS
         is_ours = call.name.startswith("durable.") and call.name != RETRIES
@@ -217,7 +219,7 @@ class Steps:
             row.bars = [TimelineBar(row.begin, row.end or row.begin, kind)]
         return row
 
-    def _add_outcome(self, row: StepRow, call: Call, payloads: Any) -> None:
+    def _add_outcome(self, row: StepRow, call: RunCall, payloads: Any) -> None:
         output, error = Payload.of(payloads, "output"), Payload.of(payloads, "error")
         name = call.record.name if call.record else call.name
         if output and (self.with_payloads or name in (ENQUEUE_MANY, *TIMED_WAITS)):
@@ -240,7 +242,7 @@ class Steps:
         elif output and self.with_payloads and name != SLEEP and (name == RESULT or not call.child):
             row.result = output.text(self.run.name, "output", name)
 
-    def _add_retries(self, row: StepRow, call: Call, record: Record, payloads: Any) -> None:
+    def _add_retries(self, row: StepRow, call: RunCall, record: Record, payloads: Any) -> None:
         stored, known = payloads and Payload.of(payloads, "output"), call.name if call.record else None
         retries = parse_retries(stored, record.attempts, self.run.name, known)
         # A step that has only snoozed has this record too.
@@ -267,7 +269,7 @@ class Steps:
         if not retries.failures and call.until and not is_running:
             row.note = _("Snoozed until %(time)s") % {"time": format_time(call.until)}
 
-    def _add_wait(self, row: StepRow, call: Call) -> None:
+    def _add_wait(self, row: StepRow, call: RunCall) -> None:
         if call.end is None and call.name == RECV:
             row.detail = self._find_awaited("message") or ""
         if call.end is None and call.until and call.until > self.history.end:
@@ -275,7 +277,7 @@ class Steps:
             row.note = text % {"time": format_time(call.until)} if row.is_in_progress else _("Interrupted")
         row.bars = [TimelineBar(row.begin, row.end or row.begin, "waiting" if row.is_in_progress else "wait")]
 
-    def _add_child(self, row: StepRow, call: Call, child: Any) -> None:
+    def _add_child(self, row: StepRow, call: RunCall, child: Any) -> None:
         row.kind = "child"
         result = call.record if call.record and call.record.name == RESULT else None
         if child is None:

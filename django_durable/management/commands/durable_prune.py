@@ -12,6 +12,7 @@ from django.utils import timezone
 
 from django_durable.conf import settings
 from django_durable.core.durations import in_words
+from django_durable.core.header_keys import KEEP_HEADER
 from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.maintenance.retention import Pruner, Rule
 from django_durable.management.arguments import parse_age, parse_statuses
@@ -92,5 +93,7 @@ class Command(DurableCommand):
         runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
         runs = runs.filter(status=rule.status, completed_at__lt=timezone.now() - rule.age)
         if rule.is_keep:
-            return runs.filter(headers__has_key="keep", headers__keep=int(rule.age.total_seconds())).count()
-        return runs.exclude(status=Status.SUCCESS, headers__has_key="keep").count()
+            return runs.filter(
+                headers__has_key=KEEP_HEADER, headers__keep=int(rule.age.total_seconds())
+            ).count()
+        return runs.exclude(status=Status.SUCCESS, headers__has_key=KEEP_HEADER).count()

@@ -13,6 +13,7 @@ from django.db.models.functions import Coalesce
 
 from django_durable import control
 from django_durable.conf import settings
+from django_durable.core.header_keys import HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
 from django_durable.database import routing
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.output import ProgressBar, pluralize, printable
@@ -123,7 +124,7 @@ def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatu
         return runs
     preferred = Coalesce(KT("headers__preferred_version"), "app_version", output_field=TextField())
     served_by = Func(preferred, "queue", function="durable_live_version", output_field=TextField())
-    has_follow_ups = Q(headers__has_any_keys=["undo", "on_failure", "preferred_version"])
+    has_follow_ups = Q(headers__has_any_keys=[UNDO_HEADER, HANDLER_HEADER, VERSION_HEADER])
     found: QuerySet[Any] = runs.alias(served_by=served_by)
     found = found.filter(Q(served_by=None) | Q(served_by=version))
     return found.filter(Q(app_version=None) | Q(app_version=version) | has_follow_ups)

@@ -34,7 +34,7 @@ from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.threads import ThreadPool, refresh_connections, reset_connections
 from django_durable.workflows.replay.history import read_short_histories
-from django_durable.workflows.runner import Execution, History, Runner
+from django_durable.workflows.runner import Checkpoints, Execution, Runner
 
 CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
 
@@ -321,7 +321,7 @@ class Slots:
         latest = max(seen.values())
         return [kind for kind, seen_at in seen.items() if latest - seen_at <= CACHE_SECONDS]
 
-    def _read_histories(self, ids: list[str]) -> dict[str, History]:
+    def _read_histories(self, ids: list[str]) -> dict[str, Checkpoints]:
         try:
             return read_short_histories(ids, self.runner.using) if ids else {}
         except Error as error:  # The runs are already claimed, so they must start anyway.

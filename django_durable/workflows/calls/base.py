@@ -16,6 +16,7 @@ from typing import Any, NamedTuple, TypeVar
 from django.db import connections
 
 from django_durable import compat
+from django_durable.core.record_names import build_record_name
 from django_durable.database import routing, statements
 from django_durable.database.locks import retry_while_locked, short_lock_waits
 from django_durable.database.retry import retry_on_outage, run_in_transaction
@@ -256,7 +257,7 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
     context = current()
     if context is None:
         return at_once(lambda: guarded(act))
-    name = f"durable.{verb}"
+    name = build_record_name(verb)
 
     def command(number: int) -> Any:
         return transact(context, act, partial(build_checkpoint, context, number, name), own_row_first=False)

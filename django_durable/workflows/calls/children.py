@@ -15,6 +15,7 @@ from typing import Any
 from django.db import transaction
 
 from django_durable.core.options import Options
+from django_durable.core.record_names import DEBOUNCE, ENQUEUE, ENQUEUE_MANY
 from django_durable.core.validators import (
     MAX_BYTES,
     check_duration,
@@ -38,16 +39,7 @@ from django_durable.workflows.calls.enqueues import (
 )
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.calls.results import await_result
-from django_durable.workflows.replay.records import (
-    DEBOUNCE,
-    ENQUEUE,
-    ENQUEUE_MANY,
-    DurableCall,
-    Operation,
-    Raised,
-    at_once,
-    converted,
-)
+from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, converted
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.driver import is_plain_call, perform
 

@@ -26,7 +26,18 @@ from django.db import connections
 from django.utils.crypto import salted_hmac
 
 from django_durable import compat
+from django_durable.core.header_keys import RESTARTS_HEADER
 from django_durable.core.options import Options
+from django_durable.core.record_names import (
+    DEBOUNCE,
+    ENQUEUE_MANY,
+    ENQUEUES,
+    GET_EVENT,
+    RECV,
+    RESULT,
+    SLEEP,
+    WAIT_FIRST,
+)
 from django_durable.core.run import Run
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
@@ -47,14 +58,7 @@ from django_durable.workflows.calls.base import (
     recording_errors,
     transact,
 )
-from django_durable.workflows.replay.records import (
-    DEBOUNCE,
-    ENQUEUE_MANY,
-    ENQUEUES,
-    Operation,
-    at_once,
-    replayed,
-)
+from django_durable.workflows.replay.records import Operation, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
     enclosing_workflow,
@@ -67,7 +71,7 @@ from django_durable.workflows.runtime.guards import warn_once
 LENGTH = 20  # hex digits
 SALT = "django_durable.fingerprints"
 
-WAITS = ("durable.sleep", "durable.recv", "durable.get_event", "durable.result", "durable.wait_first")
+WAITS = (SLEEP, RECV, GET_EVENT, RESULT, WAIT_FIRST)
 OTHER_ARGUMENTS = (
     "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
     "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
@@ -413,7 +417,7 @@ class TaskState:
             return
         runs = WorkflowStatus.objects.using(self._using).filter(serialization=serializer.NATIVE)
         # continue_as_new() has replaced the arguments of restarted runs.
-        runs = runs.exclude(headers__has_key="restarts")
+        runs = runs.exclude(headers__has_key=RESTARTS_HEADER)
         ids = [run for step in steps for run in self._ids[step]]
         children = runs.only("name", "input", "parent", "parent_step").in_bulk(ids)
         seen: Counter[str] = Counter()

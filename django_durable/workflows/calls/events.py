@@ -9,6 +9,7 @@ from typing import Any
 
 from django.db import connections, transaction
 
+from django_durable.core.record_names import GET_EVENT, GET_EVENT_TIMER, SET_EVENT
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
@@ -36,10 +37,6 @@ from django_durable.workflows.runtime.context import (
     required,
 )
 from django_durable.workflows.runtime.driver import is_on_loop
-
-SET_EVENT = "durable.set_event"
-GET_EVENT = "durable.get_event"
-GET_EVENT_TIMER = "durable.get_event.timer"
 
 PROGRESS = "progress"  # the key of the event
 INTERVAL = 1.0  # minimum seconds between writes of a fraction, and between polls for cancellation

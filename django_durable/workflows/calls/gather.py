@@ -10,6 +10,7 @@ from typing import Any
 from django.db import connections
 from django.utils import timezone
 
+from django_durable.core.record_names import RESULT, WAIT_FIRST, WAIT_FIRST_TIMER
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
@@ -33,7 +34,6 @@ from django_durable.workflows.calls.base import (
 )
 from django_durable.workflows.calls.handle import Handle, get_addresses, get_run_id
 from django_durable.workflows.calls.results import (
-    RESULT,
     RunResult,
     check_found,
     check_not_own_run,
@@ -48,8 +48,6 @@ from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start
 from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 
-WAIT_FIRST = "durable.wait_first"
-WAIT_FIRST_TIMER = "durable.wait_first.timer"
 HANDLES = "handles or ids of runs, not their results"
 HINT = f"gather() takes {HANDLES}"
 

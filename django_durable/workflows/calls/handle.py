@@ -11,6 +11,8 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar
 from asgiref.sync import sync_to_async
 from django.db.models import Q
 
+from django_durable.core.header_keys import FOLLOWS_HEADER
+from django_durable.core.record_names import STATUS
 from django_durable.core.states import Status
 from django_durable.core.validators import mark_alters_data
 from django_durable.database import routing, statements
@@ -49,8 +51,6 @@ if TYPE_CHECKING:
     R = typing_extensions.TypeVar("R", default=Any)
 else:
     R = TypeVar("R")
-
-STATUS = "durable.status"
 
 
 @dataclass(frozen=True, slots=True)
@@ -175,7 +175,7 @@ class Handle(Generic[R]):
 
     def _read_arguments(self) -> dict[str, Any]:
         run = self.record
-        call = decode_arguments(run.input, run.serialization, run.headers.get("follows"), self.using)
+        call = decode_arguments(run.input, run.serialization, run.headers.get(FOLLOWS_HEADER), self.using)
         return workflows.get(run.name).arguments(*call)
 
     def result(self, timeout: float | timedelta | None = None) -> R:

@@ -10,6 +10,7 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
+from django_durable.core.record_names import RECV, RECV_TIMER, SEND
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL
 from django_durable.core.validators import check_identifier
@@ -40,9 +41,6 @@ from django_durable.workflows.replay.records import (
 )
 from django_durable.workflows.runtime.context import WorkflowContext, current, required
 
-SEND = "durable.send"
-RECV = "durable.recv"
-RECV_TIMER = "durable.recv.timer"
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
 ENDED = (
     "A message with the topic %r was sent to workflow %s, whose status is %s. It won't be received unless "

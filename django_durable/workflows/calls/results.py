@@ -13,6 +13,8 @@ from typing import Any, NamedTuple
 from django.db import connections
 
 from django_durable.conf import settings
+from django_durable.core.header_keys import TURN_HEADER
+from django_durable.core.record_names import RESULT, RESULT_TIMER
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import statements
@@ -32,7 +34,7 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.exceptions.tracebacks import show_traceback
-from django_durable.models.queue import TURN_HEADER, Turn
+from django_durable.models.queue import Turn
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
@@ -42,8 +44,6 @@ from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, required
 
-RESULT = "durable.result"
-RESULT_TIMER = "durable.result.timer"
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
 BYTES_IN_BATCH = 1024 * 1024  # Larger results are read by the run itself, rather than by the shared writer.
 MOST_PAYLOADS = 16  # The results of one gather() may be this many times MAX_PAYLOAD.

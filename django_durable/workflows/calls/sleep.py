@@ -11,6 +11,7 @@ from itertools import count
 from typing import Any
 
 from django_durable.conf import settings
+from django_durable.core.record_names import SLEEP
 from django_durable.core.retry import Backoff
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_duration
@@ -21,8 +22,6 @@ from django_durable.runs.writes import Change
 from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
-RETRIES = "durable.retries"
-SLEEP = "durable.sleep"
 POLL_BACKOFF = Backoff(0.005, 0.5)
 TIMED_OUT = object()
 

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, NamedTuple
 
+from django_durable.core.record_names import CLOSE_STREAM, WRITE_STREAM
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
@@ -24,8 +25,6 @@ from django_durable.workflows.replay.records import DurableCall, Operation, Paus
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.driver import adrive, drive
 
-WRITE = "durable.write_stream"
-CLOSE = "durable.close_stream"
 BATCH = 100
 
 
@@ -42,16 +41,16 @@ def write_stream(key: str, value: Any) -> DurableCall:
     check_identifier("stream key", key)
     context = enclosing_workflow() or required("write_stream()")
     text = serializer.encode(value, f"a value of stream {key!r}", context.run.serialization)
-    return _append(context, WRITE, key, text)
+    return _append(context, WRITE_STREAM, key, text)
 
 
 def close_stream(key: str) -> DurableCall:
     check_identifier("stream key", key)
-    return _append(enclosing_workflow() or required("close_stream()"), CLOSE, key, None)
+    return _append(enclosing_workflow() or required("close_stream()"), CLOSE_STREAM, key, None)
 
 
 def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> DurableCall:
-    params = {"key": key, "value": text, "closes": name == CLOSE}
+    params = {"key": key, "value": text, "closes": name == CLOSE_STREAM}
 
     def check(rows: Rows) -> None:
         if not rows:

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from typing import Any, NoReturn
 
+from django_durable.core.record_names import PATCH
 from django_durable.core.run import Outcome, Wait, Waiting
 from django_durable.core.validators import check_identifier
 from django_durable.exceptions import ContinuedAsNew
@@ -11,7 +12,7 @@ from django_durable.payloads import serializer
 from django_durable.registry import workflows
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.calls.base import record_result
-from django_durable.workflows.replay.records import PATCH, Operation, at_once
+from django_durable.workflows.replay.records import Operation, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, required
 
 

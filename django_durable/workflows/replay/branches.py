@@ -21,9 +21,10 @@ from types import FrameType
 from typing import Any, NamedTuple
 
 from django_durable import compat
+from django_durable.core.record_names import CURSOR, ENQUEUE, SLEEP, TIMERS
 from django_durable.core.run import Wait
 from django_durable.exceptions import AsyncBodyNeeded
-from django_durable.runs.checkpoints import CURSOR, StoredCheckpoint
+from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.replay.numbering import Branch, Numbering, TaskScope, current_task
 
 WHY = "several concurrent tasks make durable calls"
@@ -39,9 +40,6 @@ ITERATIONS_TO_REACT = 24
 SKIP_AFTER = 0.1  # seconds to wait for an earlier recorded call, whose branch may still be busy
 UNRECORDED = 1 << 62
 LEAVING = UNRECORDED + 1  # the index of a branch that may suspend once all results are delivered
-STARTS = "durable.enqueue"
-TIMERS = ("durable.recv.timer", "durable.get_event.timer", "durable.result.timer", "durable.wait_first.timer")
-SLEEP = "durable.sleep"
 DRIVER = "django_durable.workflows.runtime.driver"
 THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
 OUTSIDE_WAITS = THREAD_WAITS | {
@@ -226,7 +224,7 @@ class ResultOrder:
     def __init__(self, history: Mapping[int, StoredCheckpoint], numbering: Numbering) -> None:
         ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
         self._indexes = {row.step: index for index, row in enumerate(ended)}
-        self._starts = {row.step for row in ended if row.name == STARTS and row.error is None}
+        self._starts = {row.step for row in ended if row.name == ENQUEUE and row.error is None}
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []

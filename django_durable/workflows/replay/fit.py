@@ -19,11 +19,11 @@ from weakref import proxy
 
 from django.utils.functional import cached_property
 
+from django_durable.core.record_names import ENQUEUES, PATCH
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPatch
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.workflows.replay.numbering import FIRST, Branch, get_branch_name, is_keyed
-from django_durable.workflows.replay.records import ENQUEUES, PATCH
 
 if TYPE_CHECKING:
     from django_durable.workflows.runtime.context import WorkflowContext

@@ -23,9 +23,6 @@ from django_durable.runs.writes import Receipt
 
 Operation = Generator[Any, Any, Any]
 
-PATCH = "durable.patch:"  # prefix of the name of a patch marker
-ENQUEUE, ENQUEUE_MANY, DEBOUNCE = "durable.enqueue", "durable.enqueue_many", "durable.debounce"
-ENQUEUES = (ENQUEUE, ENQUEUE_MANY, DEBOUNCE)  # the names of the calls that enqueue workflows
 UNCHANGING = frozenset({type(None), bool, int, float, str})
 
 

@@ -23,6 +23,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
 from django_durable import compat
+from django_durable.core.record_names import GIVEN_UP
 from django_durable.core.run import Fence, Run, Wait, Waiting
 from django_durable.database.retry import UserCodeRetryState
 from django_durable.exceptions import (
@@ -64,7 +65,6 @@ STILL_RUNNING = (
 AwaitOnLoop = Callable[["WorkflowContext", Awaitable[Any]], Any]
 StepCaller = Callable[["WorkflowContext", Any, tuple[Any, ...], dict[str, Any]], Any]
 
-GIVEN_UP = "durable.given_up"  # the recorded name of a cancelled call in an async body
 
 logger = logging.getLogger("django_durable.bodies")
 

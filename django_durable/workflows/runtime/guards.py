@@ -27,11 +27,11 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
+from django_durable.core.record_names import ENQUEUES
 from django_durable.core.run import Run
 from django_durable.registry import workflows
 from django_durable.workflows.replay.branches import list_awaits
 from django_durable.workflows.replay.numbering import scope_here
-from django_durable.workflows.replay.records import ENQUEUES
 from django_durable.workflows.runtime.context import (
     AwaitableCall,
     WorkflowContext,

@@ -25,6 +25,7 @@ from contextvars import copy_context
 from typing import Any, NamedTuple
 
 from django_durable import compat
+from django_durable.core.record_names import GIVEN_UP
 from django_durable.core.run import Wait
 from django_durable.database import tenants
 from django_durable.exceptions import (
@@ -45,7 +46,7 @@ from django_durable.workflows.replay.branches import (
     Branches,
 )
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
-from django_durable.workflows.runtime.context import GIVEN_UP, WorkflowContext, current
+from django_durable.workflows.runtime.context import WorkflowContext, current
 from django_durable.workflows.runtime.guards import (
     find_project_line,
     warn_about_lost_timers,

@@ -22,6 +22,8 @@ from typing import Any, NamedTuple, TypeVar
 from asgiref.sync import iscoroutinefunction, sync_to_async
 from django.db.models import QuerySet
 
+from django_durable.core.header_keys import FORMAT_HEADER
+from django_durable.core.record_names import CURSOR
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.core.validators import check_integer
 from django_durable.database.querysets import filter_by_keys
@@ -31,7 +33,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.models import Queue
 from django_durable.payloads.model_references import Selection
 from django_durable.registry import KEY, StepDeclaration
-from django_durable.runs.checkpoints import CURSOR, Cursor, StepNumber
+from django_durable.runs.checkpoints import Cursor, StepNumber
 from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
@@ -51,7 +53,7 @@ from django_durable.workflows.steps.rows import MatchingRows, SelectedRows
 
 R = TypeVar("R")
 
-FORMAT_HEADER = {"min_format": 3}  # Older workers can't read a cursor or a selection.
+BATCH_HEADERS = {FORMAT_HEADER: 3}  # Older workers can't read a cursor or a selection.
 MAX_TIME_IN_SLOT = 30.0  # seconds after which the run gives its slot back
 BREAK = 1.0  # seconds for which it then stays away, because a run that is due goes ahead of queued runs
 RECHECK_AFTER = 10.0  # seconds between calls of `pause_while`, as long as it returns True
@@ -138,7 +140,7 @@ class BatchLoop:
             if pause and cursor.rows and not cursor.is_done:
                 yield from sleep_until(context, recorded.completed_at + pause)
         else:
-            params = {"headers": json.dumps(FORMAT_HEADER)}
+            params = {"headers": json.dumps(BATCH_HEADERS)}
             context.commit(Change(context.fence, "update_added_headers", params))
             cursor = self._query(self.rows.start)
             self.save(cursor, context.commit)

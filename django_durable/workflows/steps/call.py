@@ -16,6 +16,7 @@ from django.db.transaction import atomic
 
 from django_durable.claims.rates import StartRequest
 from django_durable.conf import settings
+from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.database.retry import (
     UserCodeRetryState,
@@ -37,7 +38,7 @@ from django_durable.payloads.errors import describe, restore
 from django_durable.registry import StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
-from django_durable.workflows.calls.sleep import RETRIES, database_time, sleep_until, to_seconds
+from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
 from django_durable.workflows.replay.history import read_step

@@ -6,6 +6,7 @@ The wait leaves no checkpoint. A replay reaches the same call again, and finds i
 from __future__ import annotations
 
 import asyncio
+import json
 import math
 import time
 from collections.abc import Callable
@@ -19,6 +20,7 @@ from django.db import connections, transaction
 
 from django_durable.claims.rates import Answer, StartRequest, take_start, wake_if_changed
 from django_durable.conf import settings
+from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.run import Wait
 from django_durable.database import routing
 from django_durable.database.errors import ErrorKind, classify_error
@@ -33,7 +35,7 @@ from django_durable.workflows.replay.records import Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, untimed, workflow_id
 from django_durable.workflows.runtime.threads import in_thread
 
-FORMAT_HEADER = '{"min_format": 3}'  # An older worker would make the attempt without waiting.
+LIMIT_HEADERS = json.dumps({FORMAT_HEADER: 3})  # An older worker would make the attempt without waiting.
 RECHECK = 1.0  # seconds after which a call that isn't suspended notices a changed limit or a cancellation
 
 
@@ -56,7 +58,7 @@ _fronts: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock
 def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
     """Wait for the start of a recorded step. A long wait suspends the run."""
     known, using = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls()), context.using
-    is_gated = "min_format" in context.run.headers
+    is_gated = FORMAT_HEADER in context.run.headers
     # Pauses are limited in total, because an earlier waiter may need this run's slot to take its start.
     suspends_at = time.monotonic() + settings().suspend_after
     while True:
@@ -68,7 +70,7 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
                 known.expires = -math.inf  # The request may have moved the other waiters up.
                 return
             if not is_gated:
-                context.commit(Change(context.fence, "update_added_headers", {"headers": FORMAT_HEADER}))
+                context.commit(Change(context.fence, "update_added_headers", {"headers": LIMIT_HEADERS}))
                 is_gated = True
             known.dues[request.call] = due
             known.limits.add(limit._replace(now=0.0))

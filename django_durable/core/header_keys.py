@@ -1,0 +1,43 @@
+"""The keys of a run's `headers` column, and who writes each.
+
+They are stored, and statements and triggers spell them out, so they must never change. In addition to these,
+each hook in DURABLE["CONTEXT"] has a key, which is its dotted path.
+"""
+
+from __future__ import annotations
+
+# The oldest format of a worker that may claim the run, written by each feature that needs one.
+FORMAT_HEADER = "min_format"
+
+# The context, which `runs.headers` captures at enqueue. Follow-ups inherit it, and every key with a dot.
+LANGUAGE_HEADER = "language"
+TIMEZONE_HEADER = "timezone"
+
+# Written by the enqueue
+ABOUT_HEADER = "durable.about"  # the keys of the rows that the run is about
+KEEP_HEADER = "keep"  # the seconds for which the run is kept after a success
+TASK_HEADER = "task"  # a task's backend and `run_after`
+CALL_HEADER = "unique_call"  # the hash of a task's arguments, if equal calls are deduplicated
+OCCURRENCE_HEADER = "occurrence"  # the time for which a schedule has started the run
+BACKFILL_HEADER = "is_backfill"  # marks a run that a migration has started
+BOUNCES_HEADER = "bounces"  # marks a debounced run. Only SQL uses "bounces_until", its latest start.
+
+# Written by the enqueue, or by the triggers of turns when another run follows this one
+TURN_HEADER = "turn"  # the key of the run's Turn
+AFTER_HEADER = "after"  # the run that this one cleans up after. It goes to the front of its key.
+
+# The runs to enqueue after a bad end, written by the enqueue or the execution (`workflows.follow_ups`)
+HANDLER_HEADER = "on_failure"
+UNDO_HEADER = "undo"
+
+# Written by the trigger that enqueues follow-ups
+FOLLOW_UPS_HEADER = "follow_ups"  # on the run that ended: the ids of its follow-ups
+FOLLOWS_HEADER = "follows"  # on a follow-up: the id of the run that ended
+VERSION_HEADER = "preferred_version"  # on a follow-up: the app version of that run
+
+# Written by continue_as_new()
+RESTARTS_HEADER = "restarts"
+RESTARTED_AT_HEADER = "restarted_at"
+USAGE_HEADER = "earlier_usage"  # what agents have used in earlier rounds
+
+SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times

@@ -1,0 +1,44 @@
+"""The names under which the package's own calls are recorded. A project's step is recorded under its name.
+
+They are stored in the histories of runs, and some appear in SQL, so they must never change.
+"""
+
+from __future__ import annotations
+
+ENQUEUE = "durable.enqueue"
+ENQUEUE_MANY = "durable.enqueue_many"
+ENQUEUE_TASK = "durable.enqueue_task"
+DEBOUNCE = "durable.debounce"
+ENQUEUES = (ENQUEUE, ENQUEUE_MANY, DEBOUNCE)  # the calls that enqueue workflows
+
+SEND = "durable.send"
+SET_EVENT = "durable.set_event"
+WRITE_STREAM = "durable.write_stream"
+CLOSE_STREAM = "durable.close_stream"
+STATUS = "durable.status"
+
+# A wait is recorded when it is over. Only a sleep is recorded when it begins, with the time of its end.
+SLEEP = "durable.sleep"
+RECV = "durable.recv"
+GET_EVENT = "durable.get_event"
+RESULT = "durable.result"
+WAIT_FIRST = "durable.wait_first"
+
+# A wait with a timeout first records when that ends, under the next step number.
+RECV_TIMER = "durable.recv.timer"
+GET_EVENT_TIMER = "durable.get_event.timer"
+RESULT_TIMER = "durable.result.timer"
+WAIT_FIRST_TIMER = "durable.wait_first.timer"
+TIMERS = (RECV_TIMER, GET_EVENT_TIMER, RESULT_TIMER, WAIT_FIRST_TIMER)
+
+RETRIES = "durable.retries"  # the failed attempts of a step, under its negated number
+GIVEN_UP = "durable.given_up"  # a call that an async body has cancelled
+
+# Prefixes
+PATCH = "durable.patch:"  # followed by the name of the patch
+CURSOR = "durable.batches:"  # the cursor of in_batches(), followed by the name of its step
+
+
+def build_record_name(call: str) -> str:
+    """Return the name of a command such as `cancel`, or of a generated value such as `now`."""
+    return f"durable.{call}"
