@@ -46,4 +46,4 @@ class _IsAboutAny(Func):
 
 def is_about(keys: Iterable[str]) -> Q:
     """Match the runs that are about any of these rows."""
-    return Q(_IsAboutAny("pk", Value(text_array(filter(is_storable, keys)))))
+    return Q(_IsAboutAny("pk", Value(text_array(key for key in keys if is_storable(key)))))

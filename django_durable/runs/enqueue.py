@@ -109,7 +109,7 @@ def find_existing(
     taken = runs.filter(pk=workflow_id).values_list("name", "input", "serialization").first()
     if taken is not None:
         _check_same_id(name, taken[0], workflow_id, options)
-        if not serializer.is_same(*taken[1:], given, serializer.own().tag):
+        if not serializer.is_same(taken[1], taken[2], given, serializer.own().tag):
             _keep_dropped_arguments(workflow_id, given, using)
         return workflow_id
     live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)

@@ -168,7 +168,7 @@ def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
         return None
     steps = StepOutput.objects.using(using).filter(workflow_id=run.pk, output__isnull=False)
     last = steps.order_by("-step").values_list("output", "serialization").first()
-    text = last and convert_to_json(*last)
+    text = last and convert_to_json(last[0] or "", last[1])
     found: dict[str, Any] = json.loads(text) if text else {"changed": 0, "left": {}}
     return BulkProgress(
         title=run.attributes.get("change", ""),

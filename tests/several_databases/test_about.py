@@ -1,0 +1,26 @@
+"""A row's runs may be in another database than the row."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import Status
+from tests.several_databases.project import listener
+from tests.testapp.models import Customer, Order
+
+pytestmark = pytest.mark.django_db(databases=["default", "second"])
+
+
+def test_they_are_shown_and_are_cancelled_after_the_commit(admin_client, django_capture_on_commit_callbacks):
+    order = Order.objects.create(customer=Customer.objects.create())
+    run = listener.using(about=order).enqueue()
+    assert order.runs.using("second").get().id == run.id
+    assert (
+        f"{run.id}/change/?database=second"
+        in admin_client.get(f"/admin/testapp/order/{order.pk}/change/").text
+    )
+
+    with django_capture_on_commit_callbacks(execute=True):
+        order.delete()
+        assert run.status == Status.ENQUEUED
+    assert run.status == Status.CANCELLED
