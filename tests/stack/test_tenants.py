@@ -52,9 +52,11 @@ class Domain(DomainMixin): ...
 """
 NOTES = """
 from django.db import models
+from django_durable import Runs
 
 class Note(models.Model):
     text = models.TextField()
+    runs = Runs(on_delete="cancel")
 """
 WORKFLOWS = """
 import asyncio
@@ -274,6 +276,23 @@ report([(schema, run.result(timeout=0)) for schema, run in runs])
     assert len(results) == 15
     for schema, seen in results:
         assert set(seen) == {schema}, seen
+
+
+def test_deleting_a_row_cancels_only_the_runs_of_its_tenant(shop):
+    source = """
+runs = []
+for schema in ("red", "blue"):
+    with schema_context(schema):
+        note = Note.objects.create(pk=700)
+        runs.append(sync_body.using(about=note, delay=3600).enqueue([]))
+with schema_context("red"):
+    found = [[run.id for run in note.runs] == [runs[0].id], Note.objects.filter(Note.runs.exists()).count()]
+    Note.objects.filter(pk=700).delete()
+report([*found, *(run.status for run in runs)])
+with schema_context("blue"):
+    note.delete()
+"""
+    assert run(shop, source) == [True, 1, "CANCELLED", "DELAYED"]
 
 
 def test_start_and_replay_use_the_schema_of_the_run(shop):
