@@ -27,7 +27,7 @@ READS_NOTHING = {
     Enqueuer: {"debounce", "using"},
     Workflow: {"debounce", "using", "name", "call"},
     Debounced: set(),
-    Step: {"name"},
+    Step: {"name", "using"},
     Handle: {"using"},
 }
 WITHOUT_A_TWIN = {
