@@ -129,7 +129,10 @@ def recv(topic: str | None = None, timeout: timedelta | float | None = None) -> 
 
 
 def set_event(key: str, value: Any) -> None:
-    """Publish a value under a key of the current run, replacing any previous value."""
+    """Publish a value under a key of the current run, replacing any previous value.
+
+    Earlier values are kept, so a fork or a rewind restores the value that the event had at that step.
+    """
     from django_durable.workflows.calls import events
 
     return perform("set_event()", lambda: events.set_event(key, value))
@@ -140,6 +143,8 @@ def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | 
 
     Inside a workflow body, wait for the value until `timeout` or, if there is no timeout, until that run
     ends. Elsewhere, wait only if `timeout` is given. Raise WorkflowNotFound if the run does not exist.
+
+    In a workflow body with a `timeout`, the other run doesn't have to exist yet.
     """
     from django_durable.workflows.calls import events
     from django_durable.workflows.calls.handle import get_address
@@ -244,6 +249,17 @@ def in_batches(
     get a row again after a crash. If a batch fails, its error is raised, and a retry continues at that batch.
 
     The run waits for `pause` between batches, and for as long as `pause_while()` returns True.
+
+    The primary key may be composite. A join that repeats rows gets `distinct()`. Raise InvalidOption for a
+    slice, `values()`, `union()`, `distinct(*fields)`, a window function or `select_for_update()`, and for a
+    step with `isolated` or `undo`. The step may call `values()` on its batch, and `select_for_update()`
+    unless the batch is distinct. What it returns is ignored.
+
+    If the rows are not in the run's database, the step can't be atomic, and that database needs
+    `synchronous_commit` on, or its crash can lose a batch that counts as done.
+
+    If counting the rows takes more than two seconds, the progress uses an estimate. Every 30 seconds, the run
+    gives its slot back for a second, so that queued runs can start.
     """
     from django_durable.workflows.steps import batches
 

@@ -209,6 +209,8 @@ def use_database(alias: str) -> AbstractContextManager[None]:
     """Return a context manager that restricts listings, lookups and changes to one database.
 
     Runs that are enqueued inside the block are still routed as usual.
+
+    Handles keep their own database, and the SQL functions use the one that they are called in.
     """
     check_outside_workflow("control.use_database()")
     if alias not in (known := routing.aliases()):

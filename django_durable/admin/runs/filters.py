@@ -143,7 +143,12 @@ def _guess_filter(text: str, using: str) -> str | None:
 
 
 def parse_search(term: str, using: str) -> SearchResult:
-    """Build the filter for a search term, and describe it."""
+    """Build the filter for a search term, and describe it.
+
+    A term can begin with its kind: `id:`, `exact:`, `prefix:`, `key:`, `partition:`, `limit:`, `attribute:`,
+    `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two are case-sensitive.
+    `argument:` and `text:` read payloads; see `may_search_payloads()`.
+    """
     kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
     words = {"term": text}
     key, _equals, value = map(str.strip, text.partition("="))
