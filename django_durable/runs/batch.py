@@ -39,7 +39,7 @@ from django_durable.runs.writes import Change, Children, ChildrenRejected, Endin
 
 STATUSES = {Completed: Status.SUCCESS, Failed: Status.ERROR, Cancelled: Status.CANCELLED, Parked: PARKED}
 REVOKED = (
-    "The database has failed over or restarted, and recent writes of workflow %r may be lost. "
+    "The database has failed over or restarted, and recent writes of run %r may be lost. "
     "The run will be replayed from its remaining records."
 )
 

@@ -60,7 +60,7 @@ DROPPED_ARGUMENTS = "durable.dropped_arguments"
 MOST_KEPT = 3
 KEPT_CHARACTERS = 20_000
 OTHER_ARGUMENTS = (
-    "Workflow %r already exists with other arguments, so the new arguments are ignored. Choose another id, "
+    "Run %r already exists with other arguments, so the new arguments are ignored. Choose another id, "
     "or pass on_conflict='reject' to using() to get an error."
 )
 
@@ -298,7 +298,7 @@ def enqueue_one(
             hold_until_commit(existing, using)
             return EnqueueResult(existing, None)
     raise RuntimeError(
-        f"workflow {workflow_id!r} was created and deleted {INSERT_TRIES} times during this enqueue"
+        f"run {workflow_id!r} was created and deleted {INSERT_TRIES} times during this enqueue"
     )
 
 

@@ -44,7 +44,7 @@ SAME_DATABASE = "A failure handler is enqueued in the database of its run, so gi
 UNCHANGED = nullcontext()
 LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
 UNKNOWN_ZONE = (
-    "The time zone %s of workflow %r is not installed on this machine, so the workflow runs in the default "
+    "The time zone %s of run %r is not installed on this machine, so the run executes in the default "
     "time zone. Install the missing zones, for example with the tzdata package"
 )
 

@@ -200,7 +200,7 @@ class Runner:
         run = execution.run
         extra = {"event": "slot_error", "workflow_id": run.id, "workflow": run.name}
         worker_logger.critical(
-            "The execution of workflow %r crashed: %r", run.id, error, exc_info=error, extra=extra
+            "The execution of run %r crashed: %r", run.id, error, exc_info=error, extra=extra
         )
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 

@@ -29,7 +29,7 @@ from django_durable.signals import executor_lost
 from django_durable.worker.services.base import FailureLog, Job
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
-LOST = "Executor %s lost its lease, and its runs were given to other workers. It continues as %s. %s"
+LOST = "Worker %s lost its lease, and its runs were given to other workers. It continues as %s. %s"
 STALLED = (
     "The process was stopped or starved for longer than DURABLE['LEASE']. If a step holds the GIL for that "
     "long, it loses its run to another worker every time: declare it with isolated=True."

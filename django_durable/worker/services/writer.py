@@ -259,7 +259,7 @@ class ResultWriter(Writer, Job):
             self._finish(receipt, error=ChildrenRejected(error) if type(write) is Children else error)
             return False
         extra = {"event": "unstorable", "workflow_id": run}
-        logger.error("Could not store the outcome of workflow %r: %s", run, error, extra=extra)
+        logger.error("Could not store the outcome of run %r: %s", run, error, extra=extra)
         is_first = receipt.failures == MAX_FAILURES
         receipt.write = Ending(
             receipt.fence, Failed(serializer.encode_error(error)) if is_first else LAST_RESORT

@@ -43,7 +43,7 @@ from django_durable.workflows.runtime.context import WorkflowContext, current, r
 
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
 ENDED = (
-    "A message with the topic %r was sent to workflow %s, whose status is %s. It won't be received unless "
+    "A message with the topic %r was sent to run %s, whose status is %s. It won't be received unless "
     "the run is restarted."
 )
 

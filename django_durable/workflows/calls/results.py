@@ -74,7 +74,7 @@ class RunResult(NamedTuple):
         """Return the body's value, or the run's error as `Raised`, for a caller outside of workflows."""
         error = self.failure(WorkflowCancelled)
         if error is not None:
-            show_traceback(error, f"workflow {self.id}")
+            show_traceback(error, f"run {self.id}")
             return Raised(error)
         return None if self.output is None else serializer.decode(self.output, self.serialization)
 
@@ -141,7 +141,7 @@ def check_not_own_run(context: WorkflowContext | None, ids: Sequence[str], call:
     """Raise InvalidOption if a run's code waits for that run, because that wait would never end."""
     if context is not None and context.run.id in ids:
         raise InvalidOption(
-            f"Workflow {context.run.id!r} cannot wait for its own result with {call}. "
+            f"Run {context.run.id!r} cannot wait for its own result with {call}. "
             "Wait for another run, or give the child another id."
         )
 
@@ -209,7 +209,7 @@ def _explain_wait(workflow_id: str, using: str) -> None:
     """Log a warning if the wait needs an operator, such as when no worker runs or the queue is paused."""
     for reason in why_waiting(workflow_id, using):
         if reason.todo:
-            logger.warning("result() is still waiting for workflow %s: %s", workflow_id, reason)
+            logger.warning("result() is still waiting for run %s: %s", workflow_id, reason)
             return
 
 

@@ -448,7 +448,7 @@ class WorkflowContext:
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
         if number in self.given_up:
-            raise GivenUp(f"call {number} of workflow {self.run.id!r} was given up")
+            raise GivenUp(f"call {number} of run {self.run.id!r} was given up")
 
     def was_given_up(self, number: int) -> bool:
         """Return whether an earlier execution recorded this call as cancelled."""
