@@ -283,7 +283,7 @@ def test_pip_is_asked_for_extras_that_exist():
 
 def test_the_line_for_requirements_names_the_project_and_its_extras():
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
-    (line,) = blocks("requirements")
+    (line,) = blocks("text", "docs/installing.md")
     requirement = Requirement(line.strip())
     assert requirement.name == project["name"]
     assert requirement.extras <= set(project["optional-dependencies"])

@@ -41,7 +41,6 @@ TESTED = {
         "docs/quickstart.md",
     },
     "python": {"README.md", "docs/quickstart.md", *(f"docs/{page}" for page in PAGES)},
-    "requirements": {"docs/installing.md"},
     "sh": {
         "README.md",
         "docs/agents.md",
@@ -52,7 +51,7 @@ TESTED = {
         "docs/quickstart.md",
         "docs/troubleshooting.md",
     },
-    "text": {"README.md", "docs/quickstart.md"},
+    "text": {"README.md", "docs/installing.md", "docs/quickstart.md"},
     "yaml": {"docs/deploying.md", "docs/monitoring.md"},
 }
 PROMQL = {"and", "by", "increase", "on", "sum"}
