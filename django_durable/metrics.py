@@ -16,13 +16,13 @@ from prometheus_client.registry import Collector
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
 from django_durable.database import routing
 from django_durable.database.statements import aware
-from django_durable.diagnostics.stats import MOST_COUNTED, queues_at_work
+from django_durable.diagnostics.stats import MAX_COUNTED, queues_at_work
 from django_durable.instrumentation import Span, subscribe
 from django_durable.models import Executor, Limit, WorkflowStatus
 from django_durable.models.limit import count_pattern_usage
 from django_durable.models.schedule import Schedule
 
-MOST_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
+MAX_LIMITS = 1000  # A limit key per customer would otherwise create too many time series.
 SECONDS = (0.01, 0.05, 0.1, 0.5, 1, 5, 10, 30, 60, 300, 1800, 3600)
 OUTCOME_LABELS: dict[type, str] = {
     Completed: "completed",
@@ -70,8 +70,8 @@ class Fleet(Collector):
         return found
 
     def _collect_database(self, using: str) -> Iterator[Metric]:
-        waiting = _gauge("queue_waiting_runs", f"Queued runs, counted up to {MOST_COUNTED}.")
-        running = _gauge("queue_running_runs", f"Running runs, counted up to {MOST_COUNTED}.")
+        waiting = _gauge("queue_waiting_runs", f"Queued runs, counted up to {MAX_COUNTED}.")
+        running = _gauge("queue_running_runs", f"Running runs, counted up to {MAX_COUNTED}.")
         oldest = _gauge("queue_oldest_seconds", "How long the oldest queued run has waited.")
         paused = _gauge("queue_paused", "1 while the queue is paused.")
         limit = _gauge("queue_limit_runs", "The queue's concurrency limit, if it has one.")
@@ -103,7 +103,7 @@ def _collect_limits(using: str) -> Iterator[Metric]:
     runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
     running = _gauge("limit_key_running_runs", "Runs that count toward the limit.", "limit_key")
     limit = _gauge("limit_key_limit_runs", "The key's concurrency limit across all queues.", "limit_key")
-    limits = Limit.objects.using(using).values_list("key", "max_running", "pattern")[:MOST_LIMITS]
+    limits = Limit.objects.using(using).values_list("key", "max_running", "pattern")[:MAX_LIMITS]
     of_patterns = count_pattern_usage({key for key, _, is_pattern in limits if is_pattern}, {}, using)
     runs |= {key: busiest for key, (busiest, _, _) in of_patterns.items()}
     for key, most, _ in limits:

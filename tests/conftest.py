@@ -20,7 +20,7 @@ from tests.crashes import DieOnce
 from tests.shares import Shares, is_short
 from tests.stages import select_stage
 
-MOST_PROCESSES = 4
+MAX_PROCESSES = 4
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:
@@ -43,7 +43,7 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
     named = [Path(argument.partition("::")[0]) for argument in config.args]
     if "SERVER_MADE_FOR" not in os.environ or any(path.is_file() for path in named):
         return 0
-    return min((os.cpu_count() or 1) + 1, MOST_PROCESSES)
+    return min((os.cpu_count() or 1) + 1, MAX_PROCESSES)
 
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Shares:

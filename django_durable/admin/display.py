@@ -45,7 +45,7 @@ DATABASE = "database"  # the query parameter that names the database of a page
 DOT_SEGMENTS = {".": "_2E", "..": "_2E_2E"}
 SAFE_IN_PATHS = RFC3986_SUBDELIMS + "/~:@"  # the characters that reverse() does not percent-encode
 
-MOST_COUNTED = 10_000  # Larger counts are shown as "10,000+".
+MAX_COUNTED = 10_000  # Larger counts are shown as "10,000+".
 
 LIMITS = frozenset(
     {Cause.LIMIT_FULL, Cause.LIMIT_IS_ZERO, Cause.LIMIT_BLOCKS_ITSELF, Cause.LIMIT_HELD, Cause.RATE_FULL}

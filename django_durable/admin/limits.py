@@ -35,7 +35,7 @@ from django_durable.models.limit import (
     read_limits,
 )
 
-MOST_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
+MAX_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
 
 
 class HoldRow(NamedTuple):
@@ -153,9 +153,9 @@ class LimitAdmin(DurableAdmin):
     def _count_queued(self) -> tuple[dict[str, int], bool]:
         """Count the queued runs of each limit key. Also return whether some were not examined."""
         counts: dict[str, int] = dict(
-            statements.fetch("select_queued_by_limit_key", {"most": MOST_QUEUED}, self.using)
+            statements.fetch("select_queued_by_limit_key", {"most": MAX_QUEUED}, self.using)
         )
-        return counts, sum(counts.values()) >= MOST_QUEUED
+        return counts, sum(counts.values()) >= MAX_QUEUED
 
     def _link_to_runs(self, key: str, status: str) -> str:
         return Links(self.admin_site.name).runs(status=status, q=f"limit:{key}")

@@ -26,7 +26,7 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import ReadOnlyAdmin, may
 from django_durable.admin.display import (
-    MOST_COUNTED,
+    MAX_COUNTED,
     TONES,
     LinkedCount,
     Links,
@@ -51,10 +51,10 @@ from django_durable.health.survey import LOST_WORKER, Problem, Survey
 from django_durable.models import WorkflowStatus
 from django_durable.runs.refusals import Refusal, find_refusals
 
-MOST_QUEUES = 100
-MOST_GROUPS = 12  # groups of failures shown
-MOST_GROUPED = 2_500  # Grouping has to read each row, so it covers only this many of the newest failures.
-MOST_CHARTED = 50_000  # Each large chart counts only this many of the newest runs.
+MAX_QUEUES = 100
+MAX_GROUPS = 12  # groups of failures shown
+MAX_GROUPED = 2_500  # Grouping has to read each row, so it covers only this many of the newest failures.
+MAX_CHARTED = 50_000  # Each large chart counts only this many of the newest runs.
 PERIODS = {
     "hour": (timedelta(minutes=1), gettext_lazy("per minute")),
     "day": (timedelta(minutes=30), gettext_lazy("per 30 minutes")),
@@ -182,7 +182,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "charts": page.draw_charts(span),
         "failures": failures,
         "hidden_groups": hidden_groups,
-        "most_grouped": Tally(MOST_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
+        "most_grouped": Tally(MAX_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
         "problems": page.list_problems(request),
     }
@@ -193,7 +193,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         queues = page.list_queues()
         shown |= {
             "queues": queues,
-            "more": len(queues) >= MOST_QUEUES,
+            "more": len(queues) >= MAX_QUEUES,
             "may_pause": may(request, "pause_queue"),
         }
     return shown
@@ -206,11 +206,11 @@ class Overview:
         self.links = links
         self.using = using
         self.now, self.times = datetime.now(UTC), TimeFormat()
-        self.survey = Survey(using, MOST_COUNTED)
+        self.survey = Survey(using, MAX_COUNTED)
 
     @cached_property
     def _failed(self) -> FailureSummary:
-        return recent_failures(self.using, MOST_GROUPED + 1)
+        return recent_failures(self.using, MAX_GROUPED + 1)
 
     def list_statuses(self) -> list[StatusTab]:
         return [
@@ -244,17 +244,17 @@ class Overview:
     def _link(
         self, count: int, *, is_partial: bool = False, alarms: bool = False, **filters: Any
     ) -> LinkedCount:
-        tally = Tally(min(count, MOST_COUNTED), is_partial or count > MOST_COUNTED)
+        tally = Tally(min(count, MAX_COUNTED), is_partial or count > MAX_COUNTED)
         return LinkedCount(tally, self.links.runs(**filters), alarms)
 
     def list_failures(self, span: str, *, with_messages: bool) -> tuple[list[FailureRow], int]:
         """Return the largest groups of failures, and the number of groups that were left out."""
         within, _words = SPANS[span]
-        found = self._failed if span == "hour" else recent_failures(self.using, MOST_GROUPED + 1, within)
-        groups = sorted(found.groups, key=lambda group: -group.times)[:MOST_GROUPS]
+        found = self._failed if span == "hour" else recent_failures(self.using, MAX_GROUPED + 1, within)
+        groups = sorted(found.groups, key=lambda group: -group.times)[:MAX_GROUPS]
         latest = WorkflowStatus.objects.using(self.using).filter(pk__in=[group.last for group in groups])
         errors = dict(latest.values_list("pk", Left("error", LONGEST_ERROR))) if with_messages else {}
-        is_partial = sum(found.in_queue.values()) > MOST_GROUPED
+        is_partial = sum(found.in_queue.values()) > MAX_GROUPED
         refusals = find_refusals("retry", [group.last for group in groups], self.using)
         rows = [
             self._build_failure(
@@ -287,7 +287,7 @@ class Overview:
         )
 
     def _may_retry_any(self, filters: dict[str, Any], most: int) -> bool:
-        runs = ChosenRuns(filters, self.now).of_these(WorkflowStatus.objects.using(self.using))
+        runs = ChosenRuns(filters, self.now).filter(WorkflowStatus.objects.using(self.using))
         ids = list(runs.order_by("-completed_at").values_list("pk", flat=True)[:most])
         return None in find_refusals("retry", ids, self.using).values()
 
@@ -298,7 +298,7 @@ class Overview:
         midnight = localtime(self.now).replace(hour=0, minute=0, second=0, microsecond=0).astimezone(UTC)
         end = midnight + period * ((self.now - midnight) // period + 1)
         edges = [end - period * (size - index) for index in range(size + 1)]
-        params = {"start": edges[0], "seconds": period.total_seconds(), "periods": size, "most": MOST_CHARTED}
+        params = {"start": edges[0], "seconds": period.total_seconds(), "periods": size, "most": MAX_CHARTED}
         rows = statements.fetch("select_throughput", params, self.using)
         finished, failed = [row[0] for row in rows], [row[1] for row in rows]
         ticks = _build_ticks(edges, shows_days=span == "week")
@@ -310,7 +310,7 @@ class Overview:
     def _draw_histogram(
         self, title: str, unit: Any, tone: str, counts: list[int], ticks: list[Tick], **filters: object
     ) -> Histogram:
-        is_partial = sum(counts) >= MOST_CHARTED
+        is_partial = sum(counts) >= MAX_CHARTED
         uncounted = next(index for index, count in enumerate(counts) if count) + 1 if is_partial else 0
         top = _round_up(max(counts))
 
@@ -329,14 +329,14 @@ class Overview:
         return Histogram(title, unit, total, len(counts), uncounted, bars, scale, times)
 
     def list_queues(self) -> list[QueueRow]:
-        params = {"whole": HOUR, "seconds": HOUR / SMALL_BARS, "most": MOST_COUNTED}
+        params = {"whole": HOUR, "seconds": HOUR / SMALL_BARS, "most": MAX_COUNTED}
         found = statements.fetch("select_recent_ends", params, self.using)
         periods: dict[str, list[tuple[int, int, int]]] = defaultdict(list)
         for queue, age, ended, failed in found:
             periods[queue].append((SMALL_BARS - 1 - min(max(age, 0), SMALL_BARS - 1), ended, failed))
         totals = [ended for _queue, _age, ended, _failed in found]
-        top, is_partial = max(totals, default=1), sum(totals) >= MOST_COUNTED
-        queues = queues_at_work(self.using, MOST_COUNTED + 1, queues=MOST_QUEUES)
+        top, is_partial = max(totals, default=1), sum(totals) >= MAX_COUNTED
+        queues = queues_at_work(self.using, MAX_COUNTED + 1, queues=MAX_QUEUES)
         return [self._build_queue(each, periods[each.name], top, is_partial=is_partial) for each in queues]
 
     def _build_queue(
@@ -361,7 +361,7 @@ class Overview:
             ),
             failed=self._link(
                 self._failed.in_queue.get(name, 0),
-                is_partial=sum(self._failed.in_queue.values()) > MOST_GROUPED,
+                is_partial=sum(self._failed.in_queue.values()) > MAX_GROUPED,
                 alarms=True,
                 status=Status.ERROR,
                 queue=name,

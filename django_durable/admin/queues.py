@@ -20,7 +20,7 @@ from django.views.decorators.http import require_POST
 from django_durable import control
 from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import (
-    MOST_COUNTED,
+    MAX_COUNTED,
     NOTHING,
     LinkedCount,
     Links,
@@ -44,7 +44,7 @@ SHORT_FORMS = {
     "worker_concurrency": gettext_lazy("%(count)s per worker"),
 }
 OPTIONS = ("fair", "polling_interval", "waiting_holds_slot")
-MOST_VERSIONS = 5
+MAX_VERSIONS = 5
 DECLARED = gettext_lazy(
     "This queue is declared in DURABLE['QUEUES']. Change its limits there, then run migrate."
 )
@@ -155,7 +155,7 @@ class QueueAdmin(DurableAdmin):
                     (_("Workers"), self.workers(queue)),
                 ],
                 "reasons": reasons.shown(why_queue_waits(queue.pk, self.using)),
-                "left": count_stranded_runs(queue.pk, self.using).most_common(MOST_VERSIONS),
+                "left": count_stranded_runs(queue.pk, self.using).most_common(MAX_VERSIONS),
                 "switch": self._describe_switch(queue, links) if self.has_pause_permission(request) else None,
                 "runs": links.runs(queue=queue.pk),
                 "workers": links.to("executor", serves=queue.pk),
@@ -173,7 +173,7 @@ class QueueAdmin(DurableAdmin):
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
         """Set `load` and `worker_count` on each queue."""
-        loads = queues_at_work(self.using, MOST_COUNTED + 1, names=[queue.name for queue in rows])
+        loads = queues_at_work(self.using, MAX_COUNTED + 1, names=[queue.name for queue in rows])
         by_name, workers = {load.name: load for load in loads}, AbleWorkers(self.using)
         for queue in rows:
             deleted = QueueAtWork(queue.name, None, False, 0, 0, 0, None, None, None)
@@ -204,7 +204,7 @@ class QueueAdmin(DurableAdmin):
 
     def _render_count(self, queue: Queue, count: int, status: Status, below: str) -> SafeString:
         address = Links(self.admin_site.name).runs(status=status, queue=queue.name)
-        link = LinkedCount(Tally.capped(count, MOST_COUNTED), address).link
+        link = LinkedCount(Tally.capped(count, MAX_COUNTED), address).link
         return format_html('{} <span class="durable-below">{}</span>', link, below)
 
     @admin.display(description=gettext_lazy("workers"))

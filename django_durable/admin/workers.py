@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
 from django_durable.admin.display import Links, ago, chip, format_age, moment
-from django_durable.admin.runs.changelist import MOST_CHOICES
+from django_durable.admin.runs.changelist import MAX_CHOICES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
@@ -24,7 +24,7 @@ from django_durable.models import Executor, LostWorker, Queue, WorkflowStatus
 from django_durable.models.base import counted
 
 COLUMNS = ("process", "state", "running", "serves", "app_version", "up_for", "heartbeat")
-MOST_LOST = 50
+MAX_LOST = 50
 READ_ONLY = _(
     "A worker reports these values itself. To change them, restart run_queues with other options. "
     "To hold back work, pause a queue."
@@ -38,7 +38,7 @@ class ServesFilter(admin.SimpleListFilter):
     parameter_name = "serves"
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, str]]:
-        names = Queue.objects.using(routing.current()).values_list("name", flat=True)[:MOST_CHOICES]
+        names = Queue.objects.using(routing.current()).values_list("name", flat=True)[:MAX_CHOICES]
         return [(name, name) for name in names]
 
     def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
@@ -77,7 +77,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        lost: Any = LostWorker.objects.using(self.using).recent().annotate(clock=ClockTimestamp())[:MOST_LOST]
+        lost: Any = LostWorker.objects.using(self.using).recent().annotate(clock=ClockTimestamp())[:MAX_LOST]
         rows = [(worker, ago(worker.heartbeat_at, worker.clock)) for worker in lost]
         return super().changelist_view(request, {"lost_workers": rows, **(extra_context or {})})
 

@@ -21,7 +21,7 @@ class Fence(NamedTuple):
         return hash(self.workflow_id)
 
 
-MOST_LISTED = 100  # message topics that are stored with a waiting run
+MAX_LISTED = 100  # message topics that are stored with a waiting run
 EPOCH = datetime(1970, 1, 1, tzinfo=UTC)
 
 
@@ -124,7 +124,7 @@ class Wait(NamedTuple):
         """
         if self.topic != "any":
             return []
-        messages = [f"message {topic}" for topic in self.mailboxes[:MOST_LISTED]]
+        messages = [f"message {topic}" for topic in self.mailboxes[:MAX_LISTED]]
         return [*(self._of_events if self.children_only else self._of_others), *messages]
 
     @property

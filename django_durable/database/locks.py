@@ -28,7 +28,7 @@ R = TypeVar("R")
 
 PATIENCE = 0.1  # seconds. Workers hold their locks for less, so a longer wait is for the application.
 LONG_LOCK = 2.0  # seconds after which a lock is logged
-MOST_BLOCKED = 1000  # How many runs of a worker may wait without a slot. Each may need a thread.
+MAX_BLOCKED = 1000  # How many runs of a worker may wait without a slot. Each may need a thread.
 BACKOFF = Backoff(PATIENCE, 2.0, jitter=0.5)
 TABLES = ("durable_workflow_status", "durable_schedule", "durable_limit", "durable_limit_hold")
 WAITING = "%s is waiting for a row that is locked by an open transaction%s. It will continue when that ends."

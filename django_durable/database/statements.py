@@ -65,9 +65,9 @@ IGNORES_SORTS = frozenset(
 )
 # An enqueue has only one possible plan, and is subject to the same timeouts as the code that calls it.
 NEEDS_NO_SETTINGS = frozenset({"insert_run"})
-ROWS_A_STATEMENT = 1000
+ROWS_PER_STATEMENT = 1000
 # A character may take four bytes, and PostgreSQL closes the connection if a statement exceeds 1 GiB.
-CHARACTERS_A_STATEMENT = 4 * 1024 * 1024
+CHARACTERS_PER_STATEMENT = 4 * 1024 * 1024
 # In all common collations, this character sorts after any that may follow a prefix in an id.
 LAST_LETTER = "\u9fa5"
 
@@ -323,6 +323,6 @@ def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
     start = characters = 0
     for end, size in enumerate(sizes, 1):
         characters += size
-        if end - start == ROWS_A_STATEMENT or characters >= CHARACTERS_A_STATEMENT or end == len(sizes):
+        if end - start == ROWS_PER_STATEMENT or characters >= CHARACTERS_PER_STATEMENT or end == len(sizes):
             yield slice(start, end)
             start, characters = end, 0

@@ -9,7 +9,7 @@ from django_durable.database import statements
 from django_durable.exceptions.messages import quoted
 from django_durable.registry import workflows
 
-MOST_NAMED = 20
+MAX_NAMED = 20
 # The lease periods that recovery may take. It waits up to one lease for a worker that may still be alive, and
 # it runs only periodically.
 LEASES_TO_RECOVER = 3
@@ -53,7 +53,7 @@ def unrecovered_runs(using: str) -> list[Violation]:
 def parameters() -> dict[str, Any]:
     """Return the SQL parameters of the checks."""
     return {
-        "most": MOST_NAMED,
+        "most": MAX_NAMED,
         "patience": settings().lease * LEASES_TO_RECOVER,
         "sync_workflows": [
             name for each in workflows if not each.is_async for name in (each.name, *each.aliases)

@@ -23,9 +23,9 @@ from django_durable.models.limit import KeyLimit, RateWaiter, count_usage, read_
 from django_durable.planner.limits import ScopeLimits, ScopeUsage
 from django_durable.planner.ordering import StoppedBy
 
-MOST_HOLDERS = 5  # the maximum number of runs that a reason lists as holding a limit
+MAX_HOLDERS = 5  # the maximum number of runs that a reason lists as holding a limit
 # If more runs than this hold a limit, don't check whether they block each other.
-MOST_EXAMINED = 200
+MAX_EXAMINED = 200
 MANY_SLOTS = 100
 NO_EXECUTOR = UUID(int=0)
 NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partitions=(), limit_keys=())
@@ -153,7 +153,7 @@ class FullLimits:
         words = {"count": count, "most": most, "name": scope.name}
         facts: dict[str, Any] = {"used": count, "limit": most, **scope.names}
         running = scope.runs.filter(claim_seq__isnull=False)
-        holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MOST_EXAMINED + 1])
+        holders = list(running.values("pk", "status", "wake_at", "wait_topic")[: MAX_EXAMINED + 1])
         if _blocks_itself(scope, holders):
             return Reason(
                 cause=Cause.LIMIT_BLOCKS_ITSELF,
@@ -167,7 +167,7 @@ class FullLimits:
         waiting = sum(holder["status"] == Status.WAITING for holder in holders)
         if waiting:
             more = ngettext("%(count)s of these is waiting.", "%(count)s of these are waiting.", waiting)
-            text += " " + more % {"count": f"{waiting}{'+' if len(holders) > MOST_EXAMINED else ''}"}
+            text += " " + more % {"count": f"{waiting}{'+' if len(holders) > MAX_EXAMINED else ''}"}
         return Reason(
             cause=Cause.LIMIT_FULL,
             text=text,
@@ -226,7 +226,7 @@ def _zero(name: str, names: dict[str, Any]) -> Reason:
 
 def _longest(runs: QuerySet[Any]) -> tuple[str, ...]:
     running = runs.filter(claim_seq__isnull=False)
-    return tuple(running.order_by("claim_seq").values_list("pk", flat=True)[:MOST_HOLDERS])
+    return tuple(running.order_by("claim_seq").values_list("pk", flat=True)[:MAX_HOLDERS])
 
 
 def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
@@ -234,7 +234,7 @@ def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
 
     That is the case if each of them waits only for runs that also hold a slot, or that need one to start.
     """
-    if not 0 < len(holders) <= MOST_EXAMINED:
+    if not 0 < len(holders) <= MAX_EXAMINED:
         return False
     awaited = Q()
     for holder in holders:

@@ -20,11 +20,11 @@ from django_durable.models import WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.models.workflow import UNDO_WORKFLOW
 
-MOST_QUEUES = 1000
+MAX_QUEUES = 1000
 # Counting stops at this many runs per queue, so that the query stays cheap.
-MOST_COUNTED = 100_000
+MAX_COUNTED = 100_000
 
-MOST_EXPLAINED = 25  # the maximum number of queues whose first run is explained
+MAX_EXPLAINED = 25  # the maximum number of queues whose first run is explained
 
 HOUR = timedelta(hours=1)
 
@@ -119,7 +119,7 @@ class QueueAtWork(NamedTuple):
 
 
 def queues_at_work(
-    using: str, most: int = MOST_COUNTED, *, queues: int = MOST_QUEUES, names: list[str] | None = None
+    using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
     """Return the load of the named queues, or of up to `queues` queues; counts are capped at `most`."""
     params = {"queues": queues, "most": most, "names": names}
@@ -166,6 +166,6 @@ def select_last_outcome(column: str) -> Subquery:
 
 def explain_queues(queues: Sequence[QueueAtWork], workers: AbleWorkers) -> dict[str, tuple[Reason, ...]]:
     """Return why the first run of each queue is waiting, by queue name. Idle queues are left out."""
-    firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MOST_EXPLAINED]
+    firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MAX_EXPLAINED]
     reasons = reasons_in_brief([first for _name, first in firsts], workers.using, workers)
     return {name: reasons.get(first, ()) for name, first in firsts}

@@ -35,14 +35,14 @@ from django_durable.planner.limits import QueueLimits
 from django_durable.runs.checkpoints import Cursor
 
 MISSED_HEARTBEATS = 2  # A worker that has missed this many heartbeats is reported as silent.
-MOST_RUNS = 5  # the maximum number of awaited runs that a reason lists
+MAX_RUNS = 5  # the maximum number of awaited runs that a reason lists
 # A run id may contain spaces. This limits how many are tried when the id is parsed from a topic.
-MOST_SPACES = 20
+MAX_SPACES = 20
 
 IDLE_WORKER = WorkerIdentity(UUID(int=0))  # an imaginary idle worker that may start any version
 SLOTS = 100
-MOST_AHEAD = 10_000  # the maximum number of runs to count ahead of a queued run
-MOST_LEFT = 10_000  # the maximum number of rows that `count_stranded_runs` reads
+MAX_AHEAD = 10_000  # the maximum number of runs to count ahead of a queued run
+MAX_LEFT = 10_000  # the maximum number of rows that `count_stranded_runs` reads
 DEEPEST = 5  # how far to follow a chain of runs that wait for other runs
 EXPLAINING_FIELDS = (
     *("name", "status", "queue", "partition_key", "limit_key", "app_version", "executor", "error"),
@@ -193,7 +193,7 @@ def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
 def _explain_event(rest: str, run: Any, using: str) -> Reason:
     """Explain a wait for an event. `rest` has the publisher's id and the key, which may contain spaces."""
     words = rest.split(" ")
-    ids = [" ".join(words[:count]) for count in range(1, min(len(words), MOST_SPACES))]
+    ids = [" ".join(words[:count]) for count in range(1, min(len(words), MAX_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
     publisher = found or words[0]
     key = rest.removeprefix(publisher).strip()
@@ -206,21 +206,21 @@ def _explain_runs(kind: str, rest: str, run: Any, using: str) -> Reason:
         text = _("Waiting for the result of run %(id)s.") % {"id": rest}
         return Reason(cause=Cause.RUN, text=text, runs=(rest,), until=run.wake_at)
     children = WorkflowStatus.objects.using(using).filter(parent=run.pk, completed_at=None)
-    ids = tuple(children.order_by("created_at", "pk").values_list("pk", flat=True)[: MOST_RUNS + 1])
+    ids = tuple(children.order_by("created_at", "pk").values_list("pk", flat=True)[: MAX_RUNS + 1])
     if kind == "children":
-        count = len(ids) if len(ids) <= MOST_RUNS else children.count()
+        count = len(ids) if len(ids) <= MAX_RUNS else children.count()
         text = ngettext(
             "Waiting for %(count)s child run.",
             "Waiting for %(count)s child runs.",
             count,
         )
-        facts = {"used": count, "runs": ids[:MOST_RUNS], "until": run.wake_at}
+        facts = {"used": count, "runs": ids[:MAX_RUNS], "until": run.wake_at}
         return Reason(cause=Cause.RUN, text=text % {"count": count}, **facts)
     others = [topic.partition(" ")[2] for topic in run.wait_topics or () if topic.startswith("run ")]
     text = _("Waiting for one of several messages, events or runs.")
     if topics := [each.partition(" ")[2] for each in run.wait_topics or () if each.startswith("message ")]:
         text += " " + _("Message topics: %(topics)s.") % {"topics": ", ".join(map(repr, topics))}
-    runs = tuple(dict.fromkeys([*others, *ids]))[:MOST_RUNS]
+    runs = tuple(dict.fromkeys([*others, *ids]))[:MAX_RUNS]
     return Reason(cause=Cause.MESSAGE, text=text, runs=runs, until=run.wake_at)
 
 
@@ -378,7 +378,7 @@ class WhyWaiting:
             return
         line = WorkflowStatus.objects.using(self.using).filter(queue=run.queue, line__isnull=False)
         count = sum(
-            ahead[: MOST_AHEAD + 1].count()
+            ahead[: MAX_AHEAD + 1].count()
             for ahead in (line.filter(rank__lt=run.rank), line.filter(rank=run.rank, line__lt=run.line))
         )
         if count:
@@ -414,14 +414,14 @@ def count_stranded_runs(queue: str, using: str) -> Counter[str]:
     waiting = WorkflowStatus.objects.using(using).filter(
         queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False
     )
-    found = Counter(waiting.values_list("app_version", flat=True)[:MOST_LEFT])
+    found = Counter(waiting.values_list("app_version", flat=True)[:MAX_LEFT])
     workers = AbleWorkers(using)
     return Counter({version: count for version, count in found.items() if not workers.have(version, queue)})
 
 
 def _explain_position(queue: str, count: int, since: str) -> Reason:
-    words = {"count": f"{min(count, MOST_AHEAD):,}", "queue": queue, "since": since}
-    if count > MOST_AHEAD:
+    words = {"count": f"{min(count, MAX_AHEAD):,}", "queue": queue, "since": since}
+    if count > MAX_AHEAD:
         text = _("More than %(count)s runs are ahead in queue '%(queue)s', the first since %(since)s.")
     else:
         text = ngettext(

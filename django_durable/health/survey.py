@@ -28,8 +28,8 @@ from django_durable.diagnostics.invariants import unrecovered_runs, violations
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
 from django_durable.diagnostics.stats import (
     APPROVAL,
-    MOST_EXPLAINED,
-    MOST_QUEUES,
+    MAX_EXPLAINED,
+    MAX_QUEUES,
     UNDO_FAILED,
     WITHOUT_CODE,
     QueueAtWork,
@@ -51,7 +51,7 @@ from django_durable.schedules.management import is_in_code
 MAX_AGE = timedelta(minutes=15)  # the default for how long a run may wait for a worker
 # Schedules and timeouts need no free slot, so one that is this late is blocked.
 OVERDUE = timedelta(minutes=1)
-MOST_EXAMINED = 10_000  # the maximum number of runs that are examined for each status
+MAX_EXAMINED = 10_000  # the maximum number of runs that are examined for each status
 ALL = 1_000_000_000
 SECOND = timedelta(seconds=1)
 LOST_WORKER = "lost_worker"
@@ -95,7 +95,7 @@ class Survey:
     def __init__(
         self,
         using: str,
-        most: int = MOST_EXAMINED,
+        most: int = MAX_EXAMINED,
         *,
         max_age: timedelta | None = MAX_AGE,
         deep: bool = False,
@@ -195,15 +195,15 @@ class Survey:
             yield Problem(Cause.WORKER_SILENT, Severity.NOTICE, text, todo, Tally(count), Status.PENDING)
 
     def _find_missing_queues(self) -> Iterator[Problem]:
-        params = {"queues": MOST_QUEUES, "most": self.most + 1}
+        params = {"queues": MAX_QUEUES, "most": self.most + 1}
         rows = statements.fetch("select_runs_without_queue", params, self.using)
-        for name, count, waited in rows[:MOST_EXPLAINED]:
+        for name, count, waited in rows[:MAX_EXPLAINED]:
             for reason in why_queue_waits(name, self.using)[:1]:
                 runs = Tally.capped(count, self.most)
                 yield _from_reason(reason, Severity.OUTAGE, runs=runs, queue=name, waited=waited)
 
     def _find_blocked_queues(self) -> list[Problem]:
-        found = _sort([each for queue in self._busy_queues for each in self._examine(queue)])[:MOST_EXPLAINED]
+        found = _sort([each for queue in self._busy_queues for each in self._examine(queue)])[:MAX_EXPLAINED]
         names = [each.queue for each in found if each.queue]
         queues = queues_at_work(self.using, self.most + 1, names=names) if names else []
         counts = {queue.name: Tally.capped(queue.waiting, self.most) for queue in queues}
@@ -235,7 +235,7 @@ class Survey:
     def _find_overdue_runs(self) -> Iterator[Problem]:
         """Report delayed and suspended runs that are due, but that no worker can or does pick up."""
         rows = statements.fetch("select_overdue_runs", {"most": self.most}, self.using)
-        rows = heapq.nlargest(MOST_EXPLAINED, rows, key=itemgetter(2))
+        rows = heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2))
         late = [(queue, run, overdue) for queue, run, overdue in rows if overdue > self._patience]
         reasons = reasons_in_brief([run for _queue, run, _overdue in late], self.using, self.workers)
         for queue, run, overdue in late:
@@ -266,13 +266,13 @@ class Survey:
 
     def _find_stopped_schedules(self) -> Iterator[Problem]:
         schedules = Schedule.objects.using(self.using).filter(paused_at=None).defer("input")
-        for row in schedules.exclude(problem=None)[:MOST_EXPLAINED]:
+        for row in schedules.exclude(problem=None)[:MAX_EXPLAINED]:
             text = _("Schedule '%(name)s' cannot start its runs.") % {"name": row.name}
             todo = _("correct the schedule, or pause it.")
             yield Problem("schedule", Severity.STUCK, text, todo, schedule=row.name)
         due = schedules.filter(Q(next_at__lt=Now() - self._patience) | Q(next_at=None), problem=None)
         late = [(_measure_overdue(row), row.name) for row in filter(is_in_code, due.annotate(now=Now()))]
-        for overdue, name in heapq.nlargest(MOST_EXPLAINED, late):
+        for overdue, name in heapq.nlargest(MAX_EXPLAINED, late):
             if overdue > self._patience:
                 text = _("Schedule '%(name)s' is overdue by %(time)s.")
                 text %= {"name": name, "time": _round(overdue)}
@@ -282,7 +282,7 @@ class Survey:
     def _find_code_that_does_not_stop(self) -> Iterator[Problem]:
         workers = Executor.objects.using(self.using).alive().filter(steps__has_key=STUCK_RUNS)
         stuck = [(seconds * SECOND, run, worker) for worker in workers for run, seconds in worker.stuck_runs]
-        for late, run, worker in heapq.nlargest(MOST_EXPLAINED, stuck, key=itemgetter(0)):
+        for late, run, worker in heapq.nlargest(MAX_EXPLAINED, stuck, key=itemgetter(0)):
             if late > self._patience:
                 text = _(
                     "Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s."
@@ -298,7 +298,7 @@ class Survey:
         steps = StepOutput.objects.filter(workflow_id=OuterRef("pk")).order_by("-step")
         age = Now() - Greatest("created_at", Subquery(steps.values("completed_at")[:1]))
         runs = self._runs.filter(has_status(WITHOUT_CODE)).order_by("delay_until")
-        oldest = max(runs.values_list(age, flat=True)[: min(count.number, MOST_EXPLAINED)], default=None)
+        oldest = max(runs.values_list(age, flat=True)[: min(count.number, MAX_EXPLAINED)], default=None)
         text = _("The workers lack the code for some runs, or their code doesn't fit.")
         todo = _("deploy the right code, or cancel the runs.")
         yield Problem(Cause.NO_CODE, self._escalate(Severity.STUCK, oldest), text, todo, count, WITHOUT_CODE)

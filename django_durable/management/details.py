@@ -50,7 +50,7 @@ from django_durable.workflows.history import (
 )
 
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
-MOST_STEPS = 50
+MAX_STEPS = 50
 MILLISECOND = timedelta(milliseconds=1)
 QUEUE_COLUMNS = ("queue", "queued", "oldest", "running", "limit", "workers", "why the first run is waiting")
 MOMENTS = {"enqueued": "created_at", "started": "started_at", "ended": "completed_at"}
@@ -161,7 +161,7 @@ def _format_occurrence(stored: Any) -> str | None:
 
 def _read_retries(history: History) -> dict[int, Retries]:
     """Return the failed attempts of each step that has no outcome yet, by its number."""
-    numbers = [-call.number for call in history.calls[-MOST_STEPS:] if call.name == RETRIES]
+    numbers = [-call.number for call in history.calls[-MAX_STEPS:] if call.name == RETRIES]
     records = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=numbers)
     return {
         -step: parse_retries(Payload(text, len(text)) if text else None, failures, history.run.name)
@@ -179,7 +179,7 @@ def _read_cursors(history: History, numbers: list[int]) -> dict[int, Cursor | No
 
 def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
     """Yield a table of the latest calls, with one row for each step, sleep, wait and child."""
-    calls = history.calls[-MOST_STEPS:]
+    calls = history.calls[-MAX_STEPS:]
     failed = [call.record.step for call in calls if call.record and call.failed]
     steps = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=failed)
     errors = dict(steps.values_list("step", "error"))
@@ -203,7 +203,7 @@ def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[st
     if rows:
         yield ""
         yield from table(("step", "name", "duration", "result"), rows)
-    if len(history.calls) > MOST_STEPS or not history.has_start:
+    if len(history.calls) > MAX_STEPS or not history.has_start:
         yield "(earlier steps are not shown)"
 
 

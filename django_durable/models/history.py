@@ -26,7 +26,7 @@ class StepOutput(models.Model):
     serialization = models.TextField(default="json")
     child = models.TextField(null=True, db_comment="Id of the workflow this step started or awaited")
     key = models.TextField(
-        null=True, db_comment="Which task called, or the key given; null: the number tells"
+        null=True, db_comment="Task or key of the call, or null if its number identifies it"
     )
     fingerprints = models.TextField(null=True, db_comment="Of an enqueue: hashes of its arguments, as JSON")
     attempts = models.IntegerField(default=1)

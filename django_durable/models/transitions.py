@@ -4,9 +4,8 @@ from __future__ import annotations
 
 import logging
 from collections.abc import Callable, Collection, Sequence
-from contextlib import AbstractContextManager, nullcontext
 from functools import partial
-from typing import Any, TypeVar
+from typing import TypeVar
 
 from django.db import connections, transaction
 
@@ -20,7 +19,7 @@ from django_durable.exceptions import Refused
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.signals import transition
 
-MOST_REFUSALS = 20  # How many runs receivers may reject in one batch. Each rejection repeats the batch.
+MAX_REFUSALS = 20  # How many runs receivers may reject in one batch. Each rejection repeats the batch.
 
 logger = logging.getLogger("django_durable.maintenance")
 R = TypeVar("R")
@@ -38,7 +37,7 @@ def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
             with bounded_transaction(using):
                 return act(refused)
         except Refused as refusal:
-            if len(refused) >= MOST_REFUSALS:
+            if len(refused) >= MAX_REFUSALS:
                 raise
             refused.append(refusal.workflow_id)
             _log(refusal)
@@ -55,11 +54,6 @@ CLAIM = "claim"
 
 def has_receivers() -> bool:
     return bool(transition.has_listeners(WorkflowStatus))
-
-
-def together(using: str) -> AbstractContextManager[Any]:
-    """Return a transaction for a change and its receivers, or a no-op if there are no receivers."""
-    return transaction.atomic(using=using) if has_receivers() else nullcontext()
 
 
 def announce(verb: str, ids: Collection[str], using: str) -> None:

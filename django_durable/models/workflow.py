@@ -439,7 +439,9 @@ class WorkflowStatus(models.Model):
         expression=-models.F("priority"), output_field=models.SmallIntegerField(), db_persist=True
     )
 
-    seq = models.BigIntegerField(null=True, editable=False, db_comment="Place in line, kept for life")
+    seq = models.BigIntegerField(
+        null=True, editable=False, db_comment="Position in the queue, kept after the claim"
+    )
     line = models.BigIntegerField(null=True, editable=False, db_comment="seq while ENQUEUED, else null")
     group_line = models.BigIntegerField(null=True, editable=False, db_comment="seq while ENQUEUED, else null")
     enqueued_xid = Xid8Field(
@@ -459,17 +461,17 @@ class WorkflowStatus(models.Model):
         ),
         output_field=models.TextField(),
         db_persist=True,
-        db_comment="What fairness is fair between",
+        db_comment="Group used for fair ordering",
     )
     deduplication_id = models.TextField(_("deduplication id"), null=True)
     app_version = models.TextField(_("app version"), null=True)
 
-    attempt = models.IntegerField(default=0, db_comment="Failed runs of the body")
+    attempt = models.IntegerField(default=0, db_comment="Number of failed attempts")
     max_attempts = models.IntegerField(default=1)
-    claims = models.IntegerField(_("claims"), default=0, db_comment="Dispatches since the last reset")
+    claims = models.IntegerField(_("claims"), default=0, db_comment="Claims since the last restart")
     claim_token = models.UUIDField(null=True, editable=False)
     cancelled_claim = models.UUIDField(
-        null=True, editable=False, db_comment="Cancelled under a body that may still work, on `executor`"
+        null=True, editable=False, db_comment="Token of a cancelled claim whose code may still be running"
     )
     executor = models.ForeignKey(
         Executor,
@@ -511,7 +513,7 @@ class WorkflowStatus(models.Model):
     deadline = models.DateTimeField(_("deadline"), null=True)
     wake_at = models.DateTimeField(_("wake at"), null=True)
     wait_topic = models.TextField(_("wait topic"), null=True)
-    wait_topics = TextsField(null=True, editable=False, db_comment="What ends a wait for several things")
+    wait_topics = TextsField(null=True, editable=False, db_comment="Topics of a wait for several things")
 
     input = models.TextField()
     output = models.TextField(null=True)
@@ -531,7 +533,7 @@ class WorkflowStatus(models.Model):
     schedule_name = models.TextField(_("schedule name"), null=True)
     attributes = models.JSONField(default=dict)
     headers = models.JSONField(default=dict)
-    awaited = models.BooleanField(default=False, db_comment="Somebody waits for the outcome")
+    awaited = models.BooleanField(default=False, db_comment="Whether anything waits for its outcome")
 
     objects = WorkflowManager()
 

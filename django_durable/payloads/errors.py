@@ -155,7 +155,7 @@ def _unwrap(data: Data) -> Data:
     return data
 
 
-def beside(text: str) -> Data:
+def read_metadata(text: str) -> Data:
     """Return the data that was passed to `describe` as `beside`."""
     kept = _parse_outside(text).get("beside")
     return kept if isinstance(kept, dict) else {}

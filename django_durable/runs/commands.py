@@ -41,7 +41,7 @@ from django_durable.exceptions.messages import excerpt, legible
 from django_durable.models.transitions import announce
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.configured import covers_errors
-from django_durable.payloads.errors import beside, describe, root_cause
+from django_durable.payloads.errors import describe, read_metadata, root_cause
 from django_durable.runs import refusals
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.enqueue import with_call_hash
@@ -315,7 +315,7 @@ def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, us
 
 def read_origin(error: str | None) -> FailureOrigin | None:
     """Return the `FailureOrigin` that is stored with a run's error, or None."""
-    return None if error is None else FailureOrigin.read(beside(error).get("origin"))
+    return None if error is None else FailureOrigin.read(read_metadata(error).get("origin"))
 
 
 def reset_failed_steps(

@@ -57,7 +57,7 @@ from django_durable.signals import workflow_enqueued
 # Dropped arguments are stored as messages with this topic, which no run receives.
 DROPPED_ARGUMENTS = "durable.dropped_arguments"
 # The number of dropped argument sets to keep per run. Identical sets are stored once.
-MOST_KEPT = 3
+MAX_KEPT = 3
 KEPT_CHARACTERS = 20_000
 OTHER_ARGUMENTS = (
     "Run %r already exists with other arguments, so the new arguments are ignored. Choose another id, "
@@ -209,8 +209,8 @@ def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
     """Warn that the run has different arguments, and store the new ones for its page in the admin."""
     logger.warning(OTHER_ARGUMENTS, workflow_id)
     messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=DROPPED_ARGUMENTS)
-    known = list(messages.values_list("payload", flat=True)[:MOST_KEPT])
-    if len(known) < MOST_KEPT and given[:KEPT_CHARACTERS] not in known:
+    known = list(messages.values_list("payload", flat=True)[:MAX_KEPT])
+    if len(known) < MAX_KEPT and given[:KEPT_CHARACTERS] not in known:
         messages.create(
             workflow_id=workflow_id,
             topic=DROPPED_ARGUMENTS,

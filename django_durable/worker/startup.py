@@ -40,7 +40,7 @@ MIN_CONNECTIONS_TO_LISTEN = 6
 DEFAULT_POOL_SIZE = 4  # of a psycopg pool
 FEW_CONNECTIONS = (
     "This worker needs up to %d connections to database %r, but only %d are available (%d are missing), "
-    "so runs will take turns. Raise %s, or lower --slots."
+    "so runs will wait for one. Raise %s, or lower --slots."
 )
 UNCOUNTED = "Could not check how many connections database %r has left: %s"
 TOO_FEW_CONNECTIONS = (

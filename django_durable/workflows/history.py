@@ -57,7 +57,7 @@ WAITS = frozenset({RECV, GET_EVENT, RESULT, WAIT_FIRST})
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
 RECORDS_READ = 500  # in each direction from the step that a page shows
-MOST_MEASURED = 10_000  # A run with more records than this has no working and waiting times.
+MAX_MEASURED = 10_000  # A run with more records than this has no working and waiting times.
 LAST_STEP = numbering.LAST
 UNIX_TIME = re.compile(r'(?:^|"until": ?)(\d{1,11}(?:\.\d+)?)(?![\d.e])')
 TIME_CHARACTERS = 2_000  # The time is near the start of an output, at most after the name of a step.
@@ -207,8 +207,8 @@ class History:
         if self.has_start and self.has_end:
             return self
         records = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk)
-        is_too_long = records[MOST_MEASURED:].exists()
-        return History(self.run, self.using, most=None if is_too_long else MOST_MEASURED + 1)
+        is_too_long = records[MAX_MEASURED:].exists()
+        return History(self.run, self.using, most=None if is_too_long else MAX_MEASURED + 1)
 
     def _read(self, wanted: Q, order: str) -> list[Record]:
         has_time = When(name__in=[SLEEP, RETRIES, *TIMERS], then=Left("output", TIME_CHARACTERS))

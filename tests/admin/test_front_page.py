@@ -165,8 +165,8 @@ def test_each_bar_of_the_charts_leads_to_the_runs_that_it_counts(admin_client, m
 
 
 def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
-    monkeypatch.setattr(overview, "MOST_CHARTED", 2)
-    monkeypatch.setattr(overview, "MOST_COUNTED", 2)
+    monkeypatch.setattr(overview, "MAX_CHARTED", 2)
+    monkeypatch.setattr(overview, "MAX_COUNTED", 2)
     page = shown(admin_client)
     assert [(str(chart.total), chart.uncounted > 0) for chart in page["charts"]] == [
         ("2+", True),
@@ -178,7 +178,7 @@ def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
 def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client, mail, monkeypatch):
     failed(ValueError("no"), ago=timedelta(minutes=40))
     assert "were grouped" not in admin_client.get(FRONT).text
-    monkeypatch.setattr(overview, "MOST_GROUPED", 1)
+    monkeypatch.setattr(overview, "MAX_GROUPED", 1)
     assert "Only the newest 1 failures were grouped" in admin_client.get(FRONT).text
     assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
 

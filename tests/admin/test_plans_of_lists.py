@@ -116,7 +116,7 @@ class TestFewRunsOfAQueueOrWorkflow:
 
     @pytest.fixture(autouse=True)
     def _two_are_looked_through(self, monkeypatch):
-        monkeypatch.setattr(filters_module, "MOST_SCANNED", 2)
+        monkeypatch.setattr(filters_module, "MAX_SCANNED", 2)
 
     def rows(self, client, **filters):
         response = client.get(LIST, filters)
@@ -159,7 +159,7 @@ class TestFewRunsOfAQueueOrWorkflow:
     def test_a_command_on_all_runs_with_one_error_covers_runs_of_any_age(
         self, admin_client, monkeypatch, query
     ):
-        monkeypatch.setattr(filters_module, "MOST_SEARCHED", 2)
+        monkeypatch.setattr(filters_module, "MAX_SEARCHED", 2)
         for days in range(5):
             self.old(30 * days, status=Status.ERROR, error=describe(KeyError()))
         assert "Retry 5 runs" in admin_client.get(f"{LIST}ask/retry/?{query}").text
@@ -172,8 +172,8 @@ class TestFewRunsOfAQueueOrWorkflow:
     def test_runs_that_timed_out_are_found_and_counted_behind_many_cancelled_runs(
         self, admin_client, monkeypatch
     ):
-        monkeypatch.setattr(filters_module, "MOST_SEARCHED", 2)
-        monkeypatch.setattr(changelist, "MOST_ROWS", 2)
+        monkeypatch.setattr(filters_module, "MAX_SEARCHED", 2)
+        monkeypatch.setattr(changelist, "MAX_ROWS", 2)
         past = timezone.now() - timedelta(days=9)
         self.old(10, id="late", status=Status.CANCELLED, deadline=past, completed_at=past)
         WorkflowFactory.create_batch(4, status=Status.CANCELLED)

@@ -506,7 +506,7 @@ class TestSteps:
         run = run_in(Status.WAITING, does=three_steps)
         shift(timedelta(minutes=20))
         assert times(admin_client, run) == {"Waiting": 20, "Total so far": 20}
-        monkeypatch.setattr(history, "MOST_MEASURED", 2)
+        monkeypatch.setattr(history, "MAX_MEASURED", 2)
         assert times(admin_client, run) == {"Total so far": 20}
 
     def test_a_delay_is_not_counted_as_time_in_the_queue(self, admin_client):

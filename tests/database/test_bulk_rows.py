@@ -9,26 +9,26 @@ from psycopg.adapt import Transformer
 from psycopg.pq import Format
 
 from django_durable.database.statements import (
-    CHARACTERS_A_STATEMENT,
-    ROWS_A_STATEMENT,
+    CHARACTERS_PER_STATEMENT,
+    ROWS_PER_STATEMENT,
     batch_slices,
     plain_array,
     text_array,
 )
 
-sizes = st.lists(st.integers(0, 2 * CHARACTERS_A_STATEMENT))
+sizes = st.lists(st.integers(0, 2 * CHARACTERS_PER_STATEMENT))
 
 
 @given(sizes)
 def test_batches_keep_all_rows_in_order_and_only_their_last_row_may_exceed_the_size_limit(rows):
     found = [rows[batch] for batch in batch_slices(rows)]
     assert [row for batch in found for row in batch] == rows
-    assert all(sum(batch[:-1]) < CHARACTERS_A_STATEMENT for batch in found)
+    assert all(sum(batch[:-1]) < CHARACTERS_PER_STATEMENT for batch in found)
 
 
 def test_a_batch_holds_a_limited_number_of_rows():
-    found = [range(batch.start, batch.stop) for batch in batch_slices([0] * (ROWS_A_STATEMENT + 1))]
-    assert [len(batch) for batch in found] == [ROWS_A_STATEMENT, 1]
+    found = [range(batch.start, batch.stop) for batch in batch_slices([0] * (ROWS_PER_STATEMENT + 1))]
+    assert [len(batch) for batch in found] == [ROWS_PER_STATEMENT, 1]
 
 
 class TestArrays:

@@ -1,4 +1,4 @@
-"""Each statement on a big table rides on the indexes that its header names, whatever the statistics say.
+"""Each statement on a big table uses the indexes that its header names, whatever the statistics say.
 
 In three states: with many rows and fresh statistics, and twice with a graveyard of claimed rows that a
 held snapshot keeps in every index, while the statistics say that none stands in line, or, where they were

@@ -12,7 +12,7 @@ from django_durable.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
 from tests.meta.tree import PACKAGE, ROOT, Module, modules
 
 RUNS_SQL = ("database/", "models/")  # who may open a cursor
-KEYS = ("rides on", "locks", "returns")
+KEYS = ("indexes", "locks", "returns")
 RAW = {"RawSQL", "cursor", "extra", "raw"}
 SQL = re.compile(
     r"\s*(?:(?i:select\b.+?\bfrom\b|insert\s+into\b|update\s+\S+\s+set\b|delete\s+from\b|"

@@ -37,8 +37,8 @@ from tests.sizes import size
 
 WORLDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=600)))
 WORLDS_A_TEST = 50
-MOST_CLAIMERS = 3
-MOST_CLAIMS = 3  # of each: its first may find the queue held, and its second leave the keys to the peers
+MAX_CLAIMERS = 3
+MAX_CLAIMS = 3  # of each: its first may find the queue held, and its second leave the keys to the peers
 WAIT = 0.002  # seconds for a peer that cannot move until the wait is over
 LOCK_ROWS = "SELECT id FROM durable_workflow_status WHERE id = ANY(%s) FOR UPDATE"
 LOCK_LIMITS = "SELECT key FROM durable_limit WHERE key = ANY(%s) FOR UPDATE"
@@ -115,10 +115,10 @@ def peer(transactional_db) -> Iterator[Peer]:
 def crew(transactional_db, monkeypatch) -> Iterator[ThreadPoolExecutor]:
     monkeypatch.setattr(claimer_module, "LimitedClaim", StoredCheckpoint)
     monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", WAIT)
-    with ThreadPoolExecutor(MOST_CLAIMERS) as crew:
+    with ThreadPoolExecutor(MAX_CLAIMERS) as crew:
         yield crew
-        all_there = threading.Barrier(MOST_CLAIMERS)
-        for _ in range(MOST_CLAIMERS):
+        all_there = threading.Barrier(MAX_CLAIMERS)
+        for _ in range(MAX_CLAIMERS):
             crew.submit(lambda: (all_there.wait(PATIENCE), connections.close_all()))
 
 
@@ -167,7 +167,7 @@ def claim(world: QueueWorld, executor: int = 1) -> Account:
     claimer = Claimer(UUID(int=executor), "default")
     claimer.identity = replace(world.identity, executor=UUID(int=executor))
     account = claim_once(claimer, world)
-    for _ in range(MOST_CLAIMS - 1):
+    for _ in range(MAX_CLAIMS - 1):
         if account.ids or not account.claims.peer_at_work:
             break
         account = claim_once(claimer, world)
@@ -182,7 +182,7 @@ def claim_once(claimer: Claimer, world: QueueWorld) -> Account:
 
 
 def interleave(stage: Stage, world: QueueWorld, rng: random.Random) -> list[Account]:
-    names = [f"claimer {number}" for number in range(rng.choice([2, 2, MOST_CLAIMERS]))]
+    names = [f"claimer {number}" for number in range(rng.choice([2, 2, MAX_CLAIMERS]))]
     for number, name in enumerate(names):
         stage.enter(name, partial(claim, world, 10 + number))
     stage.shuffle(rng)

@@ -7,7 +7,7 @@ import threading
 import pytest
 from django.db import DataError, transaction
 
-from django_durable.database.statements import ROWS_A_STATEMENT
+from django_durable.database.statements import ROWS_PER_STATEMENT
 from django_durable.exceptions import ConflictingWorkflow, Deduplicated
 from django_durable.models import WorkflowStatus
 from tests.faults import fault
@@ -99,7 +99,7 @@ def test_twenty_callers_with_one_key_make_one_run_and_the_others_get_its_id_in_a
 
 def test_enqueue_many_enqueues_all_runs_or_none(transactional_db):
     last = "NEW.input LIKE '%\"last\"%'"
-    calls = [((number,), {}) for number in range(ROWS_A_STATEMENT)]
+    calls = [((number,), {}) for number in range(ROWS_PER_STATEMENT)]
     with fault("22000", times=1, verb="INSERT", condition=last), pytest.raises(DataError):
         echo.enqueue_many([*calls, (("last",), {})])
     assert not WorkflowStatus.objects.exists()

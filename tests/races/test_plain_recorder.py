@@ -1,4 +1,4 @@
-"""Whoever executes without a worker writes at once: what befalls the database is no error of the body."""
+"""Database errors don't fail a run that is executed without a worker."""
 
 from __future__ import annotations
 

@@ -13,7 +13,7 @@ from django.db import connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import Options, Status, enqueue_by_name, workflow
-from django_durable.database.statements import CHARACTERS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_PER_STATEMENT
 from django_durable.models import WorkflowStatus
 from django_durable.signals import workflow_enqueued
 from tests.factories import QueueFactory
@@ -157,7 +157,7 @@ class TestMany:
         assert [run.id for run in claim_ready(slots=2500)] == [handle.id for handle in handles]
 
     def test_runs_with_large_arguments_are_split_over_several_statements(self):
-        half = "x" * (CHARACTERS_A_STATEMENT // 2)
+        half = "x" * (CHARACTERS_PER_STATEMENT // 2)
         with CaptureQueriesContext(connection) as queries:
             handles = echo.enqueue_many([((half,), {}), ((half,), {}), ((1,), {})])
         inserts = [query for query in queries if '"args' in query["sql"].replace("\\", "")]

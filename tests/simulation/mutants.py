@@ -294,7 +294,7 @@ MUTANTS = {
         ("deploy",),
     ),
     "blocked-run-keeps-slot": Mutant(
-        in_python(locks, "MOST_BLOCKED", 0), "keeps an unrelated run", ("transaction",)
+        in_python(locks, "MAX_BLOCKED", 0), "keeps an unrelated run", ("transaction",)
     ),
     "timers-wait-for-locks": Mutant(
         in_sql("update_delayed_now_due", " SKIP LOCKED", ""), "keeps an unrelated run", ("transaction",)

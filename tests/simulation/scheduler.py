@@ -9,7 +9,7 @@ from collections.abc import Callable
 from dataclasses import dataclass, field
 from typing import NoReturn
 
-MOST_TURNS = 50_000
+MAX_TURNS = 50_000
 LEAST_LATE = 0.004  # seconds by which timers fire late
 
 
@@ -139,7 +139,7 @@ class Scheduler:
 
     def _choose(self) -> Actor:
         self._turns += 1
-        if self._turns > MOST_TURNS:
+        if self._turns > MAX_TURNS:
             self.failure = self.failure or Failure("the workers never come to rest")
         if self.failure is not None or self.director.is_done:
             return self.director

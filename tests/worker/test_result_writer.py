@@ -11,7 +11,7 @@ from django.db import connection
 
 from django_durable import Status
 from django_durable.core.run import Completed, Deferred, NoLongerOwned, Run
-from django_durable.database.statements import CHARACTERS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_PER_STATEMENT
 from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
@@ -65,7 +65,7 @@ def test_all_waiting_checkpoints_are_written_in_one_statement(desk, django_asser
 
 def test_large_values_are_split_over_several_statements(desk, django_assert_num_queries):
     """A server hangs up on a statement that is too long, which looks like an outage, time and again."""
-    half = '"' + "x" * (CHARACTERS_A_STATEMENT // 2) + '"'
+    half = '"' + "x" * (CHARACTERS_PER_STATEMENT // 2) + '"'
     first, second, third = claimed(3)
     submit(desk.writer, checkpoint(first, output=half))
     desk.writer.end(Ending(second.fence, Completed(half)), lambda held: None)

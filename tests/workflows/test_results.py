@@ -16,7 +16,7 @@ from django.test.utils import CaptureQueriesContext
 
 from django_durable import Status, control, gather, retrieve, step, wait_first, workflow, workflow_id
 from django_durable.core.record_names import RESULT
-from django_durable.database.statements import CHARACTERS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_PER_STATEMENT
 from django_durable.exceptions import (
     InsideTransaction,
     InvalidOption,
@@ -64,7 +64,7 @@ def test_large_results_of_many_children_are_not_recorded_in_one_statement(drain)
 
     @workflow(name="results.large")
     def large():
-        return "x" * (CHARACTERS_A_STATEMENT // 2)
+        return "x" * (CHARACTERS_PER_STATEMENT // 2)
 
     @workflow(name="results.gathers")
     def gathers():
@@ -74,7 +74,7 @@ def test_large_results_of_many_children_are_not_recorded_in_one_statement(drain)
     with CaptureQueriesContext(connection) as queries:
         drain()
     statements = [query for query in queries if "xxx" in query["sql"] and RESULT in query["sql"]]
-    assert run.result() == 3 * CHARACTERS_A_STATEMENT // 2
+    assert run.result() == 3 * CHARACTERS_PER_STATEMENT // 2
     assert len(statements) == 2
 
 

@@ -47,7 +47,7 @@ from django_durable.workflows.history import LAST_STEP, History
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
 # The maximum number of tracebacks logged per batch, because one cause may make all of its runs fail.
-MOST_TRACEBACKS = 3
+MAX_TRACEBACKS = 3
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
@@ -273,7 +273,7 @@ def _apply_to_batch(
                 command.name,
                 part[0],
                 type(error).__name__,
-                exc_info=len(result.failed) <= MOST_TRACEBACKS and not redacts(),
+                exc_info=len(result.failed) <= MAX_TRACEBACKS and not redacts(),
                 extra={"event": "command_failed"},
             )
         else:

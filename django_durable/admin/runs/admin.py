@@ -29,7 +29,7 @@ from django_durable.admin.runs.actions import (
 from django_durable.admin.runs.bulk import ConfirmPage, render_question
 from django_durable.admin.runs.changelist import RunListAdmin
 from django_durable.admin.runs.detail import RunPage
-from django_durable.admin.runs.panel import MOST_SHOWN, link_to_row
+from django_durable.admin.runs.panel import MAX_SHOWN, link_to_row
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
@@ -122,7 +122,7 @@ class RunAdmin(RunListAdmin):
     ) -> HttpResponse:
         run = kwargs["obj"]
         page = RunPage(run, request, Links(self.admin_site.name), self.using)
-        rows = [link_to_row(self.admin_site, request, key) for key in read_row_keys(run.headers)[:MOST_SHOWN]]
+        rows = [link_to_row(self.admin_site, request, key) for key in read_row_keys(run.headers)[:MAX_SHOWN]]
         own = {"durable": page.build_context() | {"about": rows}, "title": run.name, "subtitle": run.pk}
         return super().render_change_form(request, context | own, *args, **kwargs)
 

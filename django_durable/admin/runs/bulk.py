@@ -54,13 +54,13 @@ NAME = "django_durable.change_runs"
 # Up to this many runs are changed during the request. A larger selection is changed in the background.
 AT_ONCE = 100
 
-MOST_COUNTED = 10_000
+MAX_COUNTED = 10_000
 TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry", "rewind")  # the verbs that `durable_runs` has too
 
 
 @dataclass(frozen=True, slots=True)
 class BulkProgress:
-    """The progress of a bulk change. `total` is the initial number of runs, up to MOST_COUNTED + 1."""
+    """The progress of a bulk change. `total` is the initial number of runs, up to MAX_COUNTED + 1."""
 
     title: str
     command: RunCommand | None
@@ -78,7 +78,7 @@ class BulkProgress:
     @property
     def changed_meanwhile(self) -> int:
         """The number of runs that changed before their batch, and so left the selection."""
-        return max(self.total - self.done, 0) if self.has_succeeded and self.total <= MOST_COUNTED else 0
+        return max(self.total - self.done, 0) if self.has_succeeded and self.total <= MAX_COUNTED else 0
 
     @property
     def percent(self) -> int:
@@ -219,12 +219,12 @@ def render_question(
     from_step: int = 1,
     **values: object,
 ) -> HttpResponse:
-    """Render the page that says what a command would do to these runs. It counts up to MOST_COUNTED."""
-    effects = preview(command.verb, ids[:MOST_COUNTED], routing.current(), from_step=from_step)
+    """Render the page that says what a command would do to these runs. It counts up to MAX_COUNTED."""
+    effects = preview(command.verb, ids[:MAX_COUNTED], routing.current(), from_step=from_step)
     if command.name == "cancel":  # The admin cancels the descendants of only those runs that it cancels.
         cascaded = preview("cancel", effects.allowed, routing.current(), cascade=True)
         effects = cascaded._replace(refused=effects.refused)
-    allowed, plus = len(effects.allowed), "+" if len(ids) > MOST_COUNTED else ""
+    allowed, plus = len(effects.allowed), "+" if len(ids) > MAX_COUNTED else ""
     button = command.button % {"number": allowed, "count": f"{allowed:,}{plus}"}
     context = {
         **admin.admin_site.each_context(request),
@@ -280,7 +280,7 @@ class ConfirmPage:
         counted = FromStep(self.request.POST, prefix="counted")
         if not counted.is_valid() or counted.cleaned_data["from_step"] == from_step:
             return False
-        find = partial(preview, self.command.verb, self._list_ids()[:MOST_COUNTED], self.using)
+        find = partial(preview, self.command.verb, self._list_ids()[:MAX_COUNTED], self.using)
         return find(from_step=from_step).allowed != find(from_step=counted.cleaned_data["from_step"]).allowed
 
     def _render(self, from_step: int = 1) -> HttpResponse:
@@ -317,7 +317,7 @@ class ConfirmPage:
 
     def _list_ids(self) -> list[str]:
         rows = self.chosen.rows(self.using).order_by()
-        return list(rows.values_list("pk", flat=True)[: MOST_COUNTED + 1])
+        return list(rows.values_list("pk", flat=True)[: MAX_COUNTED + 1])
 
 
 def _read_time(using: str) -> datetime:

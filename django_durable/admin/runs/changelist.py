@@ -103,23 +103,23 @@ else:
     Pages = Paginator
 
 # The maximum number of rows that pagination can reach. Users filter the list to find the others.
-MOST_ROWS = 1_000
-MOST_CHOICES = 100
+MAX_ROWS = 1_000
+MAX_CHOICES = 100
 COUNTS_VAR = "counts"  # the URL parameter that asks for the counts of a filtered list
 FURTHER = 20  # Each click on the link to older runs multiplies the time range by this factor.
 
 
 class BoundedPaginator(Pages):
-    """A paginator that reads the ids of up to MOST_ROWS rows, which gives both the count and each page."""
+    """A paginator that reads the ids of up to MAX_ROWS rows, which gives both the count and each page."""
 
     @cached_property
     def ids(self) -> list[str]:
         rows: Any = self.object_list
-        return list(rows.values_list("pk", flat=True)[: MOST_ROWS + 1])
+        return list(rows.values_list("pk", flat=True)[: MAX_ROWS + 1])
 
     @cached_property
     def tally(self) -> Tally:
-        return Tally.capped(len(self.ids), MOST_ROWS)
+        return Tally.capped(len(self.ids), MAX_ROWS)
 
     @cached_property
     def count(self) -> int:
@@ -151,7 +151,7 @@ class BoundedList(RowLinks):
         self.chosen = ChosenRuns.from_request(request, datetime.now(UTC), rows.db)
         self.since = instant(self.chosen.filters.get("since", ""))
         self.shown_search = self.chosen.filters.get("q", "")
-        return self.chosen.of_these(rows)
+        return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
         paginator: Any = self.paginator
@@ -181,13 +181,13 @@ class BoundedList(RowLinks):
     def _count_tabs(self) -> dict[str, Tally]:
         using, filters = self.queryset.db, self.chosen.filters
         if filters.keys() <= {"status"}:
-            return count_statuses(using, MOST_ROWS)
+            return count_statuses(using, MAX_ROWS)
         counts = {}
         for status in () if self.counts_url else TABS:
             kept = {name: value for name, value in filters.items() if name not in _list_dropped(status)}
             chosen = ChosenRuns.limit_scan(kept | {"status": status}, self.chosen.at, using)
-            rows = chosen.of_these(WorkflowStatus.objects.using(using))
-            counts[status] = Tally.capped(rows[: MOST_ROWS + 1].count(), MOST_ROWS)
+            rows = chosen.filter(WorkflowStatus.objects.using(using))
+            counts[status] = Tally.capped(rows[: MAX_ROWS + 1].count(), MAX_ROWS)
         return counts
 
     @property
@@ -251,7 +251,7 @@ class RunFilter(admin.SimpleListFilter):
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
         """Return the choices that are offered, and the current value if it is not among them."""
-        choices = [] if self.offered is None else list(islice(self.offered(request), MOST_CHOICES))
+        choices = [] if self.offered is None else list(islice(self.offered(request), MAX_CHOICES))
         value = self.value()
         return choices if value is None or value in dict(choices) else [*choices, (value, value)]
 
@@ -272,13 +272,13 @@ def _list_spans(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 
 def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    rows = statements.fetch("select_queue_names", {"most": MOST_CHOICES}, routing.current())
+    rows = statements.fetch("select_queue_names", {"most": MAX_CHOICES}, routing.current())
     return ((name, name) for (name,) in rows)
 
 
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     is_failed = request.GET.get("status") == Status.ERROR
-    names = list_failure_causes(routing.current(), MOST_CHOICES) if is_failed else []
+    names = list_failure_causes(routing.current(), MAX_CHOICES) if is_failed else []
     return ((name, name) for name in names)
 
 

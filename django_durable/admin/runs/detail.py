@@ -81,10 +81,10 @@ from django_durable.workflows.history import (
     to_utc,
 )
 
-MOST_SHOWN = 20  # events, streams, messages and entries of the admin's log
-MOST_OF_STREAM = 5
-MOST_CHILDREN = 10_000  # how many children are counted
-MOST_RETRYING = 5  # how many retrying steps are described at the top of the page
+MAX_SHOWN = 20  # events, streams, messages and entries of the admin's log
+MAX_STREAM_ENTRIES = 5
+MAX_CHILDREN = 10_000  # how many children are counted
+MAX_RETRYING = 5  # how many retrying steps are described at the top of the page
 VALUE_CHARACTERS = 2_000
 REFRESH = 5  # seconds between updates of the page of an unfinished run
 
@@ -122,8 +122,10 @@ class PublishedValues:
         all of their entries.
         """
         wanted: dict[str, Any] = {"closes": False}
-        for _stream in range(MOST_SHOWN):
-            rows = list(self._select(StreamEntry, "value", "-key", "-position", **wanted)[:MOST_OF_STREAM])
+        for _stream in range(MAX_SHOWN):
+            rows = list(
+                self._select(StreamEntry, "value", "-key", "-position", **wanted)[:MAX_STREAM_ENTRIES]
+            )
             if not rows:
                 return
             if not rows[0].key.startswith(SELECTION):
@@ -147,7 +149,7 @@ class PublishedValues:
 
     def _select(self, model: Any, column: str, *order: str, **wanted: Any) -> Any:
         rows = model.objects.using(self.using).filter(workflow_id=self.run.pk, **wanted).order_by(*order)
-        return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MOST_SHOWN]
+        return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MAX_SHOWN]
 
     def _build_value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
         """Build one value, redacted as the output of `step`, or as the run's input if `step` is None."""
@@ -352,7 +354,7 @@ class RunPage:
             yield Problem(title, None, outlook, is_final=True)
         elif run.status not in FINAL:
             retrying = [call for call in history.calls if call.name == RETRIES]
-            failing = [call for call in retrying if call.retries and call.retries.attempts][:MOST_RETRYING]
+            failing = [call for call in retrying if call.retries and call.retries.attempts][:MAX_RETRYING]
             for row in steps.build_rows(failing) if failing else ():
                 most = row.retries and row.retries.max_attempts
                 words = {"step": row.title if row.name else row.number, "attempt": row.attempts, "most": most}
@@ -443,34 +445,34 @@ class RunPage:
                 "status": status_chip(run.status),
                 "undos": self._list_undos(run) if run.name == UNDO_WORKFLOW else None,
             }
-            for run in self._follow_ups[-MOST_SHOWN:]
+            for run in self._follow_ups[-MAX_SHOWN:]
         ]
 
     def _list_undos(self, undo_run: WorkflowStatus) -> list[str]:
         """Describe the first steps to undo. The undo run records one step for each, in the same order."""
         undos = Undo.objects.using(self.using).filter(workflow_id=self.run.pk).order_by("-id")
-        records = StepOutput.objects.using(self.using).filter(workflow=undo_run, step__range=(1, MOST_SHOWN))
+        records = StepOutput.objects.using(self.using).filter(workflow=undo_run, step__range=(1, MAX_SHOWN))
         succeeded = dict(records.annotate(is_ok=Q(error=None)).values_list("step", "is_ok"))
         texts = {
             True: _("Step %(number)s (%(step)s) was undone by %(undo)s."),
             False: _("Step %(number)s (%(step)s) was not undone, because %(undo)s failed."),
             None: _("Step %(number)s (%(step)s) has not been undone yet."),
         }
-        rows = undos.values_list("step", "step_name", "name")[: MOST_SHOWN + 1]
+        rows = undos.values_list("step", "step_name", "name")[: MAX_SHOWN + 1]
         return [
             texts[succeeded.get(position)] % {"number": number, "step": step, "undo": path.partition(":")[2]}
-            if position <= MOST_SHOWN
+            if position <= MAX_SHOWN
             else _("The page of the undo run shows the remaining steps.")
             for position, (number, step, path) in enumerate(rows, 1)
         ]
 
     def _count_children(self, page: StepPage) -> dict[str, Any] | None:
         children = WorkflowStatus.objects.using(self.using).filter(parent=self.run.pk)
-        counts = Counter(children.values_list("status", flat=True)[: MOST_CHILDREN + 1])
+        counts = Counter(children.values_list("status", flat=True)[: MAX_CHILDREN + 1])
         total = counts.total()
         if total <= min(sum(row.kind == "child" for row in page.rows), 1):
             return None  # There is nothing to sum up.
-        shown = f"{total:,}" if total <= MOST_CHILDREN else f"{MOST_CHILDREN:,}+"
+        shown = f"{total:,}" if total <= MAX_CHILDREN else f"{MAX_CHILDREN:,}+"
         return {
             "text": ngettext("%(count)s child", "%(count)s children", total) % {"count": shown},
             "url": self.links.runs(parent=self.run.pk),
@@ -503,7 +505,7 @@ class RunPage:
         kind = ContentType.objects.get_for_model(WorkflowStatus)
         log = LogEntry.objects.filter(content_type=kind, object_id=self.run.pk).select_related("user")
         signed = [each.at for each in found if each.by]
-        for entry in log.order_by("-action_time")[:MOST_SHOWN]:
+        for entry in log.order_by("-action_time")[:MAX_SHOWN]:
             at = to_utc(entry.action_time)
             if not signed or at < signed[0] - timedelta(seconds=1):  # The two clocks may differ a little.
                 found.append(Activity(at, entry.get_change_message().rstrip("."), str(entry.user)))

@@ -46,7 +46,7 @@ from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.registry import workflows
 
-MOST_QUEUES = 1000  # queues in which a deduplication id is searched
+MAX_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
 IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
 SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
@@ -92,8 +92,8 @@ NOT_ENDED = (
     | Q(status=Status.DELAYED)
 )
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
-MOST_SCANNED = 50_000
-MOST_SEARCHED = 5_000  # the same for text, which costs more per row
+MAX_SCANNED = 50_000
+MAX_SEARCHED = 5_000  # the same for text, which costs more per row
 
 
 class SearchResult(NamedTuple):
@@ -156,7 +156,7 @@ def parse_search(term: str, using: str) -> SearchResult:
         case "prefix" if text:  # An empty prefix would match every run.
             return SearchResult(_("id starts with '%(term)s'") % words, _begins(text))
         case "key":
-            queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MOST_QUEUES])
+            queues = list(Queue.objects.using(using).values_list("name", flat=True)[:MAX_QUEUES])
             runs = Q(queue__in=queues, deduplication_id=text)
             return SearchResult(_("deduplication id '%(term)s'") % words, runs)
         case "partition":
@@ -333,9 +333,9 @@ class ChosenRuns:
 
     def rows(self, using: str) -> QuerySet[Any]:
         """Return the matching runs that have not changed since `at`."""
-        return self.of_these(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
+        return self.filter(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
 
-    def of_these(self, rows: QuerySet[Any]) -> QuerySet[Any]:
+    def filter(self, rows: QuerySet[Any]) -> QuerySet[Any]:
         """Apply the filters to `rows`. A value that PostgreSQL cannot store matches nothing."""
         for name, value in self.filters.items():
             condition = self._build_condition(name, value, rows.db) if statements.is_storable(value) else None
@@ -380,9 +380,9 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     indexed = {name: filters[name] for name in filters.keys() & {"created", *END_FILTERS, *RANGE_FILTERS}}
     if status in BY_END or "error" in slow:
         indexed["status"] = status or Status.ERROR
-    rows = ChosenRuns(indexed, at).of_these(WorkflowStatus.objects.using(using))
+    rows = ChosenRuns(indexed, at).filter(WorkflowStatus.objects.using(using))
     rows = rows.order_by("-completed_at" if indexed.keys() & END_FILTERS else "-created_at")
-    most = MOST_SCANNED if slow <= CHEAP else MOST_SEARCHED
+    most = MAX_SCANNED if slow <= CHEAP else MAX_SEARCHED
     created: QuerySet[Any, datetime] = rows.values_list("created_at", flat=True)
     return created[most : most + 1].first()
 

@@ -17,7 +17,7 @@ from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.row_keys import build_row_keys, parse_row_key
 
-MOST_SHOWN = 20  # runs in a panel, and rows on the page of a run
+MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
 
 
 class RunsPanel:
@@ -56,7 +56,7 @@ def _build_panel(site: AdminSite, request: HttpRequest, key: str, using: str) ->
             site.get_model_admin(WorkflowStatus).get_queryset(request) if links else WorkflowStatus.objects
         )
         found = visible.using(using).filter(is_about([key])).defer("input", "output", "error")
-        runs = list(found.order_by("-created_at", "-id")[:MOST_SHOWN])
+        runs = list(found.order_by("-created_at", "-id")[:MAX_SHOWN])
         explain(runs, using)
         return {
             "database": routing.pinned(),

@@ -50,7 +50,7 @@ VERBS = {
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
 # The options that each verb passes to its function in `control`.
 PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind": ("to_step",)}
-MOST_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
+MAX_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
 
 
 class Command(DurableCommand):
@@ -213,7 +213,7 @@ def _find_run(run_id: str) -> WorkflowStatus:
         build_queryset(filters, using).annotate(clock=ClockTimestamp(), progress=REPORTED_PROGRESS)
         for filters in (Filters(ids=run_id), Filters(id_prefix=run_id))
     )
-    found: list[WorkflowStatus] = list(exact) or list(by_prefix[:MOST_SUGGESTED])
+    found: list[WorkflowStatus] = list(exact) or list(by_prefix[:MAX_SUGGESTED])
     if not found:
         raise CommandError(f"there is no run {run_id!r}")
     if len(found) > 1:

@@ -15,7 +15,7 @@ from django.utils.text import capfirst
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, format_error_type
 from django_durable.diagnostics.stats import Tally, queues_at_work, recent_failures
-from django_durable.health.survey import MOST_EXAMINED, OVERDUE, Problem, Survey
+from django_durable.health.survey import MAX_EXAMINED, OVERDUE, Problem, Survey
 from django_durable.management.arguments import format_age, format_instant, parse_duration
 from django_durable.management.base import DurableCommand, add_database_option, add_format_option
 from django_durable.management.details import format_queues, summarize_queues
@@ -25,8 +25,8 @@ from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 from django_durable.workflows.filters import STATUSES
 
-MOST_FAILURES = 10
-MOST_WORKERS = 20  # Only the newest workers are shown.
+MAX_FAILURES = 10
+MAX_WORKERS = 20  # Only the newest workers are shown.
 CLEAR = "\x1b[H\x1b[2J"
 WORKERS = ("worker", "running", "slots", "uptime", "version", "queues")
 LOST_WORKERS = ("lost in the last day", "last heartbeat", "runs recovered")
@@ -73,7 +73,7 @@ def collect_status(using: str) -> dict[str, Any]:
     """Return the status as JSON values. Durations are in seconds, and all counts are capped."""
     survey = Survey(using)
     workers, counts = survey.workers, survey.counts
-    failures = sorted(recent_failures(using, MOST_EXAMINED).groups, key=lambda group: -group.times)
+    failures = sorted(recent_failures(using, MAX_EXAMINED).groups, key=lambda group: -group.times)
     return {
         "problems": [
             {
@@ -91,7 +91,7 @@ def collect_status(using: str) -> dict[str, Any]:
         "workers": _summarize_workers(workers.alive, using),
         "lost_workers": [
             {"worker": str(lost), "last_heartbeat": aware(lost.heartbeat_at).isoformat(), "runs": lost.runs}
-            for lost in LostWorker.objects.using(using).recent()[:MOST_WORKERS]
+            for lost in LostWorker.objects.using(using).recent()[:MAX_WORKERS]
         ],
         "queues": summarize_queues(queues_at_work(using), survey.reasons, workers),
         "next_schedule": _find_next_schedule(using),
@@ -103,7 +103,7 @@ def collect_status(using: str) -> dict[str, Any]:
                 "last": failed.ago.total_seconds(),
                 "id": failed.last,
             }
-            for failed in failures[:MOST_FAILURES]
+            for failed in failures[:MAX_FAILURES]
         ],
     }
 
@@ -159,7 +159,7 @@ def _format_status(status: dict[str, Any]) -> Iterator[str]:
     yield ""
     yield from format_queues(status["queues"])
     tables: dict[tuple[str, ...], list[Sequence[object]]] = {
-        WORKERS: [_format_worker(worker, now) for worker in status["workers"][-MOST_WORKERS:]],
+        WORKERS: [_format_worker(worker, now) for worker in status["workers"][-MAX_WORKERS:]],
         LOST_WORKERS: [
             (lost["worker"], f"{_format_time_since(lost['last_heartbeat'], now)} ago", lost["runs"])
             for lost in status["lost_workers"]

@@ -1,6 +1,6 @@
 -- Count the runs that wait for an approval, up to `most`, and the workers that were lost in the last hour.
 -- admin/runs/filters has the same condition for approvals as a filter for the ORM.
---   rides on   durable_waiters, durable_event_pkey
+--   indexes    durable_waiters, durable_event_pkey
 --   locks      nothing
 --   returns    runs, workers
 SELECT count(*), (

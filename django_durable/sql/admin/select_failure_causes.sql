@@ -1,5 +1,5 @@
 -- List the class names of the errors that made runs fail, in alphabetical order.
---   rides on   durable_failed_cause
+--   indexes    durable_failed_cause
 --   locks      nothing
 --   returns    class name
 WITH RECURSIVE {{failure_causes}}

@@ -1,5 +1,5 @@
 -- Read the retry records of the steps that these runs are retrying, oldest first.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      nothing
 --   returns    run id, record
 SELECT s.workflow_id, s.output

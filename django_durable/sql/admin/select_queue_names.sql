@@ -1,5 +1,5 @@
 -- List the names of the queues, in alphabetical order.
---   rides on   durable_queue_pkey
+--   indexes    durable_queue_pkey
 --   locks      nothing
 --   returns    name
 SELECT q.name FROM durable_queue AS q ORDER BY q.name LIMIT %(most)s

@@ -1,5 +1,5 @@
 -- Count the queued runs of each limit key, among at most `most` queued runs.
---   rides on   durable_line
+--   indexes    durable_line
 --   locks      nothing
 --   returns    limit key or null, queued runs
 SELECT queued.limit_key, count(*)

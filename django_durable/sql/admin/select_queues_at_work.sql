@@ -1,7 +1,7 @@
 -- Count the queued, running and in-flight runs of each queue, and find the run that has waited longest.
 -- `names` selects the queues, or all of them if it is null.
 -- Each count stops at `most`. The search for the oldest run reads the first run of each of the 20 highest priorities.
---   rides on   durable_queue_pkey, durable_line, durable_in_flight
+--   indexes    durable_queue_pkey, durable_line, durable_in_flight
 --   locks      nothing
 --   returns    queue, concurrency, whether it is paused, queued runs, running runs, runs in flight, id of the first
 --              queued run, id of the oldest run, how long that run has waited

@@ -1,5 +1,5 @@
 -- Count the runs that ended recently, by queue and time bucket. Only the newest `most` runs are counted.
---   rides on   durable_settled
+--   indexes    durable_settled
 --   locks      nothing
 --   returns    queue, time bucket (0 is the latest), ended runs, how many of them failed
 SELECT binned.queue, round(date_part('epoch', statement_timestamp() - binned.since) / %(seconds)s)::int - 1,

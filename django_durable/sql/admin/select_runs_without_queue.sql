@@ -1,6 +1,6 @@
 -- Find queues that have queued runs but no queue row. These runs wait until the queue is created.
 -- It checks at most `queues` names, in alphabetical order. Each count stops at `most`.
---   rides on   durable_line, one seek per queue; durable_queue_pkey
+--   indexes    durable_line, one seek per queue; durable_queue_pkey
 --   locks      nothing
 --   returns    queue name, queued runs, how long the first run has waited
 WITH RECURSIVE line AS (

@@ -1,7 +1,7 @@
 -- Count the runs that finished and the runs that failed in each of `periods` periods that begin at `start`. Each of the
 -- two counts goes back in time until it has covered `most` runs. Counting one range of an index for each period is
 -- much faster than computing the period of each run.
---   rides on   durable_settled, durable_failed
+--   indexes    durable_settled, durable_failed
 --   locks      nothing
 --   returns    finished runs and failed runs of each period, oldest first
 WITH RECURSIVE counted (period, finished, failed, finished_left, failed_left) AS (

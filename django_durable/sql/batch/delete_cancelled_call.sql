@@ -1,5 +1,5 @@
 -- Delete the checkpoint that marks a call as cancelled, so that the call can run and be recorded.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, forgotten AS (

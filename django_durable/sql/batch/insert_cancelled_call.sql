@@ -1,6 +1,6 @@
 -- Record that a body cancelled a call, replacing any result that the call has recorded meanwhile.
 -- A child that the call started is kept. A message that it received can be received again.
---   rides on   durable_step_output_pkey, durable_mailbox
+--   indexes    durable_step_output_pkey, durable_mailbox
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, recorded AS (

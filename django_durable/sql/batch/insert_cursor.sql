@@ -1,7 +1,7 @@
 -- Save the cursor of in_batches(), and forget the failed attempts of the batch that it has passed.
 -- The row lasts as long as the work so far, so `started_at` moves forward with each pause.
 -- The last batch also deletes the run's selection, if it has one.
---   rides on   durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
+--   indexes    durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
 --   locks      the rows it writes
 --   returns    one row, which says whether the run's queue is paused
 WITH {{own_run}}, saved AS (

@@ -1,5 +1,5 @@
 -- Set the current value of an event, keep it in the history under the step that set it, and record the call.
---   rides on   durable_event_pkey, durable_event_history_pkey, durable_step_output_pkey
+--   indexes    durable_event_pkey, durable_event_history_pkey, durable_step_output_pkey
 --   locks      the rows it writes
 --   returns    one row
 WITH {{new_call}}, kept AS (

@@ -1,5 +1,5 @@
 -- Save a step's retry state under its negated step number, so that retries continue after a long delay.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, kept AS (

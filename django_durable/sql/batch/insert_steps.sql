@@ -1,5 +1,5 @@
 -- Insert the checkpoints of a batch.
---   rides on   durable_step_output_pkey, to find conflicts
+--   indexes    durable_step_output_pkey, to find conflicts
 --   locks      the rows it inserts
 --   returns    the array index (from 0) of each checkpoint that is not skipped, and whether it is new
 WITH given AS MATERIALIZED (

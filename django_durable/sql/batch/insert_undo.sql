@@ -1,6 +1,6 @@
 -- Store how to undo a step, unless an earlier attempt has stored the same key. The first undo also marks the run.
 -- Rows from before that mark belong to a run with the same id that an older release has deleted.
---   rides on   durable_workflow_status_pkey, durable_undo_of_run
+--   indexes    durable_workflow_status_pkey, durable_undo_of_run
 --   locks      the rows it writes
 --   returns    nothing
 WITH {{own_run}}, marked AS (

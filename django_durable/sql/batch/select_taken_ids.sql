@@ -1,6 +1,6 @@
 -- Find the new children of a batch whose ids belong to other runs, and skip the writes of their parents.
 -- If the parent has recorded the call, the child comes from an earlier attempt whose response was lost.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      nothing
 --   returns    the skipped runs, and the array indexes (from 0) of the ids that are taken
 WITH blocked AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Add headers to a run.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      nothing new
 --   returns    nothing
 WITH {{own_run}}

@@ -3,7 +3,7 @@
 -- that none is delivered twice. The header `restarts` gives the steps new idempotency keys, and children new ids.
 -- The header `restarted_at` tells retention which children belong to earlier rounds, and `earlier_usage` lets
 -- agents add to what those rounds have used.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
 --              durable_stream_entry_pkey, durable_event_history_pkey, durable_undo_of_run
 --   locks      the rows it writes
 --   returns    the run's id

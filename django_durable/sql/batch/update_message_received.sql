@@ -1,7 +1,7 @@
 -- Receive the oldest message of a topic, and record it as the call's result.
 -- If the statement is repeated after a lost response, it returns the same message.
 -- ANY and ORDER BY rule out the primary key, in whose order all the messages that were received come first.
---   rides on   durable_message_unread, durable_message_pkey, durable_step_output_pkey
+--   indexes    durable_message_unread, durable_message_pkey, durable_step_output_pkey
 --   locks      the message
 --   returns    its payload and serialization; nothing if there is none
 WITH {{new_call}}, done AS (

@@ -1,5 +1,5 @@
 -- Write the final outcomes of a batch.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      nothing new
 --   returns    one row if any of the runs may have follow-ups
 WITH ended AS MATERIALIZED (

@@ -1,6 +1,6 @@
 -- Return claimed runs to their old queue positions.
 -- For a run without checkpoints this undoes the claim, so its expiry time still applies.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      nothing new
 --   returns    the ids of the returned runs
 WITH place AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Overwrite the checkpoint of a task's enqueue, because this attempt of the task has enqueued other jobs there.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      the checkpoint
 --   returns    one row; nothing if an earlier attempt, whose response was lost, has already overwritten it
 WITH {{own_run}}

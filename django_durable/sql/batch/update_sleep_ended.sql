@@ -1,5 +1,5 @@
 -- Record when a sleep ended, so that a replay ends it in the same order relative to the body's other branches.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, ended AS (

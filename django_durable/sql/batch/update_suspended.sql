@@ -1,6 +1,6 @@
 -- Suspend the runs of a batch, so that they wait without a worker. It leaves out those whose wait is already over,
 -- those whose waiting call an earlier attempt has recorded, and those for which lock_waits could not get a lock.
---   rides on   durable_workflow_status_pkey, durable_message_unread, durable_event_pkey, durable_queue_pkey,
+--   indexes    durable_workflow_status_pkey, durable_message_unread, durable_event_pkey, durable_queue_pkey,
 --              durable_step_output_pkey, durable_rate_waiter_run, durable_rate_window
 --   locks      nothing new
 --   returns    the ids of the suspended runs, and those of the runs whose wait is over

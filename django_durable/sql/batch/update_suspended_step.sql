@@ -1,5 +1,5 @@
 -- Note in the checkpoint of a task's last enqueue that the task is about to wait.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      the checkpoint
 --   returns    nothing
 WITH {{own_run}}

@@ -1,7 +1,7 @@
 -- Remove runs from the rate limit counts before the worker releases them unstarted. Each claim token must match.
 -- The claim inserted the starts and was the last transaction to write the run, so both have the same xmin. The starts
 -- of one claim are interchangeable. Runs with checkpoints are skipped, because a woken run has counted no start.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_rate_window
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_rate_window
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order, then the starts
 --   returns    the ids of the deleted starts
 WITH held AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Remove a step from the waiters, because it may start.
---   rides on   durable_rate_waiter_call
+--   indexes    durable_rate_waiter_call
 --   locks      the waiter
 --   returns    nothing
 DELETE FROM durable_rate_waiter AS t WHERE t.call = %(call)s

@@ -1,5 +1,5 @@
 -- Put a key on hold until a time, or for some seconds. An existing hold is never shortened.
---   rides on   durable_limit_hold_pkey
+--   indexes    durable_limit_hold_pkey
 --   locks      the hold
 --   returns    nothing
 INSERT INTO durable_limit_hold AS h (key, until)

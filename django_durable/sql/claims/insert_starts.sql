@@ -1,5 +1,5 @@
 -- Record one start in each of the given rate limit buckets.
---   rides on   nothing
+--   indexes    none
 --   locks      the new rows
 --   returns    nothing
 INSERT INTO durable_rate_start (bucket, started_at)

@@ -1,5 +1,5 @@
 -- Record the starts of planned runs in their rate limit buckets, for those runs that the claim has taken.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the new rows
 --   returns    nothing
 INSERT INTO durable_rate_start (bucket, started_at)

@@ -1,6 +1,6 @@
 -- Add a step to the waiters of a key, or postpone it in its old position. It is due at the Unix time `due`.
 -- A waiter far back passes `gap`, and is due at least that many seconds after the one before it.
---   rides on   durable_rate_waiter_line, durable_rate_waiter_call
+--   indexes    durable_rate_waiter_line, durable_rate_waiter_call
 --   locks      the waiter
 --   returns    the Unix time at which it is due
 INSERT INTO durable_rate_waiter AS t (key, call, workflow_id, step, cost, due_at)

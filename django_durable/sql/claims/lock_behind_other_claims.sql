@@ -1,6 +1,6 @@
 -- Wait for the queue's advisory lock, so that competing claims run one after the other.
 -- The wait times out after `peer_timeout`. The statement then restores the previous lock_timeout.
---   rides on   nothing
+--   indexes    none
 --   locks      the queue's advisory lock, until the transaction ends; the claim holds no other lock while it waits
 --   returns    the previous lock_timeout
 SELECT set_config('lock_timeout', given.before, true)

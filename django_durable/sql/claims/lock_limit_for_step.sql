@@ -1,6 +1,6 @@
 -- Wait until no other step or claim counts the starts of a key, and its hold is not being lifted.
 -- Claims never wait for these locks.
---   rides on   durable_limit_pkey, durable_limit_hold_pkey
+--   indexes    durable_limit_pkey, durable_limit_hold_pkey
 --   locks      the key's advisory lock, then its limit FOR NO KEY UPDATE and its hold FOR KEY SHARE, if it has such rows
 --   returns    an unused value
 WITH given AS MATERIALIZED (

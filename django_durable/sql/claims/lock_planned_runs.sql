@@ -1,5 +1,5 @@
 -- Lock the planned runs before claiming them. If one is locked elsewhere or gone, the plan may change.
---   rides on   durable_workflow_status_pkey; the status is checked outside the scan, so no other index can be used
+--   indexes    durable_workflow_status_pkey; the status is checked outside the scan, so no other index can be used
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    the ids of the runs that this transaction has locked and that are still queued
 WITH bounded AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Compute how many more runs each of the given limit keys may start.
---   rides on   durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window,
+--   indexes    durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window,
 --              durable_limit_patterns, durable_limit_hold_pkey, durable_rate_waiter_line
 --   locks      nothing; exact only for keys that the transaction has locked
 --   returns    key, free capacity, whether it counts starts, whether it counts runs, lowest claim number in flight

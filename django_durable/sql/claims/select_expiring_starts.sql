@@ -1,5 +1,5 @@
 -- Read the starts that must leave the window before a rate of `most` starts allows `needed` more.
---   rides on   durable_rate_window, read backwards over at most `most` starts
+--   indexes    durable_rate_window, read backwards over at most `most` starts
 --   locks      nothing
 --   returns    the Unix time at which each leaves the window, latest first
 SELECT extract(epoch FROM s.started_at)::float8 + %(seconds)s

@@ -1,6 +1,6 @@
 -- Read the first `most` steps that wait for a key, and delete those among them whose runs have ended.
 -- The waiter `call` is read even if it is overdue.
---   rides on   durable_rate_waiter_line, durable_workflow_status_pkey
+--   indexes    durable_rate_waiter_line, durable_workflow_status_pkey
 --   locks      the rows it deletes; the transaction holds the key's advisory lock
 --   returns    call, cost, and the Unix time at which the waiter will ask again; in order of arrival
 WITH first AS MATERIALIZED (

@@ -1,6 +1,6 @@
 -- List the limit keys that are at their limit. One query is cheaper than finding them one by one.
 -- It checks the first `most` limits by key.
---   rides on   durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window,
+--   indexes    durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window,
 --              durable_limit_hold_pkey, durable_rate_waiter_line
 --   locks      nothing; a key that gains capacity meanwhile is left to the next claim
 --   returns    two joined strings: the keys, and the lowest claim number in flight of each; nulls if no key is full

@@ -1,5 +1,5 @@
 -- List the partitions of a queue that are at a concurrency limit.
---   rides on   durable_in_flight, index only; reads all of the queue's runs in flight, starting at the oldest
+--   indexes    durable_in_flight, index only; reads all of the queue's runs in flight, starting at the oldest
 --   locks      nothing; exact only if the transaction has locked the queue's row
 --   returns    the partitions as one joined string, with '' for the null partition; null if none is full
 SELECT string_agg(coalesce(full_one.partition_key, ''), E'\x1f')

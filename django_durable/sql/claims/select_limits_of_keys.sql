@@ -1,5 +1,5 @@
 -- Read the limit that applies to each of the given keys, and its hold.
---   rides on   durable_limit_pkey, durable_limit_patterns, durable_limit_hold_pkey
+--   indexes    durable_limit_pkey, durable_limit_patterns, durable_limit_hold_pkey
 --   locks      nothing
 --   returns    one row for each key, with the fields of models.limit.KeyLimit
 SELECT given.key, l.key, l.max_running, l.max_starts, l.window,

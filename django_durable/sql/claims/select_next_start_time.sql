@@ -1,7 +1,7 @@
 -- Compute the seconds until the first of the exhausted rate limits allows another start.
 -- A limit of N starts allows one when the Nth most recent start leaves its window. The claim began `ago` seconds ago;
 -- if a window was full then and has capacity now, the result is 0 or less.
---   rides on   durable_limit_pkey, durable_limit_patterns; durable_rate_window, read backwards over N starts per limit
+--   indexes    durable_limit_pkey, durable_limit_patterns; durable_rate_window, read backwards over N starts per limit
 --   locks      nothing
 --   returns    seconds; null if none of the limits was exhausted
 WITH given AS MATERIALIZED (

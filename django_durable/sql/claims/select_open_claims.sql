@@ -1,6 +1,6 @@
 -- List the open transactions that took a claim number. nextval() locks the sequence until its transaction ends.
 -- This transaction is left out. It has taken the same lock to read the sequence, and its counts see its own claims.
---   rides on   pg_locks
+--   indexes    pg_locks
 --   locks      nothing
 --   returns    virtual transaction ids
 SELECT l.virtualtransaction

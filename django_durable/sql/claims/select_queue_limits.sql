@@ -1,5 +1,5 @@
 -- Read a queue's limits. This also sets the idle timeout, because a batch may have locked rows in this transaction.
---   rides on   durable_queue_pkey
+--   indexes    durable_queue_pkey
 --   locks      nothing
 --   returns    the columns of planner.limits.QueueLimits; no row if there is no such queue
 WITH bounded AS MATERIALIZED (SELECT {{idle_timeout}})

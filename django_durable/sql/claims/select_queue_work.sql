@@ -1,7 +1,7 @@
 -- Poll a worker's queues: find those that have queued or suspended runs which it may execute, and read their limits.
 -- Only the queues in `from_front` are checked for queued runs; the others have cursors.
 -- The next wake time is needed even if a run has already woken, because a full partition may hold that run back.
---   rides on   durable_line and durable_wake, up to three seeks per queue
+--   indexes    durable_line and durable_wake, up to three seeks per queue
 --   locks      nothing
 --   returns    name, whether a run is queued, whether one has woken, the seconds until the next one wakes, and the
 --              columns of planner.limits.QueueLimits

@@ -1,5 +1,5 @@
 -- Find which of a worker's queues have a run that it may start, and read their limits.
---   rides on   durable_line, one seek per queue; a plain EXISTS would be planned as a join with all queued runs
+--   indexes    durable_line, one seek per queue; a plain EXISTS would be planned as a join with all queued runs
 --   locks      nothing
 --   returns    name, then the columns of planner.limits.QueueLimits
 SELECT given.name, {{queue_limit_columns}}

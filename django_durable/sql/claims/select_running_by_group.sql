@@ -1,5 +1,5 @@
 -- Count a queue's runs in flight by partition and group, over all workers and in this worker.
---   rides on   durable_in_flight, starting at the oldest run in flight
+--   indexes    durable_in_flight, starting at the oldest run in flight
 --   locks      nothing; exact only if the transaction has locked the queue's row
 --   returns    partition_key, group_key, runs in flight, those in this worker, lowest claim number in flight
 SELECT w.partition_key, w.group_key, count(*), count(*) FILTER (WHERE w.executor_id = %(executor)s),

@@ -1,5 +1,5 @@
 -- Check which runs are still queued, to distinguish runs that are locked elsewhere from runs that are gone.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      nothing
 --   returns    the ids of the runs whose committed status is still queued
 WITH found AS MATERIALIZED (

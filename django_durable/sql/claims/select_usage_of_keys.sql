@@ -1,5 +1,5 @@
 -- Count the runs in flight of each given limit key, and its starts in the last `seconds`, for display.
---   rides on   durable_limit_in_flight, durable_rate_window
+--   indexes    durable_limit_in_flight, durable_rate_window
 --   locks      nothing
 --   returns    key, runs, starts
 SELECT given.key, (

@@ -1,7 +1,7 @@
 -- Count the dead rows of the table of runs, and find how many transactions the xmin horizon is behind.
 -- Every role may read the horizon of all sessions. Standbys have no database, and autovacuum, which holds nothing back,
 -- has no user.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the dead rows by the server's statistics, and the age of the horizon
 SELECT pg_stat_get_dead_tuples('durable_workflow_status'::regclass), greatest(

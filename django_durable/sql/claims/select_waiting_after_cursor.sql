@@ -1,5 +1,5 @@
 -- Read the next queued runs after the cursor of each rank.
---   rides on   durable_line, index only, one seek per rank
+--   indexes    durable_line, index only, one seek per rank
 --   locks      nothing
 --   returns    position of the cursor in the arrays, then id, rank, line, partition_key, limit_key; in queue order
 SELECT seek.position, found.id, found.rank, found.line, found.partition_key, found.limit_key

@@ -1,5 +1,5 @@
 -- List every group and rank that has queued runs. This is the full pass, which rebuilds a queue's cursors.
---   rides on   durable_group_line, one seek per group and rank
+--   indexes    durable_group_line, one seek per group and rank
 --   locks      nothing
 --   returns    group_key, rank, line of the first row of each, in index order
 WITH RECURSIVE walk AS (

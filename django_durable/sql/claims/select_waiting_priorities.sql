@@ -1,5 +1,5 @@
 -- List every rank that has queued runs. This is the full pass of a queue without limits or fairness.
---   rides on   durable_line, one seek per rank
+--   indexes    durable_line, one seek per rank
 --   locks      nothing
 --   returns    rank, line of the first row of each
 WITH RECURSIVE walk AS (

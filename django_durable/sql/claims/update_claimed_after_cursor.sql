@@ -1,7 +1,7 @@
 -- Claim the first runs after the cursor of a queue without limits or fairness, in one statement.
 -- It skips rows that other claims have locked, but returns them, because the cursor must not advance past them. If too
 -- few unlocked rows remain, it claims nothing.
---   rides on   durable_line, one seek; then the rows by ctid. The status check, which has no index, drops runs that
+--   indexes    durable_line, one seek; then the rows by ctid. The status check, which has no index, drops runs that
 --              another worker claimed after the statement began
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
 --   returns    id, rank, line of each row read, then claimed_run_columns, or nulls if it was not claimed; no rows if

@@ -3,7 +3,7 @@
 -- gained or lost a rate limit. This statement began after those locks were taken, so its count is exact.
 -- If another transaction changed a row after the statement began, the lock is on a row version that the UPDATE cannot
 -- see. That run keeps its position and is left to the next claim.
---   rides on   durable_workflow_status_pkey, then the locked rows by ctid; the status is checked outside the scan, so
+--   indexes    durable_workflow_status_pkey, then the locked rows by ctid; the status is checked outside the scan, so
 --              no other index can be used. For the keys: durable_limit_pkey, durable_limit_in_flight,
 --              durable_rate_window, durable_limit_patterns, durable_limit_hold_pkey, durable_rate_waiter_line
 --   locks      FOR NO KEY UPDATE SKIP LOCKED

@@ -1,5 +1,5 @@
 -- Move waiters, and the wake times of their suspended runs, to the given Unix times if those are earlier.
---   rides on   durable_rate_waiter_call, durable_workflow_status_pkey
+--   indexes    durable_rate_waiter_call, durable_workflow_status_pkey
 --   locks      the waiters, then their runs FOR NO KEY UPDATE SKIP LOCKED; the next step that asks retries the others
 --   returns    the ids of the changed runs
 WITH moved AS (

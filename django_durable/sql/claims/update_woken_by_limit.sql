@@ -1,5 +1,5 @@
 -- Wake the runs of the first waiters of keys whose limit has changed. When they ask again, they move up the others.
---   rides on   durable_workflow_status_pkey; it reads all waiters, because limits rarely change
+--   indexes    durable_workflow_status_pkey; it reads all waiters, because limits rarely change
 --   locks      the runs FOR NO KEY UPDATE SKIP LOCKED
 --   returns    the ids of the woken runs
 WITH moved AS (

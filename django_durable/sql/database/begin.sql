@@ -1,5 +1,5 @@
 -- Begin the transaction of statements.own_transaction, whatever the session's default isolation level is.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    nothing
 BEGIN ISOLATION LEVEL READ COMMITTED

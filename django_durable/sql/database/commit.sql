@@ -1,5 +1,5 @@
 -- Commit the transaction of statements.own_transaction.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    nothing
 COMMIT

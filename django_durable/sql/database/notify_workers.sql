@@ -1,5 +1,5 @@
 -- Notify workers that there may be work.
---   rides on   nothing
+--   indexes    none
 --   locks      the notification queue, at commit
 --   returns    an unused value
 SELECT {{send_notification}}

@@ -1,5 +1,5 @@
 -- Read whether an index is valid. A concurrent build that was interrupted leaves an invalid one.
---   rides on   nothing; the catalog of indexes
+--   indexes    none; the catalog of indexes
 --   locks      nothing
 --   returns    whether it is valid; no row if the table has no such index
 SELECT i.indisvalid

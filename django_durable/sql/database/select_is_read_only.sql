@@ -1,5 +1,5 @@
 -- Check whether the server is a standby, or makes new sessions read-only. A SET in this session does not count.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    true if it is read-only
 SELECT pg_is_in_recovery() OR EXISTS (

@@ -1,6 +1,6 @@
 -- Find long transactions that have changed or locked rows of these tables, and are not waiting for a lock themselves.
 -- Those that another session is waiting for come first, and then the oldest.
---   rides on   nothing: it reads pg_locks
+--   indexes    none: it reads pg_locks
 --   locks      nothing
 --   returns    the fields of database.locks.Holder, for up to three transactions
 WITH locks AS MATERIALIZED (

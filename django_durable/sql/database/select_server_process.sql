@@ -1,5 +1,5 @@
 -- Find out which process serves this connection.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the process id
 SELECT pg_backend_pid()

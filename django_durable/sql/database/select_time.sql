@@ -1,5 +1,5 @@
 -- Read the database's clock.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    a timestamp
 SELECT clock_timestamp()

@@ -1,5 +1,5 @@
 -- Make the server abort a statement when its client is gone, unless a pooler shares this session with other clients.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    nothing that the caller uses
 SELECT set_config('client_connection_check_interval', '500ms', false)

@@ -1,5 +1,5 @@
 -- Set the session's IntervalStyle to the only one that the driver can parse.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    nothing
 SET IntervalStyle = 'postgres'

@@ -2,7 +2,7 @@
 -- Plans are generic and avoid sequential scans. JIT is off, because a disabled scan's high cost would trigger it.
 -- The role's lock and statement timeouts are meant for the project's queries. Short ones are raised here, or replaced
 -- by the value from set_statement_timeout.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the old and the new settings
 SELECT

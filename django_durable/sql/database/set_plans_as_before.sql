@@ -1,5 +1,5 @@
 -- Restore the settings that set_plans_and_timeouts saved in this transaction.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the new settings
 SELECT

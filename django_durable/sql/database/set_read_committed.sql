@@ -1,5 +1,5 @@
 -- Give each statement of this transaction its own snapshot, whatever the session's default isolation level is.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    nothing
 SET TRANSACTION ISOLATION LEVEL READ COMMITTED

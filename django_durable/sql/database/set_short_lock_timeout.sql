@@ -1,5 +1,5 @@
 -- Make the package's next statements give up on a lock after database.locks.PATIENCE. set_plans_as_before undoes it.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the new setting
 SELECT set_config('lock_timeout', '100ms', true)

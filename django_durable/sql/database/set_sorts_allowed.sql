@@ -1,5 +1,5 @@
 -- Restore the settings that set_sorts_forbidden saved. Do nothing if it ran in another transaction.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the new settings
 SELECT

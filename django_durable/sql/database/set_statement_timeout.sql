@@ -1,5 +1,5 @@
 -- Set the timeout of the package's statements in this transaction, and its idle timeout.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    an unused value
 SELECT set_config('durable.statement_timeout', %(statement)s, true), set_config(

@@ -1,6 +1,6 @@
 -- Find the runs that break an invariant. All invariants are checked in one statement, and so in one snapshot.
 -- Each holds after every commit. `diagnostics/invariants.py` describes them.
---   rides on   nothing: it reads all runs, checkpoints and messages
+--   indexes    none: it reads all runs, checkpoints and messages
 --   locks      nothing
 --   returns    for each broken invariant its name, the number of runs, and the first `most` ids
 WITH asleep AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Find the triggers that would not fire in this session. `tables` has the table of each trigger in `names`.
---   rides on   the system catalogs
+--   indexes    the system catalogs
 --   locks      nothing
 --   returns    'missing', 'disabled' or 'replica', and the names of those triggers; no row if all of them fire
 SELECT checked.fault, string_agg(checked.name, ', ' ORDER BY checked.name)

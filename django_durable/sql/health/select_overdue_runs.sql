@@ -1,6 +1,6 @@
 -- Find for each unpaused queue the delayed or suspended run that has been due the longest.
 -- It examines at most `most` runs of each kind.
---   rides on   durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due;
+--   indexes    durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due;
 --              durable_turn_changed, durable_turn_order
 --   locks      nothing
 --   returns    queue name, run id, how long the run has been due

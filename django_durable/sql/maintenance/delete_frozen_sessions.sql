@@ -1,6 +1,6 @@
 -- End the sessions in which lost executors have left a transaction idle, which frees the runs that they locked.
 -- A session of another role has no visible state, so it is left alone.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    the process id of each session, and whether it was signalled
 WITH frozen AS MATERIALIZED (

@@ -1,7 +1,7 @@
 -- Delete the starts that have left their rate limit's window, for the next `buckets` buckets after `after`.
 -- With the first buckets, also delete the holds that have ended, and the waiters that are a day overdue.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   rides on   durable_rate_window, to skip from bucket to bucket and read the old starts; then durable_rate_start_pkey
+--   indexes    durable_rate_window, to skip from bucket to bucket and read the old starts; then durable_rate_start_pkey
 --   locks      FOR UPDATE SKIP LOCKED
 --   returns    number of deleted starts, number of buckets checked, the last bucket or null
 WITH RECURSIVE walk AS (

@@ -1,5 +1,5 @@
 -- Record a lost worker, or add to the number of its recovered runs. This also deletes the records that are too old.
---   rides on   durable_executor_pkey, durable_lost_worker_pkey
+--   indexes    durable_executor_pkey, durable_lost_worker_pkey
 --   locks      the worker's record; the old records FOR UPDATE SKIP LOCKED
 --   returns    the worker's name; nothing if the process was not a worker and had no runs
 WITH pruned AS (

@@ -1,5 +1,5 @@
 -- Lock the executors whose lease has expired, so that only one worker recovers each.
---   rides on   durable_lease
+--   indexes    durable_lease
 --   locks      FOR UPDATE SKIP LOCKED
 --   returns    their ids
 SELECT e.id

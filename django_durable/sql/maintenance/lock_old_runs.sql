@@ -1,6 +1,6 @@
 -- Lock runs of one status that are past their retention time, before deleting them.
 -- Successful runs that have their own period are left to lock_runs_past_keep.
---   rides on   durable_settled or durable_failed, durable_workflow_status_pkey, durable_mailbox,
+--   indexes    durable_settled or durable_failed, durable_workflow_status_pkey, durable_mailbox,
 --              durable_event_pkey, durable_step_output_pkey
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
 --   returns    id, completed_at

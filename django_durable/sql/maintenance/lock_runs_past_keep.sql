@@ -1,5 +1,5 @@
 -- Lock successful runs whose option `keep` is `age`, and that are older than that, before deleting them.
---   rides on   durable_kept, durable_workflow_status_pkey, durable_mailbox, durable_event_pkey,
+--   indexes    durable_kept, durable_workflow_status_pkey, durable_mailbox, durable_event_pkey,
 --              durable_step_output_pkey
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
 --   returns    id, completed_at

@@ -1,6 +1,6 @@
 -- Let this transaction pass turns, unless another one is doing so. Two that see different runs could both pick one.
 -- This is a separate statement, so that update_turns takes its snapshot after the lock.
---   rides on   nothing
+--   indexes    none
 --   locks      an advisory lock, which nobody waits for
 --   returns    nothing that the caller uses
 SELECT

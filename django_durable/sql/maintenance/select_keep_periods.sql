@@ -1,5 +1,5 @@
 -- List the distinct values of the option `keep` among successful runs, reading one index entry for each.
---   rides on   durable_kept
+--   indexes    durable_kept
 --   locks      nothing
 --   returns    each period, in seconds
 WITH RECURSIVE periods (seconds) AS (

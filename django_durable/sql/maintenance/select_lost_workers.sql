@@ -1,5 +1,5 @@
 -- Find executors whose lease has expired, and executors that own runs but are no longer registered.
---   rides on   durable_owned, one seek per executor; durable_lease
+--   indexes    durable_owned, one seek per executor; durable_lease
 --   locks      nothing
 --   returns    their ids, and whether they are registered
 WITH RECURSIVE owner AS (

@@ -1,5 +1,5 @@
 -- Move the delayed runs that are due into their queues.
---   rides on   durable_due, durable_workflow_status_pkey
+--   indexes    durable_due, durable_workflow_status_pkey
 --   locks      FOR UPDATE SKIP LOCKED, in delay_until order
 --   returns    id, queue, status; a trigger keeps a run delayed if it has to wait for its turn
 WITH due AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Cancel runs that did not start before expires_at.
---   rides on   durable_expiry, durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   indexes    durable_expiry, durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED, the oldest first, and the runs that wait for them
 --   returns    the ids and names of the cancelled runs
 WITH late AS MATERIALIZED (

@@ -1,7 +1,7 @@
 -- Move follow-ups to their run's app version if it has a worker, and otherwise to the latest version (null).
 -- A failure handler that has recorded steps stays on the version that recorded them. An undo can always move,
 -- because it only calls the stored steps. A queued run gets a new transaction id, so that cursors find it.
---   rides on   durable_versioned_follow_ups, durable_workflow_status_pkey, durable_step_output_pkey
+--   indexes    durable_versioned_follow_ups, durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      SKIP LOCKED on the runs that it moves
 --   returns    nothing
 WITH follow_ups AS MATERIALIZED (

@@ -1,7 +1,7 @@
 -- Requeue the runs of a lost executor at their old positions, and park those that have crashed too often.
 -- Both get an entry in their activity. Runs that were cancelled while it executed them stop counting toward
 -- limits.
---   rides on   durable_owned, durable_executor_pkey, durable_waiters, durable_waiters_for_several
+--   indexes    durable_owned, durable_executor_pkey, durable_waiters, durable_waiters_for_several
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
 --   returns    id, status of each requeued or parked run
 WITH owned AS MATERIALIZED (

@@ -1,6 +1,6 @@
 -- Check the keys whose places have changed. If no run has a key's turn, give it to the first, and make that run due.
 -- If the first run is locked, one change of the key is kept for a later pass. It goes to the back, behind other keys.
---   rides on   durable_turn_changed; durable_turn_order, one entry per key; durable_turn_pkey,
+--   indexes    durable_turn_changed; durable_turn_order, one entry per key; durable_turn_pkey,
 --              durable_workflow_status_pkey
 --   locks      SKIP LOCKED on the first runs and on the places; lock_turns must come first
 --   returns    the number of changes that it has dealt with

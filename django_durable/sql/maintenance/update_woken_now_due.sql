@@ -1,5 +1,5 @@
 -- Requeue suspended runs that are due, at their old positions. This applies to queues with waiting_holds_slot=False.
---   rides on   durable_wake_into_line, one seek per queue; durable_workflow_status_pkey
+--   indexes    durable_wake_into_line, one seek per queue; durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    id, queue, status
 WITH due AS MATERIALIZED (

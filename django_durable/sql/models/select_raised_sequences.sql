@@ -1,5 +1,5 @@
 -- Advance the sequences of queue positions and claim numbers past the values in rows loaded from a fixture.
---   rides on   nothing: each table is read once
+--   indexes    none: each table is read once
 --   locks      nothing
 --   returns    the new value of each sequence; null if it was high enough
 SELECT

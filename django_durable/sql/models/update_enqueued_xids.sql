@@ -1,5 +1,5 @@
 -- Give queued runs the current transaction id, so that workers find them. Loaded rows have ids from another server.
---   rides on   durable_tail
+--   indexes    durable_tail
 --   locks      all queued runs
 --   returns    nothing
 UPDATE durable_workflow_status AS w

@@ -2,7 +2,7 @@
 -- This deletes checkpoints, events and stream entries, and marks received messages as not received. Without a step, the
 -- cut starts at the first failure that no success followed. A cut at a step of the body keeps the branches that began
 -- before it (see older_branch_numbers).
---   rides on   durable_step_output_pkey, durable_mailbox, durable_stream_entry_pkey, durable_event_history_pkey,
+--   indexes    durable_step_output_pkey, durable_mailbox, durable_stream_entry_pkey, durable_event_history_pkey,
 --              durable_event_pkey, durable_workflow_status_pkey
 --   locks      the rows it changes; exact only if the transaction has locked the runs
 --   returns    the failed children whose recorded failure was deleted and that the parent will find again: either the

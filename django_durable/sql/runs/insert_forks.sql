@@ -1,6 +1,6 @@
 -- Enqueue copies of runs under new ids, and copy their history before a given step, all from one snapshot.
 -- Branches that began before that step are copied too. A copy is skipped if its id is taken.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_event_history_pkey,
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_event_history_pkey,
 --              durable_stream_entry_pkey
 --   locks      the rows it inserts
 --   returns    the id of each copy

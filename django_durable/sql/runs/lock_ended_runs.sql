@@ -1,5 +1,5 @@
 -- Lock ended runs before deleting them, after any transactions that are sending them messages.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      FOR UPDATE in id order: waits for senders, which hold FOR KEY SHARE until their message is committed
 --   returns    their ids
 SELECT w.id

@@ -1,5 +1,5 @@
 -- Lock the runs that a command may change.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
 --   returns    their ids
 WITH {{chosen_runs}}

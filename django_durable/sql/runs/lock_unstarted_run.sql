@@ -1,6 +1,6 @@
 -- Keep a queued or delayed run from starting until this transaction ends. See the fragment is_not_held.
 -- The locks are the weakest there are, so that callers who enqueue the same run can go on to change it.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      a shared advisory lock, then the row FOR KEY SHARE; neither for an overdue run, unless `even_if_overdue`
 --   returns    whether the run is held; nothing if it has started
 SELECT CASE

@@ -1,5 +1,5 @@
 -- Read the claim tokens of runs, to distinguish superseded runs from runs that are only locked elsewhere.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      nothing
 --   returns    id, claim_token of those that exist
 SELECT w.id, w.claim_token

@@ -1,6 +1,6 @@
 -- Read the facts that decide which commands may be applied to runs (runs/refusals.py).
 -- The last three are expensive, and are read only if a command `starts_over`.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey, durable_undo_of_run, durable_children
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_undo_of_run, durable_children
 --   locks      nothing
 --   returns    the fields of RunFacts, for each run that exists
 SELECT w.id, w.name, w.status, w.headers ->> 'follows', {{has_undo}}, {{undo_status}},

@@ -1,6 +1,6 @@
 -- Find all descendants of the given runs that have not ended, including those below a child that has ended.
 -- The lateral subquery makes PostgreSQL look up children by parent instead of scanning the table.
---   rides on   durable_children
+--   indexes    durable_children
 --   locks      nothing
 --   returns    their ids
 WITH RECURSIVE started AS (

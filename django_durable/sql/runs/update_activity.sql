@@ -1,5 +1,5 @@
 -- Append one entry, with the current time, to the activity of each run.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
 --   returns    nothing
 WITH {{chosen_runs}}

@@ -1,5 +1,5 @@
 -- Cancel runs.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
 --   returns    the ids of the cancelled runs
 UPDATE durable_workflow_status AS w

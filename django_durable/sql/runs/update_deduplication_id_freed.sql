@@ -1,5 +1,5 @@
 -- Take the deduplication id from a run, and make sure that it has a place under the key, so that the next run waits.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the row, which the transaction has already locked
 --   returns    nothing
 UPDATE durable_workflow_status AS w

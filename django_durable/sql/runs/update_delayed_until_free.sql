@@ -1,5 +1,5 @@
 -- Delay runs that were just requeued if a worker is still executing their cancelled body.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
 --   returns    the ids
 UPDATE durable_workflow_status AS w

@@ -1,5 +1,5 @@
 -- Enqueue ended or queued runs at a new position, and reset their counters.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
 --   returns    id of each run, and its previous error, status, started_at and completed_at
 WITH chosen AS MATERIALIZED (

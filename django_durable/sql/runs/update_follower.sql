@@ -2,7 +2,7 @@
 -- Workers skip the run until this transaction ends. The new transaction id makes their cursors find it then.
 -- Callers who queue up for the lock could keep it from starting forever. So if this caller had to wait, and the run is
 -- overdue and first of its key, it gives up its deduplication id early. Later calls then go to a new run behind it.
---   rides on   durable_workflow_status_pkey, durable_turn_order
+--   indexes    durable_workflow_status_pkey, durable_turn_order
 --   locks      the row, which the transaction has already locked
 --   returns    nothing
 UPDATE durable_workflow_status AS w

@@ -1,5 +1,5 @@
 -- Stop counting cancelled runs toward limits, now that their bodies have ended. A deleted run has left a stand-in.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE SKIP LOCKED in id order
 --   returns    id, token of each run that still counts because another transaction has locked its row
 WITH counted AS MATERIALIZED (

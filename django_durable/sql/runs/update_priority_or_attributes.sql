@@ -1,5 +1,5 @@
 -- Change the priority of runs that have not ended, or replace the attributes of any runs.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the rows, which the transaction has already locked
 --   returns    the ids of the changed runs
 UPDATE durable_workflow_status AS w

@@ -1,6 +1,6 @@
 -- Delay a run for a retry or a snooze, or because this worker lacks its code. The claim token must match.
 -- A run whose body began has started in time, so its expires_at is cleared. A run that did not begin keeps it.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the row
 --   returns    the id; nothing if the run was superseded
 UPDATE durable_workflow_status AS w

@@ -1,7 +1,7 @@
 -- Change when runs start, or when the steps that they are waiting to retry make their next attempt.
 -- A waiting run never wakes later than it would have, because another of its branches may be due then.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   rides on   durable_workflow_status_pkey, durable_step_output_pkey
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey
 --   locks      the steps' retry records; the transaction has already locked the runs
 --   returns    the ids of the changed runs
 WITH due AS MATERIALIZED (

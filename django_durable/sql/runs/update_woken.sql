@@ -1,5 +1,5 @@
 -- Wake the runs that wait for what this transaction has written: outcomes, messages or events.
---   rides on   durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   indexes    durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
 --   locks      FOR NO KEY UPDATE in id order
 --   returns    the ids of the woken runs
 WITH ended AS MATERIALIZED (

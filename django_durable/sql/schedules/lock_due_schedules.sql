@@ -1,6 +1,6 @@
 -- Lock the schedules whose next occurrence is due or has not been computed yet.
 -- A worker skips a schedule that its code does not declare, or whose workflow its code does not mark as schedulable.
---   rides on   durable_schedule_due
+--   indexes    durable_schedule_due
 --   locks      FOR UPDATE SKIP LOCKED, the most overdue first
 --   returns    the columns of schedules.firing.DueSchedule; times are in UTC, as some projects read naive datetimes
 SELECT

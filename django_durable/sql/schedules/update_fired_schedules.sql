@@ -1,5 +1,5 @@
 -- Save the last occurrence that each schedule fired, and its next occurrence.
---   rides on   durable_schedule_pkey
+--   indexes    durable_schedule_pkey
 --   locks      the rows, which the caller has locked
 --   returns    nothing
 UPDATE durable_schedule AS s

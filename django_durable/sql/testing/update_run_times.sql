@@ -1,6 +1,6 @@
 -- Move the timestamps of all runs back, to simulate passing time in tests.
 -- The header `shifted` adds up the seconds, by which now() is then ahead in the run.
---   rides on   nothing: it reads the whole table
+--   indexes    none: it reads the whole table
 --   locks      every row
 --   returns    nothing
 WITH passed AS MATERIALIZED (

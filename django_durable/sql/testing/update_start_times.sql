@@ -1,5 +1,5 @@
 -- Move the starts that rate limits count, their waiters and the holds back, to simulate passing time in tests.
---   rides on   nothing: it reads the whole tables
+--   indexes    none: it reads the whole tables
 --   locks      every row
 --   returns    nothing
 WITH passed AS MATERIALIZED (

@@ -1,6 +1,6 @@
 -- Move the times in all checkpoints back, including timers and retry delays, to simulate passing time in tests.
 -- All move by the same amount, because a replay depends on the order in which calls ended.
---   rides on   nothing: it reads the whole table
+--   indexes    none: it reads the whole table
 --   locks      every row
 --   returns    nothing
 UPDATE durable_step_output AS s

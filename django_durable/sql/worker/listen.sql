@@ -1,5 +1,5 @@
 -- Listen for notifications of new runs.
---   rides on   nothing
+--   indexes    none
 --   locks      the notification queue, briefly
 --   returns    nothing
 LISTEN durable_line

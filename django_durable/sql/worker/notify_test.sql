@@ -1,5 +1,5 @@
 -- Send a probe to check that notifications arrive. Other workers ignore it.
---   rides on   nothing
+--   indexes    none
 --   locks      the notification queue, at commit
 --   returns    an unused value
 SELECT pg_notify('durable_line', %(probe)s)

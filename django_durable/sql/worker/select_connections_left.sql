@@ -1,6 +1,6 @@
 -- Count how many more connections this role may open. The role's limit does not apply to a superuser.
 -- PostgreSQL hides the backend_type of other roles' sessions. Those with a database and a role count as clients.
---   rides on   nothing; the views of roles, databases and sessions
+--   indexes    none; the views of roles, databases and sessions
 --   locks      nothing
 --   returns    the count, which is negative if reserved connections are in use
 SELECT least(

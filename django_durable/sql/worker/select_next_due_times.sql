@@ -1,5 +1,5 @@
 -- Read the seconds until each kind of timer is next due; negative if it is overdue.
---   rides on   durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
+--   indexes    durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
 --              durable_schedule_due; durable_turn_changed
 --   locks      nothing
 --   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, schedule, and check of

@@ -1,5 +1,5 @@
 -- Identify the server behind this connection, to notice a failover.
---   rides on   nothing
+--   indexes    none
 --   locks      nothing
 --   returns    a number that a failover changes
 SELECT {{server_start}}

@@ -1,5 +1,5 @@
 -- Insert a message for each of the runs, unless it has one with the same idempotency key.
---   rides on   durable_message_once, to find conflicts
+--   indexes    durable_message_once, to find conflicts
 --   locks      the rows it inserts
 --   returns    the ids of the runs that got the message
 INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)

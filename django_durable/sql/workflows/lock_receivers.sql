@@ -1,5 +1,5 @@
 -- Lock the receivers of messages, so that they cannot suspend until the messages are committed.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      FOR KEY SHARE in id order; this blocks only a run that is about to suspend, or a deletion
 --   returns    the id and status of each that exists
 SELECT w.id, w.status

@@ -1,6 +1,6 @@
 -- Read the status of runs. Their outputs and errors are included only if none of them is still active, and together
 -- they have at most `most` bytes.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      nothing
 --   returns    the fields of RunResult for those that exist, in order of completion
 WITH found AS MATERIALIZED (

@@ -1,5 +1,5 @@
 -- Read one checkpoint of a run.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      nothing
 --   returns    the fields of StoredCheckpoint
 SELECT s.step, s.name, s.output, s.error, {{step_facts}}

@@ -1,5 +1,5 @@
 -- Read the checkpoints of a run after a step. Large results are left out, and loaded when the body needs them.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      nothing
 --   returns    the fields of StoredCheckpoint, whether its result is left out, checksum
 SELECT s.step, s.name, CASE WHEN size.is_large THEN NULL ELSE s.output END, s.error, {{step_facts}},

@@ -1,5 +1,5 @@
 -- Sum up the first checkpoints of a run, to learn whether a cached copy of them is still right.
---   rides on   durable_step_output_pkey
+--   indexes    durable_step_output_pkey
 --   locks      nothing
 --   returns    the sum of their checksums; null if there are none
 SELECT sum({{step_checksum}})

@@ -1,5 +1,5 @@
 -- Read a stream from a position, and check whether the run that writes it is still active.
---   rides on   durable_stream_entry_pkey, durable_workflow_status_pkey
+--   indexes    durable_stream_entry_pkey, durable_workflow_status_pkey
 --   locks      nothing
 --   returns    whether the run is active, then position, value, serialization, closes (nulls if nothing is new); no row
 --              if the run does not exist

@@ -1,5 +1,5 @@
 -- List the topics of the messages that a run has not received yet.
---   rides on   durable_message_unread, one seek per topic
+--   indexes    durable_message_unread, one seek per topic
 --   locks      nothing
 --   returns    each topic once
 WITH RECURSIVE topics (topic) AS (

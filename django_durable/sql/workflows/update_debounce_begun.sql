@@ -1,6 +1,6 @@
 -- Mark a delayed run as debounced: later calls can postpone it until `max_wait` has passed.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the row
 --   returns    nothing
 UPDATE durable_workflow_status AS w

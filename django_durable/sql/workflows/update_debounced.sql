@@ -1,6 +1,6 @@
 -- Postpone a debounced run that has not started, and replace its arguments, options and context with this call's.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   rides on   durable_deduplication
+--   indexes    durable_deduplication
 --   locks      the row
 --   returns    its id; nothing if no debounced run of this workflow has the key
 UPDATE durable_workflow_status AS w

@@ -1,5 +1,5 @@
 -- Save the usage of a run's agents in its `usage` attribute, and keep its other attributes.
---   rides on   durable_workflow_status_pkey
+--   indexes    durable_workflow_status_pkey
 --   locks      the run's row
 --   returns    nothing
 UPDATE durable_workflow_status AS w

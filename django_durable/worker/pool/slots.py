@@ -24,7 +24,7 @@ from django_durable.core.run import (
     Run,
     Waiting,
 )
-from django_durable.database.locks import MOST_BLOCKED
+from django_durable.database.locks import MAX_BLOCKED
 from django_durable.models.executor import STUCK_RUNS
 from django_durable.registry import workflows
 from django_durable.runs.headers import default_context
@@ -308,7 +308,7 @@ class Slots:
         if not (blocked := self.writer.blocked):
             return 0
         found = sum(state in states and each.fence in blocked for each, state in self.active.copy().items())
-        return min(found, MOST_BLOCKED)
+        return min(found, MAX_BLOCKED)
 
     def _limit(self, free: int) -> int:
         return (

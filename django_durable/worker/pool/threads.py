@@ -128,7 +128,7 @@ class ThreadPool(Generic[T]):
     @contextmanager
     def step_aside(self) -> Iterator[None]:
         """Leave this thread's place to another during the block, if it can close its connections."""
-        if self.aside >= locks.MOST_BLOCKED or not _close_spare_connections():
+        if self.aside >= locks.MAX_BLOCKED or not _close_spare_connections():
             yield
             return
         with self._lock:

@@ -35,7 +35,10 @@ STALLED = (
     "long, it loses its run to another worker every time: declare it with isolated=True."
 )
 OUTAGE = "The database was unavailable when this process tried to renew its lease."
-LAPSED = "The lease was not renewed in time. No runs are claimed, and other workers may take over those here."
+LAPSED = (
+    "The lease was not renewed in time. No runs are claimed, and other workers may take over this worker's "
+    "runs."
+)
 
 logger = logging.getLogger("django_durable.worker")
 start_logger = logging.getLogger("django_durable.start")

@@ -22,7 +22,7 @@ from django_durable.database.errors import ErrorKind, classify_error, discard_co
 from django_durable.database.locks import LONG_LOCK, PATIENCE, report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict
-from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
 from django_durable.exceptions import Refused, Superseded
 from django_durable.payloads import serializer
 from django_durable.runs.batch import Batch
@@ -172,8 +172,8 @@ class ResultWriter(Writer, Job):
 
     def _take(self, most: int) -> int:
         """Move the next writes to the batch, and return their number. One is taken, however large it is."""
-        batch, characters, most = self._batch, 0, min(most, ROWS_A_STATEMENT)
-        while len(batch) < most and characters < CHARACTERS_A_STATEMENT:
+        batch, characters, most = self._batch, 0, min(most, ROWS_PER_STATEMENT)
+        while len(batch) < most and characters < CHARACTERS_PER_STATEMENT:
             batch.append(self._queue[0])
             characters += self._queue.popleft().write.size
         return len(batch)

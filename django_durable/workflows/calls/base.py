@@ -77,7 +77,7 @@ def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
     return groups or {routing.current(): []}
 
 
-def explained(error: E, using: str) -> E | WorkflowNotFound:
+def add_database_hint(error: E, using: str) -> E | WorkflowNotFound:
     """If the error is a WorkflowNotFound, add a hint that a body can only reach runs in its own database."""
     if not isinstance(error, WorkflowNotFound) or not routing.has_several():
         return error
@@ -121,7 +121,7 @@ def recording_errors(
     except Exception as failure:
         if failure is context.broken_by:  # An earlier write has failed.
             raise
-        error = explained(failure, context.using)
+        error = add_database_hint(failure, context.using)
         text = serializer.encode_error(error)
         if context.commit(to_write(Checkpoint.of(context.run, number, name, error=text))):
             return raised(error, text, number)
@@ -140,7 +140,7 @@ def record_result(context: WorkflowContext, number: int, name: str, result: Any)
     if not isinstance(result, Raised):
         context.record(build_checkpoint(context, number, name, result))
         return result
-    error = explained(result.error, context.using)
+    error = add_database_hint(result.error, context.using)
     text = serializer.encode_error(error)
     context.record(Checkpoint.of(context.run, number, name, error=text))
     return raised(error, text, number)

@@ -40,7 +40,7 @@ from django_durable.core.record_names import (
 )
 from django_durable.core.run import Run
 from django_durable.database.retry import retry_on_outage
-from django_durable.database.statements import CHARACTERS_A_STATEMENT, ROWS_A_STATEMENT
+from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
 from django_durable.exceptions import NotSerializable
 from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
@@ -240,7 +240,7 @@ def _start_children(
     An insert waits for any open transaction that has inserted the same id, which a batch must never do.
     """
     options, calls, run = enqueue.options, enqueue.calls, context.run
-    may_batch = context.batches_children and 0 < len(calls) <= ROWS_A_STATEMENT
+    may_batch = context.batches_children and 0 < len(calls) <= ROWS_PER_STATEMENT
     if may_batch and options is not None and options.id is None and options.deduplication_id is None:
         parent, is_many = (run.id, number), enqueue.step_name == ENQUEUE_MANY
         with outside_body(context):
@@ -249,7 +249,7 @@ def _start_children(
             )
         ids = [child["id"] for child in runs]
         children = Children(to_write(enqueue.build_checkpoint(context, number, ids)), runs)
-        if children.size <= CHARACTERS_A_STATEMENT and _submit(context, children):
+        if children.size <= CHARACTERS_PER_STATEMENT and _submit(context, children):
             return enqueue.get_value(ids)
     return _insert_alone(context, enqueue, number, lambda: enqueue.insert(number, calls), to_write)
 

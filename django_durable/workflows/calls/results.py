@@ -38,7 +38,7 @@ from django_durable.models.queue import Turn
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
-from django_durable.workflows.calls.base import build_poll, explained
+from django_durable.workflows.calls.base import add_database_hint, build_poll
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.faults import check_awaited_error
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
@@ -46,7 +46,7 @@ from django_durable.workflows.runtime.context import WorkflowContext, enclosing_
 
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
 BYTES_IN_BATCH = 1024 * 1024  # Larger results are read by the run itself, rather than by the shared writer.
-MOST_PAYLOADS = 16  # The results of one gather() may be this many times MAX_PAYLOAD.
+MAX_PAYLOADS = 16  # The results of one gather() may be this many times MAX_PAYLOAD.
 BEHIND = (
     "Waiting for run %r would take forever, because it has the same key and cannot start until this run has "
     "ended. Enqueue it without waiting for its result, or give it another key."
@@ -107,7 +107,7 @@ def poll_results(
     found = poll_statuses(context, ids, suspension)
     if _count_final_bytes(found) > BYTES_IN_BATCH:
         # A single result is never refused, because it was accepted when it was stored.
-        most = MOST_PAYLOADS * settings().max_payload if len(ids) > 1 else math.inf
+        most = MAX_PAYLOADS * settings().max_payload if len(ids) > 1 else math.inf
         found = retry_on_outage(lambda: read_results(ids, context.using, most), context.using)
         if (size := _count_final_bytes(found)) > most:
             raise PayloadTooLarge("the results of gather()", size, int(most))
@@ -253,7 +253,9 @@ def result_checkpoint(
     """Build the checkpoint for an awaited run's result. Its output is copied without decoding."""
     run = context.run
     error = (
-        explained(found.error, context.using) if isinstance(found, Raised) else found.failure(ChildCancelled)
+        add_database_hint(found.error, context.using)
+        if isinstance(found, Raised)
+        else found.failure(ChildCancelled)
     )
     check_awaited_error(error, workflow_id, run, context.using)
     output, tag = (

@@ -28,7 +28,7 @@ from tests.stress.soak.managed import PREFIX, STEPS, ledger
 Scenario = Iterator[None]
 
 TURN = 0.5  # seconds between two turns of each scenario
-MOST_SCENARIOS = 12
+MAX_SCENARIOS = 12
 INVARIANTS_EVERY = 10.0  # seconds
 # A disruption delays recovery, and a limit that was just lowered is exceeded. Other checks cover both.
 TRUE_ONLY_AT_REST = ("lost_worker", "exceeded_limit")
@@ -51,7 +51,7 @@ class Operator(threading.Thread):
         scenarios += [self.pause, self.lower_limit, self.prune]
         end, checked_at, number = time.monotonic() + self.seconds, 0.0, 0
         while (now := time.monotonic()) < end or self._open:
-            if now < end and len(self._open) < MOST_SCENARIOS and self.chance.random() < TURN:
+            if now < end and len(self._open) < MAX_SCENARIOS and self.chance.random() < TURN:
                 scenario, number = self.chance.choice(scenarios), number + 1
                 name = f"{scenario.__name__}-{number}"
                 self._open[name] = scenario(name)

@@ -16,8 +16,8 @@ from tests.stress.server_and_record import left
 from tests.stress.soak.bodies import awaiting, blocking
 from tests.stress.soak.plan import Burst, Run
 
-MOST_ACTIVE = 500  # runs
-MOST_LATE = 60.0  # seconds
+MAX_ACTIVE = 500  # runs
+MAX_LATE = 60.0  # seconds
 
 
 class Load(threading.Thread):
@@ -38,7 +38,7 @@ class Load(threading.Thread):
         for at, action, burst in sorted(actions, key=lambda action: action[0]):
             late = time.monotonic() - started - at
             time.sleep(max(0, -late))
-            if action is enqueue and (late > MOST_LATE or until_confirmed(left) > MOST_ACTIVE):
+            if action is enqueue and (late > MAX_LATE or until_confirmed(left) > MAX_ACTIVE):
                 self.skipped.add(burst)
             if burst not in self.skipped:
                 until_confirmed(action, burst)
