@@ -126,7 +126,7 @@ def test_a_plain_setup_passes_the_checks():
         ({"worker_send_task_events": True}, "W032"),
         ({"worker_max_tasks_per_child": 1}, "W032"),
     ],
-    ids=str,
+    ids=lambda value: " ".join(value) if isinstance(value, dict) else value,
 )
 def test_what_would_not_work_is_reported_with_an_alternative(new_app, config, problem):
     new_app(**config)
