@@ -94,7 +94,7 @@ def test_a_step_that_ends_its_own_connection_fails_after_a_few_tries(drain, monk
         drain()
     assert run.status == Status.ERROR
     assert len(tries) == retry.MAX_LOSSES
-    assert f"hangs_up' of workflow {run.id}" in caplog.text
+    assert f"hangs_up' of run {run.id}" in caplog.text
 
 
 @pytest.mark.django_db(transaction=True)

@@ -169,7 +169,7 @@ class RecordedStepCall(StepCall):
 
     @cached_property
     def _retries(self) -> UserCodeRetryState:
-        subject = f"{self.step.title} of workflow {self.context.run.id}"
+        subject = f"{self.step.title} of run {self.context.run.id}"
         return UserCodeRetryState(self.context.using, subject, is_atomic=self.step.atomic)
 
     def recover(self, error: BaseException) -> Operation:
