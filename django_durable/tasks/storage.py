@@ -32,6 +32,7 @@ from django_durable.tasks.contract import (
     Task,
     TaskError,
     TaskResult,
+    TaskResultDoesNotExist,
     TaskResultStatus,
     task_enqueued,
 )
@@ -95,8 +96,14 @@ def begin_enqueue(
         child = enqueue_from_body(context, number, name, inherit_rows(context, options), calls[0], **extra)
         return [_announce(backend, task, call, child).id]
 
+    def get_result(run_id: str) -> TaskResult[..., Any]:
+        try:
+            return backend.get_result(run_id)
+        except TaskResultDoesNotExist:  # The run was deleted, but a replay must still get past this call.
+            return create_result(task, args, kwargs, id=run_id, backend=backend.alias)
+
     start = record_enqueue(context, Enqueue(ENQUEUE_TASK, name, [(tuple(args), kwargs)], insert))
-    return converted(start, backend.get_result)
+    return converted(start, get_result)
 
 
 def _announce(

@@ -12,7 +12,7 @@ import pytest
 from asgiref.sync import async_to_sync
 from django.utils import timezone
 
-from django_durable import enqueue_by_name, gather, retrieve, workflow
+from django_durable import agather, arecv, control, enqueue_by_name, gather, recv, retrieve, send, workflow
 from django_durable.exceptions import DuplicateDeclaration, InvalidOption, NotSerializable, PayloadTooLarge
 from django_durable.models import WorkflowStatus
 from django_durable.testing import assert_enqueued, drain, shift
@@ -150,6 +150,27 @@ def test_a_workflow_gathers_the_results_of_tasks(jobs):
     run = chord.enqueue()
     drain()
     assert run.result() == [1, CART]
+
+
+@pytest.mark.parametrize("is_async", [False, True], ids=["sync", "async"])
+def test_a_workflow_continues_after_its_task_was_deleted(jobs, is_async):
+    def body():
+        result = jobs.echo.enqueue(CART)
+        values = gather(result)
+        return [result.id, result.args, *values, recv("go")]
+
+    async def async_body():
+        result = await jobs.echo.aenqueue(CART)
+        values = await agather(result)
+        return [result.id, result.args, *values, await arecv("go")]
+
+    run = workflow(name="tasks.outlive")(async_body if is_async else body).enqueue()
+    drain()
+    task_id = WorkflowStatus.objects.get(parent=run.id).id
+    control.delete(task_id)
+    send(run, "done", "go")
+    drain()
+    assert run.result(timeout=0) == [task_id, [CART], CART, "done"]
 
 
 def test_a_task_cannot_gather_other_tasks(jobs):
