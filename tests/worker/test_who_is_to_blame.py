@@ -12,7 +12,7 @@ from django.db import DatabaseError, connection
 from django_durable import Status, set_event, step, workflow
 from django_durable.core.retry import Backoff
 from django_durable.database import retry
-from django_durable.models import WorkflowStatus
+from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.pool import admission
@@ -125,6 +125,31 @@ def test_the_other_suspects_are_back_in_the_queue_before_one_starts(worker, sett
         assert [run.result(timeout=30) for run in runs] == [1, 1]
     finally:
         transition.disconnect(delay_release)
+
+
+def test_no_other_queue_is_claimed_from_while_a_run_is_on_its_last_attempt(worker, settings):
+    settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
+    released = []
+
+    @workflow(name="test.suspect")
+    def suspect():
+        time.sleep(0.1)
+
+    def note_release(verb, **kwargs):
+        if verb == "release":
+            released.append(kwargs)
+
+    queues = Queue.objects.bulk_create([Queue("first"), Queue("second")])
+    runs = [suspect.using(queue=queue.name).enqueue() for queue in queues]
+    WorkflowStatus.objects.update(claims=3)
+    transition.connect(note_release)
+    try:
+        worker.start()
+        for run in runs:
+            run.result(timeout=30)
+    finally:
+        transition.disconnect(note_release)
+    assert not released  # A crash between the claim and the release would have counted against both runs.
 
 
 def test_a_stall_of_the_process_is_not_taken_for_a_database_that_does_not_answer(monkeypatch):

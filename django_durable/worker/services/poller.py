@@ -369,7 +369,8 @@ class Poller:
         """Divide the free slots among these queues and claim runs. Return whether there was work."""
         found = False
         for index, state in enumerate(states):
-            if self.slots.capacity(state.queue.name) <= 0:
+            # The claim from an earlier queue may have taken the last slot, or filled the group of suspects.
+            if self.slots.capacity(state.queue.name) <= 0 or not self._suspects.allows_claims:
                 state.has_backlog = True
             elif not (slots := self._count_slots(state, len(states) - index)):
                 state.stop_claiming(WORKER_LIMIT)
