@@ -58,6 +58,7 @@ def fulfil(order_id: int) -> str:
 
 @step(name="order_exists")
 def order_exists(order_id: int) -> bool:
+    journal.began(Order(pk=order_id).workflow_id, "order_exists")
     return Order.objects.filter(pk=order_id).exists()
 
 

@@ -182,6 +182,7 @@ def child_about_a_row(undoable):
 
 @workflow(name="about a row")
 def about_a_row(undoable):
+    prepare(undoable)
     child_about_a_row(undoable)
 
 

@@ -114,7 +114,7 @@ def test_a_failure_of_pytest_names_the_crash():
     [
         (lambda: upsert("b") if booked() else [book("a"), upsert("b")], "called 'upsert' as step 1"),
         (lambda: None if booked() else book("a"), f"ended without calling {book.name!r}"),
-        (lambda: upsert("b") if booked() else [book("a"), sleep(60)], "Without a crash: workflow"),
+        (lambda: upsert("b") if booked() else [book("a"), sleep(60)], "Without a crash: run"),
     ],
 )
 def test_a_body_that_chooses_its_steps_by_outside_state_is_caught_without_a_check(body, told):

@@ -153,7 +153,8 @@ def _due(order: Order) -> tuple[str, str]:
 
 def _due_steps(evidence: Evidence) -> Iterator[StepKey]:
     for order in evidence.orders.values():
-        end = ("refund", "release", "decline") if order.card == Card.DECLINED else ("ship",)
+        is_declined = order.card == Card.DECLINED
+        end = ("refund", "release", "order_exists", "decline") if is_declined else ("ship",)
         for step in ("reserve", "charge", *end, "confirm"):
             yield StepKey(order.workflow_id, step, 0)
     catalogue_import = evidence.work.catalogue_import
