@@ -178,7 +178,7 @@ def line_model():
 
         class Order(models.Model):  # noqa: DJ008
             class Meta:
-                app_label, ordering = "testapp", ("-id",)
+                app_label, db_table, ordering = "testapp", "order_with_lines", ("-id",)
 
         class Line(models.Model):  # noqa: DJ008
             pk = models.CompositePrimaryKey("order", "number")
