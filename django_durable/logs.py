@@ -49,8 +49,8 @@ CONTINUED = "\n  | "
 # The child loggers that the package's modules use. They are listed because a logger's filters do not apply to
 # its children.
 LOGGERS = (
-    *("admin", "bodies", "enqueue", "limits", "maintenance", "metrics", "outages", "outcomes", "result"),
-    *("schedules", "send", "start", "surroundings", "tasks", "testing", "worker"),
+    *("admin", "bodies", "celery", "enqueue", "limits", "maintenance", "metrics", "outages", "outcomes"),
+    *("result", "schedules", "send", "start", "surroundings", "tasks", "testing", "worker"),
 )
 
 package = logging.getLogger("django_durable")

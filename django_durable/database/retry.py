@@ -166,9 +166,8 @@ class UserCodeRetryState(RetryState):
     def after_outage(self, error: BaseException) -> float | None:
         if wait_for_database(self.using):
             return 0.0
-        is_widespread = (
-            is_own_error(error, ErrorKind.SERVER_FULL)
-            or _disrupted_at.get(self.using, -math.inf) >= self._lost_at
+        is_widespread = is_own_error(error, ErrorKind.SERVER_FULL) or is_disrupted_since(
+            self._lost_at, self.using
         )
         self.outages = 1 if is_widespread else self.outages + 1
         self._lost_at = time.monotonic()
@@ -355,6 +354,10 @@ def wait_for_database(using: str) -> bool:
 def record_disruption(using: str) -> None:
     """Record the failure of a connection that runs no project code, and that no step can have broken."""
     _disrupted_at[using] = time.monotonic()
+
+
+def is_disrupted_since(moment: float, using: str) -> bool:
+    return _disrupted_at.get(using, -math.inf) >= moment
 
 
 def is_connection_wanted() -> bool:

@@ -34,6 +34,7 @@ from django_durable.database import locks, tenants
 from django_durable.database.errors import discard_connection, is_connection_lost
 from django_durable.database.retry import (
     is_connection_wanted,
+    is_disrupted_since,
     mark_as_outage,
     remember_outage,
     watch_connection,
@@ -217,15 +218,19 @@ class ThreadPool(Generic[T]):
 
     def _sleep(self) -> None:
         """Block until there may be something to do."""
-        woken, keep_until = threading.Event(), time.monotonic() + MAX_IDLE
+        woken, idle_since = threading.Event(), time.monotonic()
         with self._lock:
             if self._waiting or self._returning or not self._is_open:
                 return
             self._sleeping.append(woken)
         while _list_open() and not woken.wait(IDLE_CHECK_INTERVAL):
             is_next = woken.is_set() or self._sleeping[-1:] == [woken]
-            _close_idle(expects_run=is_next and time.monotonic() < keep_until)
+            _close_idle(expects_run=is_next and time.monotonic() < idle_since + MAX_IDLE)
         woken.wait()
+        # If the worker has lost its own connection, these may be dead too, without a sign on their sockets.
+        for connection in _list_open():
+            if is_disrupted_since(idle_since, connection.alias):
+                discard_connection(connection.alias)
 
 
 class SerialExecutor(Executor):
