@@ -47,7 +47,7 @@ def staff(client):
 
 
 def act(client, action, *runs, **more):
-    form = {"action": action, "_selected_action": [run.pk for run in runs], "confirmed": "yes", **more}
+    form = {"action": action, "_selected_action": [run.pk for run in runs], **more}
     response = client.post(LIST, form, follow=True)
     assert response.status_code == 200
     return [str(message) for message in response.context["messages"]]
@@ -385,7 +385,7 @@ class TestVerbs:
         run = run_in({"cancel": Status.ENQUEUED, "resume": Status.CANCELLED, "retry": Status.ERROR}[verb])
         client = staff("view_workflowstatus", "view_payload", *others)
         before = WorkflowStatus.objects.values().get()
-        client.post(LIST, {"action": verb, "_selected_action": [run.pk], "confirmed": "yes"}, follow=True)
+        client.post(LIST, {"action": verb, "_selected_action": [run.pk]}, follow=True)
         assert WorkflowStatus.objects.values().get() == before
         user = User.objects.get(username="staff")
         user.user_permissions.add(Permission.objects.get(codename=f"{verb}_workflow"))

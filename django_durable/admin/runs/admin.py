@@ -34,6 +34,7 @@ from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
 from django_durable.models import WorkflowStatus
+from django_durable.runs.commands import preview
 from django_durable.runs.headers import read_row_keys
 from django_durable.workflows.history import REPORTED_PROGRESS
 
@@ -41,7 +42,7 @@ HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "faile
 
 
 def _build_action(command: RunCommand) -> Any:
-    """Build an admin action for a command. It asks first if the command does, or if all rows are selected."""
+    """Build an admin action for a command. It asks first if it causes undos or all rows are selected."""
 
     @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
@@ -49,7 +50,7 @@ def _build_action(command: RunCommand) -> Any:
             return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
         form = ReasonForm(request.POST if "confirmed" in request.POST else None)
-        if ids and command.asks and not form.is_valid():
+        if not form.is_valid() and preview(command.verb, ids, model_admin.using, cascade=True).undone:
             back = request.get_full_path()
             return render_question(model_admin, request, command, ids, selected=ids, form=form, back=back)
         given = CommandInput(by=str(request.user), **(form.cleaned_data if form.is_valid() else {}))
