@@ -13,8 +13,9 @@ from asgiref.sync import sync_to_async
 
 from django_durable import Status, arecv, control, recv, step, workflow
 from django_durable.exceptions import StepTimeout
-from django_durable.models import Executor
+from django_durable.models import Executor, WorkflowStatus
 from django_durable.testing import drain
+from tests.lifecycle.workers import until
 from tests.worker.test_event_loop import LONGEST, worker  # noqa: F401
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -81,7 +82,7 @@ def test_a_cancelled_run_is_undone_only_after_its_call_has_returned(worker, prov
     drain()
     assert not refunds
     provider.answer.set()
-    worker.await_ends(1)
+    until(WorkflowStatus.objects.filter(pk=run.id, executor=None).exists)
     drain()
     assert refunds == [True]
 

@@ -219,13 +219,14 @@ class ThreadPool(Generic[T]):
     def _sleep(self) -> None:
         """Block until there may be something to do."""
         woken, idle_since = threading.Event(), time.monotonic()
+        keep_until = idle_since + MAX_IDLE
         with self._lock:
             if self._waiting or self._returning or not self._is_open:
                 return
             self._sleeping.append(woken)
         while _list_open() and not woken.wait(IDLE_CHECK_INTERVAL):
             is_next = woken.is_set() or self._sleeping[-1:] == [woken]
-            _close_idle(expects_run=is_next and time.monotonic() < idle_since + MAX_IDLE)
+            _close_idle(expects_run=is_next and time.monotonic() < keep_until)
         woken.wait()
         # If the worker has lost its own connection, these may be dead too, without a sign on their sockets.
         for connection in _list_open():
