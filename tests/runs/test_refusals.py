@@ -314,3 +314,10 @@ def test_commands_join_the_transaction_if_autocommit_is_off(settings, commits):
         transaction.rollback()
         transaction.set_autocommit(True)
     assert control.counts() == ({"CANCELLED": 2, "ENQUEUED": 1, "DELAYED": 1} if commits else {"ENQUEUED": 1})
+
+
+def test_run_again_keeps_the_retention_period(admin_client):
+    run = echo.using(keep=3600).enqueue(1)
+    drain()
+    run_again(admin_client, run)
+    assert [each.headers["keep"] for each in WorkflowStatus.objects.all()] == [3600, 3600]

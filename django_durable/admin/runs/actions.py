@@ -25,7 +25,7 @@ from django_durable.admin.base import log, require
 from django_durable.admin.display import Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
-from django_durable.core.header_keys import FORMAT_HEADER, TASK_HEADER
+from django_durable.core.header_keys import FORMAT_HEADER, KEEP_HEADER, TASK_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
@@ -51,7 +51,7 @@ MAX_TRACEBACKS = 3
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
-KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER)
+KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER, KEEP_HEADER)
 
 EVENTS = {
     "cancel": gettext_lazy("Cancelled"),
