@@ -31,7 +31,11 @@ FROM generate_series(1, 20000) AS n, LATERAL (SELECT now() - n * interval '1 sec
 FIRST_STEPS = """
 INSERT INTO durable_step_output (workflow_id, step, name, serialization, attempts, started_at, completed_at)
 SELECT 'old-' || n, 1, 'a', 'json', 1, now(), now() FROM generate_series(1, 1000) AS n
-"""  # An empty table of steps would rightly be scanned.
+"""  # An empty table of steps or events would rightly be scanned.
+PROGRESS_EVENTS = """
+INSERT INTO durable_event (workflow_id, key, value, serialization, updated_at)
+SELECT 'old-' || n, 'progress', '1', 'json', now() FROM generate_series(1, 1000) AS n
+"""
 
 
 def plans_of_page(client, status, **filters):
@@ -52,11 +56,12 @@ def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
     with connection.cursor() as cursor:
         cursor.execute(MANY_SUCCEEDED)
         cursor.execute(FIRST_STEPS)
-        cursor.execute("ANALYZE durable_workflow_status, durable_step_output")
+        cursor.execute(PROGRESS_EVENTS)
+        cursor.execute("ANALYZE durable_workflow_status, durable_step_output, durable_event")
     plans = list(plans_of_page(admin_client, status))
     assert plans
     for plan in plans:
-        assert "Seq Scan" not in plan.replace("Seq Scan on durable_event ", ""), plan  # That table is empty.
+        assert "Seq Scan" not in plan, plan
         assert "durable_created" not in plan, plan
 
 
