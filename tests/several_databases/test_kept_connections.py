@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 
 import pytest
-from django.db import connections, transaction
+from django.db import DatabaseError, connections, transaction
 
 from django_durable import retrieve
 from django_durable.tasks import task
@@ -33,10 +33,14 @@ def get_backend(settings):
 
 
 @task
-def read_backend(alias, is_atomic):
+def read_backend(alias, is_atomic, ignores_first_error=False):
     calls.append(alias)
-    with transaction.atomic(alias) if is_atomic else nullcontext():
-        return ask(alias, "SELECT pg_backend_pid()")
+    with transaction.atomic(alias) if is_atomic else nullcontext(), connections[alias].cursor() as cursor:
+        if ignores_first_error:  # django-tenants does this when it sets the search path on a new cursor.
+            with suppress(DatabaseError):
+                cursor.execute("SELECT 1")
+        cursor.execute("SELECT pg_backend_pid()")
+        return cursor.fetchone()[0]
 
 
 @pytest.mark.parametrize("alias", ["default", "second"])
@@ -47,10 +51,13 @@ def test_a_connection_that_the_server_ended_is_replaced_before_the_task_starts(g
     assert len(calls) == 2
 
 
+@pytest.mark.parametrize("ignores_first_error", [False, True])
 @pytest.mark.parametrize("is_atomic", [False, True])
-def test_a_task_is_repeated_if_its_connection_died_silently(get_backend, monkeypatch, is_atomic):
+def test_a_task_is_repeated_if_its_connection_died_silently(
+    get_backend, monkeypatch, is_atomic, ignores_first_error
+):
     monkeypatch.setattr(threads, "_is_ended_by_server", lambda connection: False)
     first = get_backend("second", is_atomic)
     assert ask("second", f"SELECT pg_terminate_backend({first}, 30000)")
-    assert get_backend("second", is_atomic) != first
+    assert get_backend("second", is_atomic, ignores_first_error) != first
     assert len(calls) == 3

@@ -458,7 +458,9 @@ def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
         if is_first_use and is_connection_lost(error):
             # It died silently while the worker kept it. That is not the run's fault, on any database.
             mark_as_outage(error)
-            discard_connection(connection.alias)
+            _mine.used.discard(connection.alias)  # If the error is ignored, the next one is an outage too.
+            if not connection.in_atomic_block:  # A block discards it, when its rollback fails.
+                discard_connection(connection.alias)
         raise
 
 
