@@ -12,6 +12,7 @@ from django.db import connection
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
+from tests.benchmarks.crew import until
 from tests.benchmarks.pinned import hold_snapshot
 from tests.mutants import in_sql
 from tests.testapp.workflows import echo
@@ -33,8 +34,16 @@ def old_horizon(dead_rows: int = 5) -> Iterator[None]:
         for _ in range(cursors.OLD_HORIZON):
             cursor.execute("SELECT pg_current_xact_id()")
         WorkflowStatus.objects.filter(id__in=[echo.enqueue(0).id for _ in range(dead_rows)]).delete()
-        cursor.execute("ANALYZE durable_workflow_status")
+        until(lambda: count_dead_rows() >= dead_rows, 30)
         yield
+
+
+def count_dead_rows() -> int:
+    """Ask in a new session, because ANALYZE leaves out the rows that its own session has yet to report."""
+    with closing(connection.copy()) as other, other.cursor() as cursor:
+        cursor.execute("ANALYZE durable_workflow_status")
+        cursor.execute("SELECT pg_stat_get_dead_tuples('durable_workflow_status'::regclass)")
+        return cursor.fetchone()[0]
 
 
 def uses_cursors(claimer: Claimer) -> bool:
