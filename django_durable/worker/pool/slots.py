@@ -208,7 +208,8 @@ class Slots:
         """
         kinds = self._predict_kinds(queue)
         if all(kinds):
-            return self.free_async_slots
+            # If one claim filled all slots, the loop would be idle during each claim, and the server in between.
+            return min(self.free_async_slots, MAX_BATCH)
         free = self._count_free_slots(written)
         return min(free, self.free_async_slots) if any(kinds) else free
 

@@ -454,7 +454,7 @@ class WriteAndClaim(Job):
         # After an error, write without a claim, so that a failing claim can't hold the results back.
         send, self._has_failed = None if self._has_failed else self._send, False
         try:
-            self.writer.write(send)
+            self.writer.write(send, is_busy=bool(self.slots.unstarted))
             if send is not None and self._sent is None and self.writer.has_receivers():
                 send(())  # Signal receivers kept the claim out of the batch, but it can still claim ahead.
         finally:

@@ -13,6 +13,7 @@ import time
 from collections import deque
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
+from itertools import filterfalse
 from typing import Any
 
 from django.db import Error, InterfaceError, OperationalError
@@ -32,6 +33,7 @@ from django_durable.worker.services.base import Job
 
 MAX_FAILURES = 3  # A write that fails this often on its own cannot be stored.
 LAST_RESORT = Deferred(60.0, keeps_position=True)  # for a run whose failure cannot be stored either
+OUTCOME_INTERVAL = 0.025  # seconds for which a busy worker may collect outcomes
 SPARE = 1.0  # seconds of a shutdown that are reserved for other work, rather than spent on locked rows
 
 logger = logging.getLogger("django_durable.worker")
@@ -68,6 +70,8 @@ class ResultWriter(Writer, Job):
         self.is_waited_for = False  # whether a body may be waiting for one of the writes
         self._queue: deque[Receipt] = deque()
         self._batch: list[Receipt] = []
+        self._held: list[Receipt] = []  # outcomes that wait for a later batch
+        self._outcomes_due = 0.0
         self._postponed: dict[Fence, Postponed] = {}
         # The errors of writes that a body didn't wait for. Its later writes must not overtake them.
         self._failed: dict[Fence, BaseException] = {}
@@ -99,12 +103,13 @@ class ResultWriter(Writer, Job):
         """The number of writes that have been submitted but not yet committed."""
         # Copy the dictionary, because other threads call this too.
         postponed = sum(len(each.receipts) for each in self._postponed.copy().values())
-        return len(self._queue) + len(self._batch) + postponed
+        return len(self._queue) + len(self._batch) + len(self._held) + postponed
 
     @property
     def due_in(self) -> float:
         """Seconds until there is something to write."""
         due = min((each.due for each in self._postponed.values() if each.receipts), default=math.inf)
+        due = min(due, self._outcomes_due) if self._held else due
         return 0.0 if self._queue else max(due - time.monotonic(), 0.0)
 
     def tick(self) -> float:
@@ -112,9 +117,14 @@ class ResultWriter(Writer, Job):
         return self.due_in
 
     def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
-        """Write everything that is due. If `send` is given, it sends the last batch."""
+        """Write everything that is due. If `send` is given, it sends the last batch.
+
+        `is_busy` says that claimed runs are waiting for slots, so outcomes aren't needed to start more.
+        """
+        # Outcomes make a batch much slower, so keep them out of most batches that bodies are waiting for.
+        holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
         self._is_closed = self.is_waited_for = False
-        self._flush(send)
+        self._flush(send, holds_outcomes=holds_outcomes)
 
     def give_up_at(self, instant: float) -> None:
         """Set the monotonic time at which `finish` stops retrying writes."""
@@ -146,9 +156,12 @@ class ResultWriter(Writer, Job):
         for receipt in left:
             self._finish(receipt, error=Superseded(receipt.fence))
 
-    def _flush(self, send: Send | None = None) -> None:
+    def _flush(self, send: Send | None = None, *, holds_outcomes: bool = False) -> None:
         """Send the writes that are due now. If the database fails, keep the unsent ones and raise."""
         now, receivers = time.monotonic(), _list_receivers(self._queue.copy()) if self._postponed else ()
+        if not holds_outcomes:
+            self._queue.extendleft(reversed(self._held))
+            self._held, self._outcomes_due = [], now + OUTCOME_INTERVAL
         for fence, postponed in self._postponed.items():
             # A run that is waiting for a message takes it in the batch that sends it.
             if postponed.due <= now or fence.workflow_id in receivers:
@@ -157,6 +170,9 @@ class ResultWriter(Writer, Job):
         left = len(self._queue)
         while left:
             left -= self._take(left)
+            if holds_outcomes:
+                self._held += filter(_is_success, self._batch)
+                self._batch = list(filterfalse(_is_success, self._batch))
             try:
                 self._send(self._batch, None if left else send)
             except BaseException:
@@ -285,6 +301,10 @@ class ResultWriter(Writer, Job):
                 self.expect_work(queue, count)
             elif count:
                 notify_workers(self.using)
+
+
+def _is_success(receipt: Receipt) -> bool:
+    return type(receipt.write) is Ending and type(receipt.write.outcome) is Completed
 
 
 def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
