@@ -5,19 +5,19 @@ A project's models import this module before the package's own models exist, so 
 
 from __future__ import annotations
 
+from collections.abc import Iterator
 from inspect import getattr_static
 from typing import TYPE_CHECKING, Any, Literal, Self, overload
 from weakref import WeakKeyDictionary
 
 from django.db import connections, models
-from django.db.models.functions import Cast
 from django.db.models.lookups import IsNull
 from django.db.models.signals import class_prepared, post_delete, pre_delete
 
 from django_durable import compat
 from django_durable.core.validators import invalid
 from django_durable.database import routing
-from django_durable.payloads.row_keys import build_prefix, build_row_keys
+from django_durable.payloads.row_keys import build_prefix, build_row_keys, build_text_of_column
 from django_durable.workflows.runtime.context import workflow_id
 
 if TYPE_CHECKING:
@@ -48,12 +48,19 @@ class Runs:
             self._connect(model)
 
     def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
-        """Watch the deletes of a model that has this attribute. Proxies send signals in their own name."""
-        if getattr_static(sender, self.name, None) is self:
-            pre_delete.connect(_collect_key, sender)
-            post_delete.connect(_cancel_runs, sender)
-            for subclass in sender.__subclasses__():
-                self._connect(subclass)
+        """Watch the deletes from a table if its model or any of its proxies has this attribute.
+
+        A delete sends its signals in the name of the class that it was made through.
+        """
+        concrete = sender._meta.concrete_model  # This is None until the class is complete.
+        family = list(_list_subclasses(concrete)) if concrete else []
+        owners = {
+            each._meta.concrete_model for each in family if getattr_static(each, self.name, None) is self
+        }
+        for model in family:
+            if model._meta.concrete_model in owners:
+                pre_delete.connect(_collect_key, model)
+                post_delete.connect(_cancel_runs, model)
 
     @overload
     def __get__(self, instance: None, owner: type[models.Model]) -> Self: ...
@@ -87,13 +94,18 @@ class OuterRowKey(models.Func):
     output_field = models.TextField()
 
     def __init__(self, model: type[models.Model]) -> None:
-        columns = (models.OuterRef(field.attname) for field in model._meta.pk_fields)
-        super().__init__(*(Cast(each, models.TextField()) for each in columns))
+        super().__init__(*map(build_text_of_column, model._meta.pk_fields))
         self.model = model
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
         pk, params = super().as_sql(compiler, connection)
         return f"(%s::text || {pk})", (build_prefix(self.model, connection.alias), *params)
+
+
+def _list_subclasses(model: type[models.Model]) -> Iterator[type[models.Model]]:
+    yield model
+    for subclass in model.__subclasses__():
+        yield from _list_subclasses(subclass)
 
 
 def _collect_key(instance: models.Model, using: str, **kwargs: Any) -> None:

@@ -8,19 +8,26 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterable
+from datetime import UTC, datetime
 from typing import Any
 
 from django.apps import apps
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.db import DEFAULT_DB_ALIAS, connections, router
-from django.db.models import Model
+from django.db.models import DecimalField, Field, ForeignKey, Func, Model, OuterRef, TextField
+from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
 from django_durable.payloads.model_references import get_unfetched
 
 KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
+# The types whose cast to text differs from `_format_value()`.
+TEMPLATES = {
+    "DateTimeField": """to_char(%(expressions)s AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"+00:00"')""",
+    "GenericIPAddressField": "host(%(expressions)s)",
+}
 
 Rows = Model | str | Iterable[Model | str] | None
 
@@ -85,14 +92,34 @@ def _build_key(row: Any, name: str) -> RowKey:
 
 
 def _normalize(model: type[Model], pk: Any) -> str:
-    """Format a primary key as PostgreSQL does, with commas between the parts of a composite key."""
+    """Format a primary key, with commas between the parts of a composite key."""
     fields = model._meta.pk_fields
     parts = pk.split(",", len(fields) - 1) if isinstance(pk, str) else pk if len(fields) > 1 else [pk]
     if len(parts) != len(fields) or None in parts:
         raise ValidationError("incomplete primary key")
-    return ",".join(
-        str(each.get_prep_value(each.to_python(part))) for each, part in zip(fields, parts, strict=True)
-    )
+    return ",".join(map(_format_value, fields, parts))
+
+
+def _format_value(field: Field[Any, Any], value: Any) -> str:
+    """Give all the values that a column takes for equal the same text."""
+    field = _get_target(field)
+    value = field.get_prep_value(field.to_python(value))
+    if isinstance(field, DecimalField):
+        return f"{value:.{field.decimal_places}f}"
+    if isinstance(value, datetime):
+        instant = value if is_aware(value) else make_aware(value, get_default_timezone())
+        return instant.astimezone(UTC).isoformat(timespec="microseconds")
+    return str(value)
+
+
+def build_text_of_column(field: Field[Any, Any]) -> Func:
+    """Build the SQL that formats a column of the outer query as `_format_value()` does."""
+    template = TEMPLATES.get(_get_target(field).get_internal_type(), "(%(expressions)s)::text")
+    return Func(OuterRef(field.attname), template=template, output_field=TextField())
+
+
+def _get_target(field: Field[Any, Any]) -> Field[Any, Any]:
+    return _get_target(field.target_field) if isinstance(field, ForeignKey) else field
 
 
 def _get_tenant(model: type[Model], alias: str) -> str:
