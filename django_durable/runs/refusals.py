@@ -150,11 +150,9 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
 
 
 def read_facts(ids: Sequence[str], using: str, *, starts_over: bool = False) -> Iterator[RunFacts]:
-    """Yield the facts about those of the runs that exist, with one query for each thousand."""
-    storable = list(dict.fromkeys(filter(statements.is_storable, ids)))
-    for start in range(0, len(storable), statements.ROWS_PER_STATEMENT):
-        part = statements.text_array(storable[start : start + statements.ROWS_PER_STATEMENT])
-        params = {"ids": part, "starts_over": starts_over, "selection": SELECTION}
+    """Yield the facts about those of the runs that exist."""
+    if storable := list(filter(statements.is_storable, ids)):
+        params = {"ids": statements.text_array(storable), "starts_over": starts_over, "selection": SELECTION}
         yield from map(RunFacts._make, statements.fetch("select_run_facts", params, using))
 
 
