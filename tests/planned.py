@@ -242,7 +242,9 @@ EXECUTION = {
     ),
     "update_added_headers": Wanted({"id": IDS[0], "headers": "{}"}, 200),
     "update_continued_as_new": Wanted(
-        {"id": IDS[0], "token": TOKEN, "input": "{}", "serialization": "json"}, 200, sorts=True
+        {"id": IDS[0], "token": TOKEN, "input": "{}", "serialization": "json", "headers": "{}"},
+        200,
+        sorts=True,
     ),
     "select_steps_of_runs": Wanted({"ids": ["ended7", "ended9"], "most": 21, "large": 2000}, 40, sorts=True),
     "select_steps": Wanted({"id": "ended7", "mark": 0, "large": 100_000}, 20, sorts=True),

@@ -76,8 +76,8 @@ class ScheduleForm(Form):
             workflow.choices = [(name, name) for name in sorted(names)]
         if self.instance._state.adding and "zone" not in (kwargs.get("initial") or {}):
             self.initial["zone"] = get_default_timezone_name()
-        is_json = bool(self.instance.input) and self.instance.serialization == "json"
-        self._stored = json.loads(self.instance.input) if is_json else {}
+        stored = serializer.convert_to_json(self.instance.input, self.instance.serialization)
+        self._stored = json.loads(stored) if stored else {}
         self.initial["arguments"] = self._stored.get("kwargs", {})
 
     def clean_arguments(self) -> Any:
@@ -209,7 +209,7 @@ class ScheduleAdmin(DurableAdmin):
         if obj is None:
             return [(None, {"fields": ["name", *EDITED]})]
         shows = self.has_change_permission(request, obj) and may(request, "view_payload")
-        shows = shows and obj.serialization == "json"
+        shows = shows and serializer.convert_to_json(obj.input, obj.serialization) is not None
         fields = EDITED if shows else [name for name in EDITED if name != "arguments"]
         return [
             (None, {"fields": FOUND, "description": DECLARED if obj.code_owned else ""}),

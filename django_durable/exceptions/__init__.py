@@ -517,12 +517,13 @@ class DeadlinePassed(ControlFlow):
 
 
 class ContinuedAsNew(ControlFlow):
-    """The body called continue_as_new() to restart with these arguments."""
+    """The body called continue_as_new() to restart with these arguments. `headers` is JSON."""
 
-    def __init__(self, workflow_id: str, input: str, serialization: str) -> None:
+    def __init__(self, workflow_id: str, input: str, serialization: str, headers: str = "{}") -> None:
         super().__init__(f"run {workflow_id!r} continued as new")
         self.input = input
         self.serialization = serialization
+        self.headers = headers
 
 
 class UnknownPatch(ControlFlow):

@@ -36,7 +36,7 @@ from django_durable.payloads.errors import restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.commands import list_follow_ups
-from django_durable.runs.headers import read_row_keys
+from django_durable.runs.headers import read_keep, read_row_keys
 from django_durable.workflows.history import (
     LAST_STEP,
     WAITS,
@@ -91,6 +91,8 @@ def describe_run(run: Any) -> Iterator[str]:
         yield printable(f"schedule {run.schedule_name}, for {_format_occurrence(occurrence)}")
     if keys := read_row_keys(run.headers):
         yield printable(f"about: {', '.join(keys)}")
+    if keep := read_keep(run.headers):
+        yield f"kept after success: {in_words(keep)}"
     if worker_id := run.executor_id or run.last_executor:
         worker = Executor.objects.using(run._state.db).filter(pk=worker_id).first()
         label = "worker" if run.executor_id else "last worker"

@@ -19,6 +19,7 @@ from django.utils import timezone, translation
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
+from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.header_keys import (
     ABOUT_HEADER,
     FORMAT_HEADER,
@@ -28,14 +29,17 @@ from django_durable.core.header_keys import (
     TIMEZONE_HEADER,
 )
 from django_durable.core.options import Options
+from django_durable.core.run import Run
+from django_durable.core.validators import is_number
 from django_durable.database import tenants
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.row_keys import RowKey, build_row_keys
-from django_durable.registry import WorkflowDeclaration
+from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, workflows
 
 FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
 ABOUT_FORMAT = 4  # Older workers would not pass the rows on to children.
@@ -108,6 +112,14 @@ def build_keep_header(options: Options) -> dict[str, Any]:
     return {KEEP_HEADER: round(options.keep.total_seconds())} if isinstance(options.keep, timedelta) else {}
 
 
+def read_keep(headers: Mapping[str, Any]) -> timedelta | None:
+    """Return the period that `build_keep_header` has stored. An imported run can have arbitrary headers."""
+    seconds = headers.get(KEEP_HEADER)
+    if is_number(seconds) and 0 < seconds <= LONGEST_DURATION.total_seconds():
+        return timedelta(seconds=seconds)
+    return None
+
+
 def build_about_headers(options: Options) -> dict[str, Any]:
     keys = build_row_keys(options.about)
     return {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys else {}
@@ -123,6 +135,25 @@ def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
         return ()
     given = json.loads(headers) if isinstance(headers, str) else headers
     return tuple(map(RowKey, given.get(ABOUT_HEADER, ())))
+
+
+def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...]:
+    """Return the rows that a run is about, with those in its arguments replaced by those in `call`."""
+    keys = read_row_keys(run.headers)
+    if not workflows.knows(run.name) or not (known := workflows.get(run.name)).about:
+        return keys
+    if keys:
+        stored = serializer.decode_call(run.input, run.serialization)
+        replaced = find_row_keys(known.about, known.arguments(*stored))
+        keys = tuple(key for key in keys if key not in replaced)
+    return build_row_keys([*find_row_keys(known.about, known.arguments(*call)), *keys])
+
+
+def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any]) -> str:
+    """Return, as JSON, the headers that change when a run continues as new with these arguments."""
+    keys = replace_row_keys(run, (args, kwargs))
+    about = {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys != read_row_keys(run.headers) else {}
+    return json.dumps(about | build_serializer_headers())
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:

@@ -144,6 +144,14 @@ def test_the_command_applies_the_period_and_does_not_override_it(drain):
     assert stored() == {long.id}
 
 
+def test_the_admin_and_the_command_show_the_period(admin_client):
+    for keep in (36 * HOUR, None):
+        run, output = echo.using(keep=keep).enqueue(1), StringIO()
+        call_command("durable_runs", "show", run.id, stdout=output)
+        html = admin_client.get(f"/admin/durable/workflowstatus/{run.id}/change/").text
+        assert ("1 d 12 h" in html) == ("1 d 12 h" in output.getvalue()) == bool(keep)
+
+
 @pytest.mark.parametrize("keep", [0, 59, -1, "1h", True])
 def test_a_period_below_a_minute_or_of_another_type_is_refused(keep):
     with pytest.raises(InvalidOption, match="keep"):

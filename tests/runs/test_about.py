@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from functools import partial
 from io import StringIO
 from uuid import uuid4
 
@@ -13,10 +14,11 @@ from django.db import connection, connections, models, transaction
 from django.db.models.signals import pre_delete
 from django.test.utils import CaptureQueriesContext, isolate_apps
 
-from django_durable import Runs, Status, control, recv, schedules, step, workflow
+from django_durable import Runs, Status, continue_as_new, control, recv, schedules, send, step, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.tasks import task
+from tests.sent import texts
 from tests.testapp.models import Customer, Order, RushOrder
 
 pytestmark = pytest.mark.django_db
@@ -43,6 +45,14 @@ def fulfil():
 
 def ids(runs):
     return {run.id for run in runs}
+
+
+def create_table(name, **fields):
+    meta = type("Meta", (), {"app_label": "testapp"})
+    model = type(name, (models.Model,), {"__module__": __name__, "Meta": meta, "runs": Runs(), **fields})
+    with connection.schema_editor() as editor:
+        editor.create_model(model)
+    return model
 
 
 def test_a_row_has_the_runs_that_name_it(fulfil, order, customer):
@@ -125,6 +135,23 @@ def test_children_follow_ups_and_forks_inherit_the_rows(order, drain, settings):
     assert {each.headers["min_format"] for each in order.runs} == {4}
 
 
+def test_a_run_that_continues_with_another_row_moves_to_it(order, customer, drain):
+    following = Order.objects.create(customer=customer)
+
+    @workflow(about="order")
+    def visit(order):
+        continue_as_new(recv("next"))
+
+    run = visit.using(about=customer).enqueue(order)
+    send(run, following, "next")
+    drain()
+    assert (ids(order.runs), ids(following.runs), ids(customer.runs)) == (set(), {run.id}, {run.id})
+    send(run, 7, "next")
+    drain()
+    with pytest.raises(InvalidOption, match="argument 'order'"):
+        run.result()
+
+
 def test_a_body_can_pass_on_a_row_that_has_been_deleted(customer, drain):
     @workflow(about="customer")
     def child(customer):
@@ -195,24 +222,50 @@ def test_mistakes_in_declarations_are_reported(order):
 
 @isolate_apps("tests.testapp")
 def test_a_composite_key_names_a_row(fulfil):
-    class Seat(models.Model):
-        pk = models.CompositePrimaryKey("row", "letter")
-        row = models.IntegerField()
-        letter = models.TextField()
-        runs = Runs()
-
-        class Meta:
-            app_label = "testapp"
-
-        def __str__(self):
-            return f"{self.row}{self.letter}"
-
-    with connection.schema_editor() as editor:
-        editor.create_model(Seat)
-    seat, _ = Seat.objects.bulk_create([Seat(row=1, letter="A"), Seat(row=1, letter="B")])
+    columns = {"row": models.IntegerField(), "letter": models.TextField()}
+    model = create_table("Seat", pk=models.CompositePrimaryKey(*columns), **columns)
+    seat, _ = model.objects.bulk_create([model(row=1, letter="A"), model(row=1, letter="B")])
     run = fulfil.using(about=seat).enqueue()
     assert ids(seat.runs) == {run.id}
-    assert list(Seat.objects.filter(Seat.runs.exists())) == [seat]
+    assert list(model.objects.filter(model.runs.exists())) == [seat]
+
+
+@pytest.mark.parametrize(
+    ("field", "value", "spelling"),
+    [
+        (partial(models.DecimalField, max_digits=12, decimal_places=8), "0.00000010", "1e-7"),
+        (models.DateTimeField, "2030-01-01T12:00Z", "2030-01-01T14:00+02:00"),
+        (models.DateField, "2030-01-01", "2030-1-1"),
+        (models.GenericIPAddressField, "2001:db8::1", "2001:0DB8:0::1"),
+    ],
+    ids=["decimal", "datetime", "date", "address"],
+)
+@isolate_apps("tests.testapp")
+def test_other_types_of_keys_name_a_row(fulfil, field, value, spelling):
+    parent = create_table("Parent", key=field(primary_key=True))
+    child = create_table("Child", parent=models.OneToOneField(parent, models.CASCADE, primary_key=True))
+    child.objects.create(parent=parent.objects.create(pk=value))
+    for model in (parent, child):
+        run = fulfil.using(about=model(pk=spelling)).enqueue()
+        assert ids(model.objects.get(model.runs.exists()).runs) == {run.id}
+
+
+@isolate_apps("tests.testapp")
+def test_a_proxy_can_give_runs_to_the_model_of_another_app(fulfil):
+    def declare_proxy(name, **attributes):
+        meta = type("Meta", (), {"proxy": True, "app_label": "testapp"})
+        return type(name, (account,), {"__module__": __name__, "Meta": meta, **attributes})
+
+    account = create_table("Account")
+    proxies = [
+        declare_proxy("Earlier"),
+        declare_proxy("Member", runs=Runs(on_delete="cancel")),
+        declare_proxy("Later"),
+    ]
+    for model in (account, *proxies):
+        run = fulfil.enqueue(account.objects.create())
+        model.objects.all().delete()
+        assert run.status == Status.CANCELLED
 
 
 @pytest.mark.parametrize(
@@ -234,15 +287,18 @@ def test_deleting_a_row_cancels_its_runs_in_the_same_transaction(fulfil, order, 
     assert run.status == Status.WAITING
 
 
-def test_the_number_of_statements_does_not_grow_with_the_rows(fulfil, customer):
-    def count_statements(rows):
+def test_one_statement_cancels_the_runs_of_any_number_of_rows(fulfil, customer):
+    def list_statements(rows):
         orders = Order.objects.bulk_create(Order(customer=customer) for _ in range(rows))
         fulfil.enqueue_many([((order,), {}) for order in orders])
         with CaptureQueriesContext(connection) as queries:
             Order.objects.all().delete()
-        return len(queries)
+        # Django deletes the rows themselves a hundred at a time.
+        return [text for text in texts(queries) if not text.startswith("DELETE")]
 
-    assert count_statements(2) == count_statements(50)
+    few, many = list_statements(2), list_statements(1001)
+    assert len(few) == len(many)
+    assert sum("SET status = 'CANCELLED'" in text for text in many) == 1
     assert not WorkflowStatus.objects.active().exists()
 
 

@@ -37,11 +37,10 @@ from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
-from django_durable.registry import Call, find_row_keys, workflows
 from django_durable.runs import refusals
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
-from django_durable.runs.headers import inheriting_context, read_row_keys
+from django_durable.runs.headers import inheriting_context, replace_row_keys
 from django_durable.workflows.calls.children import enqueue_unrecorded
 from django_durable.workflows.history import LAST_STEP, History
 
@@ -475,10 +474,11 @@ class RunCommands:
     def again(self) -> HttpResponse:
         """Let the user edit the arguments and start a new run with them. The original run is not stopped."""
         require(self.request, "fork_workflow", "view_payload")
-        if refusal := explain_not_again(self.facts, self.run.serialization, len(self.run.input)):
+        stored = serializer.convert_to_json(self.run.input, self.run.serialization)
+        if refusal := explain_not_again(self.facts, len(self.run.input), is_readable=stored is not None):
             messages.error(self.request, refusal)
             return redirect(self._build_return_url())
-        form = ArgumentsForm(self.request.POST or None, initial={"arguments": _read_arguments(self.run)})
+        form = ArgumentsForm(self.request.POST or None, initial={"arguments": _parse_arguments(stored)})
         if self.request.method == "POST" and form.is_valid():
             try:
                 return self._start_again(json.dumps(form.cleaned_data["arguments"]))
@@ -487,9 +487,9 @@ class RunCommands:
         return self._render("again", _("Run again with edited arguments"), form=form)
 
     def _start_again(self, arguments: str) -> HttpResponse:
-        call = serializer.decode_call(arguments, self.run.serialization)
+        call = serializer.decode_call(arguments, serializer.NATIVE)
         kept = {name: getattr(self.run, name) for name in KEPT}
-        options = Options(**kept, attributes=self.run.attributes, about=self._find_rows(call))
+        options = Options(**kept, attributes=self.run.attributes, about=replace_row_keys(self.run, call))
         # The new run takes its turn as a fork does. To follow or replace would discard another caller's run.
         headers = copy_turn_headers(self.run.headers)
         headers |= {name: value for name, value in self.run.headers.items() if name in KEPT_HEADERS}
@@ -503,15 +503,6 @@ class RunCommands:
         with routing.DatabaseScope(using, pinned=True):
             self._record("edited", run=original.pk)
             return redirect(self.links.run(new.id))
-
-    def _find_rows(self, call: Call) -> list[str]:
-        """Return the rows that the run is about, with those in its arguments replaced by those in `call`."""
-        keys = read_row_keys(self.run.headers)
-        if not workflows.knows(self.run.name) or not (known := workflows.get(self.run.name)).about:
-            return [*keys]
-        original = serializer.decode_call(self.run.input, self.run.serialization)
-        old, new = (find_row_keys(known.about, known.arguments(*each)) for each in (original, call))
-        return [*new, *(key for key in keys if key not in old)]
 
     def _record(self, event: str, **details: object) -> str:
         """Add an entry to the run's activity and to the admin's log, and return its text."""
@@ -551,21 +542,21 @@ def describe_event(entry: Mapping[str, Any]) -> str:
     return str(EVENTS[event] % words) if event in EVENTS else event
 
 
-def explain_not_again(run: refusals.RunFacts, serialization: str, size: int) -> str:
-    """Return why the run cannot be run again with arguments of this format and size, or "" if it can."""
+def explain_not_again(run: refusals.RunFacts, size: int, *, is_readable: bool) -> str:
+    """Return why the run cannot be run again with arguments of this size, or "" if it can."""
     if refusal := describe_refusal("again", run):
         return refusal
-    if serialization != "json":
-        return _("Its arguments are not stored as JSON.")
     if redacts():
         return _("This project hides parts of the arguments.")
     if size > LONGEST_ARGUMENTS:
         return _("Its arguments are too long for a form.")
+    if not is_readable:
+        return _("This server cannot read its arguments.")
     return ""
 
 
-def _read_arguments(run: WorkflowStatus) -> Any:
+def _parse_arguments(stored: str | None) -> Any:
     try:
-        return json.loads(run.input)
+        return json.loads(stored or "")
     except (ValueError, RecursionError):
         return {"args": [], "kwargs": {}}

@@ -66,9 +66,11 @@ from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads.errors import Failure
 from django_durable.payloads.model_references import SELECTION
+from django_durable.payloads.serializer import convert_to_json
 from django_durable.registry import workflows
 from django_durable.runs import enqueue
 from django_durable.runs.commands import list_follow_ups, read_origin
+from django_durable.runs.headers import read_keep
 from django_durable.runs.refusals import STAND_IN, read_facts
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.history import (
@@ -401,7 +403,8 @@ class RunPage:
             buttons.append(Button(command.name, str(command.label), address, style="main"))
         if may(self.request, "fork_workflow") and self.may_see_payloads:
             address = self.links.to("workflowstatus", run.pk, page="again")
-            why_disabled = explain_not_again(self.facts, run.serialization, run.input_size)
+            is_readable = convert_to_json(run.input_beginning, run.serialization) is not None
+            why_disabled = explain_not_again(self.facts, run.input_size, is_readable=is_readable)
             buttons.append(Button("again", _("Run again…"), address, asks=True, why_disabled=why_disabled))
         if "cancel" in self.commands and self.commands["cancel"].allows(self.facts):
             buttons.append(
@@ -571,6 +574,7 @@ class RunPage:
                 _("%(count)s of %(most)s") % {"count": run.attempt, "most": run.max_attempts},
             )
         yield _("Timeout"), run.timeout and in_words(run.timeout)
+        yield _("Kept after success"), (keep := read_keep(run.headers)) and in_words(keep)
         times = {
             _("Created"): run.created_at,
             _("Scheduled for"): None if is_held(run) else run.delay_until,

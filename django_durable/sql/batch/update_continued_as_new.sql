@@ -44,7 +44,7 @@ WITH {{own_run}}, steps AS (
 )
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
-    headers = w.headers - 'undo' || jsonb_build_object(
+    headers = ({{added_headers}}) - 'undo' || jsonb_build_object(
         'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp(),
         'earlier_usage', w.attributes -> 'usage'
     )

@@ -10,6 +10,7 @@ from django_durable.core.validators import check_identifier
 from django_durable.exceptions import ContinuedAsNew
 from django_durable.payloads import serializer
 from django_durable.registry import workflows
+from django_durable.runs.headers import build_restart_headers
 from django_durable.runs.writes import Change, Evidence
 from django_durable.workflows.calls.base import record_result
 from django_durable.workflows.replay.records import Operation, at_once
@@ -55,17 +56,16 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     """Restart the run with these arguments. Raise TypeError or NotSerializable if they are invalid."""
     context = required("continue_as_new()")
     context.check_no_transaction("continue_as_new()")
-    declaration = workflows.get(context.run.name)
-    declaration.check_call(args, kwargs)
+    workflows.get(context.run.name).check_call(args, kwargs)
     if context.broken_by is None:
-        text = serializer.encode_call(args, kwargs)
-        context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag)
+        text, headers = serializer.encode_call(args, kwargs), build_restart_headers(context.run, args, kwargs)
+        context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag, headers)
     context.branches.check_end()
     raise context.broken_by
 
 
 def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
     """Reset the run and suspend it with no delay, so that other runs or a shutdown can go first."""
-    params = {"input": given.input, "serialization": given.serialization}
+    params = {"input": given.input, "serialization": given.serialization, "headers": given.headers}
     context.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
     return Waiting(Wait(until=context.run.started_at, purpose="its next round"))

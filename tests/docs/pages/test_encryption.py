@@ -17,6 +17,7 @@ from django_durable import (
     control,
     progress,
     recv,
+    retrieve,
     schedules,
     send,
     set_event,
@@ -163,6 +164,30 @@ def test_the_admin_and_the_commands_decode_for_those_who_may_see_payloads(pay, d
     call_command("durable_runs", "show", run.id, stdout=output)
     assert 'card = "secret-card"' in output.getvalue()
     assert "secret-card was declined" in output.getvalue()
+
+
+def test_the_admin_edits_the_arguments_of_runs_and_schedules(admin_client, drain, settings):
+    @workflow(name="greet", schedulable=True)
+    def greet(name):
+        return name
+
+    again = f"{RUNS}{greet.enqueue('secret-typo').id}/again/"
+    assert "secret-typo" in admin_client.get(again).text
+    admin_client.post(again, {"arguments": '{"args": ["secret-fixed"]}'})
+    schedules.set("daily", greet, every=86_400, kwargs={"name": "secret-old"})
+    schedule = "/admin/durable/schedule/daily/change/"
+    assert "secret-old" in admin_client.get(schedule).text
+    form = {"workflow": "greet", "interval": "1d", "zone": "UTC", "catch_up": "none"}
+    admin_client.post(schedule, form | {"arguments": '{"name": "secret-new"}'})
+    schedules.run_now("daily")
+    drain()
+    results = {retrieve(run.id).result() for run in control.list_workflows()}
+    assert results == {"secret-typo", "secret-fixed", "secret-new"}
+    assert not find_secrets(dump())
+
+    settings.PAYLOAD_KEYS = [NEW_KEY]
+    assert "cannot read its arguments" in admin_client.get(again, follow=True).text
+    assert 'name="arguments"' not in admin_client.get(schedule).text
 
 
 def hide(value, **kwargs):
