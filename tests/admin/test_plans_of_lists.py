@@ -16,6 +16,7 @@ from django_durable.admin.runs import filters as filters_module
 from django_durable.exceptions import StepRetriesExhausted
 from django_durable.payloads.errors import describe
 from tests.factories import WorkflowFactory
+from tests.testapp.models import Customer, Order
 
 pytestmark = pytest.mark.django_db
 
@@ -28,6 +29,7 @@ INSERT INTO durable_workflow_status
 SELECT 'old-' || n, 'a', 'SUCCESS', 'default', 0, 0, 1, 0, at, at, at, '[]', 'json', '{}', '{}', false
 FROM generate_series(1, 20000) AS n, LATERAL (SELECT now() - n * interval '1 second' AS at) AS of_row
 """
+ABOUT_AN_ORDER = "jsonb_build_object('durable.about', jsonb_build_array('testapp.order:' || n / 4))"
 FIRST_STEPS = """
 INSERT INTO durable_step_output (workflow_id, step, name, serialization, attempts, started_at, completed_at)
 SELECT 'old-' || n, 1, 'a', 'json', 1, now(), now() FROM generate_series(1, 1000) AS n
@@ -42,11 +44,14 @@ def plans_of_page(client, status, **filters):
     """What the database does for the statements on the big table that the page sends."""
     with CaptureQueriesContext(connection) as asked:
         assert client.get(LIST, {"status": status, **filters}).context["cl"].result_count == 1
+    sent = [query["sql"] for query in asked]
+    return (explain(text) for text in sent if 'FROM "durable_workflow_status"' in text)
+
+
+def explain(statement):
     with connection.cursor() as cursor:
-        for query in asked:
-            if 'FROM "durable_workflow_status"' in query["sql"]:
-                cursor.execute("EXPLAIN (ANALYZE, COSTS OFF) " + query["sql"].replace("%", "%%"))
-                yield "\n".join(line for (line,) in cursor.fetchall())
+        cursor.execute("EXPLAIN (ANALYZE, COSTS OFF) " + statement.replace("%", "%%"))
+        return "\n".join(line for (line,) in cursor.fetchall())
 
 
 @pytest.mark.parametrize("status", FEW)
@@ -106,6 +111,35 @@ def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
         cursor.execute(MANY_SUCCEEDED)
         cursor.execute("ANALYZE durable_workflow_status")
     assert "durable_failed_cause" in next(plans_of_page(admin_client, Status.ERROR, error="TimeoutError"))
+
+
+@pytest.mark.parametrize("is_analyzed", [True, False])
+def test_the_runs_of_a_row_are_found_through_their_index(admin_client, is_analyzed):
+    order = Order.objects.create(pk=7, customer=Customer.objects.create())
+    with connection.cursor() as cursor:
+        cursor.execute(MANY_SUCCEEDED.replace("'{}', false", f"{ABOUT_AN_ORDER}, false"))
+        # As autovacuum would. PostgreSQL avoids a GIN index while many of its entries are unsorted.
+        cursor.execute("SELECT gin_clean_pending_list('durable_about')")
+        if is_analyzed:
+            cursor.execute("ANALYZE durable_workflow_status")
+    uses = {
+        "first": lambda: order.runs.first(),
+        "count": lambda: order.runs.count() == 4,
+        "active": lambda: not order.runs.active().exists(),
+        "exists": lambda: Order.objects.get(Order.runs.exists(status="SUCCESS")),
+        "panel": lambda: "old-28" in admin_client.get("/admin/testapp/order/7/change/").text,
+        "list": lambda: "old-28" in admin_client.get(LIST, {"about": "testapp.order:7"}).text,
+        "delete": order.delete,
+    }
+    for name, use in uses.items():
+        with CaptureQueriesContext(connection) as asked:
+            assert use(), name
+        searches = [query["sql"] for query in asked if "? 'durable.about'" in query["sql"]]
+        assert searches, name
+        for plan in map(explain, searches):
+            assert "durable_about" in plan, plan
+            assert "Seq Scan on durable_workflow_status" not in plan, plan
+            assert "durable_created" not in plan, plan
 
 
 def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():

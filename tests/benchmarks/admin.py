@@ -20,6 +20,7 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.models import Limit, Queue, Schedule
 from tests.benchmarks.report import Report
 from tests.factories import ExecutorFactory
+from tests.testapp.models import Customer, Order
 
 RUNS = 2_000_000
 QUICK = 50_000
@@ -30,7 +31,7 @@ STEPS = 200
 # One run in 200 failed, one in 400 waits in line, one in 10,000 runs; one in ten has a key and attributes.
 # One in 1,000 waits, a tenth of them for a step's next attempt, and one in 1,000 timed out. Half of the
 # failures are steps that used up their attempts. One in 100 comes from a schedule.
-# One of all has a queue and a workflow of its own.
+# One of all has a queue and a workflow of its own. Every other run is about an order.
 FILL = """
 WITH drawn AS (
     SELECT n, now() - (%(runs)s - n) * interval '0.1 s' AS at, CASE
@@ -62,7 +63,9 @@ SELECT 'run-' || lpad(n::text, 9, '0'),
     CASE WHEN status = 'ERROR'
         THEN format((%(errors)s::text[])[1 + n / 200 %% 2], n %% 7, repeat('x', 1500))
     END, 'json',
-    CASE WHEN n %% 10 = 0 THEN jsonb_build_object('order', n) ELSE '{}' END, '{}', false,
+    CASE WHEN n %% 10 = 0 THEN jsonb_build_object('order', n) ELSE '{}' END,
+    CASE n %% 2 WHEN 0 THEN '{}' ELSE jsonb_build_object('durable.about', ARRAY['testapp.order:' || n / 4])
+    END, false,
     CASE WHEN n %% 10 = 0 THEN 'customer-' || n %% 5000 END, CASE WHEN n %% 10 = 5 THEN 'key-' || n %% 50 END,
     place, place, place, CASE WHEN place IS NOT NULL THEN '1'::xid8 END, worker, worker, claim,
     CASE WHEN status = 'WAITING' THEN now() + interval '1 day' END,
@@ -104,6 +107,7 @@ PAGES = {
     "front_ms": ["/admin/durable/", "/admin/durable/?failures=day", "/admin/durable/?failures=week"],
     "list_ms": [LIST, f"{LIST}?p=2"],
     "page_ms": [f"{LIST}run-000000007/change/", f"{LIST}run-000000009/change/"],
+    "panel_ms": ["/admin/testapp/order/1/change/", "/admin/testapp/order/2/change/"],
     "filter_ms": [
         f"{LIST}?{filters}"
         for filters in (
@@ -141,6 +145,7 @@ PAGES = {
             "q=00000207",
             "q=no answer",
             "q=number=5",
+            "about=testapp.order:2",
         )
     ],
     "other_lists_ms": [f"/admin/durable/{model}/" for model in ("queue", "limit", "schedule", "executor")],
@@ -171,6 +176,8 @@ def _fill(count: int) -> None:
     Schedule.objects.bulk_create(
         Schedule(name=f"schedule-{number}", workflow="shop.work1", cron="@daily") for number in range(QUEUES)
     )
+    customer = Customer.objects.create()
+    Order.objects.bulk_create(Order(pk=number, customer=customer) for number in (1, 2))
     with connection.cursor() as cursor:
         cursor.execute(INDEXES)
         indexes = cursor.fetchall()
