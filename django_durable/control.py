@@ -82,7 +82,7 @@ def fork(
 
     If `from_step` is None, copy the whole history.
     """
-    if new_id is not None and len(ids := to_list("workflow id", ids)) != 1:
+    if new_id is not None and len(ids := to_list("run id", ids)) != 1:
         raise InvalidOption("new_id can only be used to fork a single run")
     return _change(
         "fork",

@@ -31,7 +31,7 @@ NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless th
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
 SHORTEST_KEEP = timedelta(minutes=1)  # A caller needs some time to read the result.
 IDENTIFIERS = {
-    "id": "workflow id",
+    "id": "run id",
     "queue": "queue name",
     "partition_key": "partition_key",
     "limit_key": "limit_key",

@@ -18,7 +18,7 @@ from django_durable.database.statements import require_postgresql
 from django_durable.exceptions import WrongDatabase
 
 NO_CHILDREN = (
-    "A workflow body can enqueue only in its own database, where the new run and the checkpoint commit "
+    "A workflow function can enqueue only in its own database, where the new run and its record commit "
     "together. Enqueue from a step instead, with an id so that a repeated step adds no second run."
 )
 

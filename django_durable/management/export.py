@@ -92,7 +92,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
     document = {"undos": [], **document}  # Older releases don't export them.
     try:
         run: WorkflowStatus = _row(WorkflowStatus, document["run"], LOCAL_COLUMNS)
-        run.pk = check_identifier("workflow id", new_id or run.pk)
+        run.pk = check_identifier("run id", new_id or run.pk)
         if run.status not in FINAL:
             run.status = PARKED if document["undos"] else Status.CANCELLED
             run.completed_at = timezone.now()

@@ -246,7 +246,7 @@ def fork(
 ) -> list[str]:
     """Enqueue copies that keep the history before `from_step` and continue from there. Return their ids."""
     first = check_step("from_step", from_step)
-    check_identifier("workflow id", new_id, optional=True)
+    check_identifier("run id", new_id, optional=True)
     check_identifier("app version", app_version, optional=True)
     if new_id is not None and len(ids) != 1:
         raise InvalidOption("new_id can be used only when forking a single run")

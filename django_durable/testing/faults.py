@@ -29,7 +29,7 @@ PLACES = {
     "before": "before step {step!r} of {workflow!r}",
     "after": "after step {step!r} of {workflow!r} executed, but before its result was recorded",
     "committed": "after step {step!r} of {workflow!r} committed, but before its on_commit() callbacks ran",
-    "end": "after the body of {workflow!r} ended, but before its outcome was recorded",
+    "end": "after the function of {workflow!r} ended, but before its outcome was recorded",
 }
 SKIPPED = (
     "workflow {!r} ended without calling {!r}, which its history has as step {}. It chooses its steps by a "

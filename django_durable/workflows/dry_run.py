@@ -321,7 +321,7 @@ def _call_body(body: Body) -> BodyResult:
 def _find_write(rejected: RejectedWrites, context: ReplayContext) -> Divergence | None:
     if not rejected.statements:
         return None
-    cause = f"the body writes to the database or locks rows ({rejected.statements[0]} ...)"
+    cause = f"the workflow function writes to the database or locks rows ({rejected.statements[0]} ...)"
     details = f"after call {context.calls} {cause}, which a replay does not allow. Move that into a step"
     return Divergence(cause, details)
 
@@ -329,12 +329,12 @@ def _find_write(rejected: RejectedWrites, context: ReplayContext) -> Divergence 
 def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResult) -> Divergence | None:
     error = end.error
     if isinstance(error, UnknownPatch) and error is context.broken_by:
-        return Divergence(f"the history has patch({error.name!r}), but the body does not", str(error))
+        return Divergence(f"the history has patch({error.name!r}), but the code does not", str(error))
     if isinstance(error, UnknownUndo):
         return Divergence(str(error))
     if isinstance(error, UnexpectedStep) and error is context.broken_by:
         instead = f"calls {error.called!r}" if error.called else "skips it"
-        return Divergence(f"the history has {error.recorded!r}, but the body {instead}", str(error))
+        return Divergence(f"the history has {error.recorded!r}, but the code {instead}", str(error))
     if context.stopped_at is not None:
         return None if context.is_async else _find_skipped_call(context, f"calls {context.stopped_at.name!r}")
     ending = f"raises {type(error).__name__}" if isinstance(error, Exception) else "ends"
@@ -343,8 +343,8 @@ def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResul
     # A run that is due may have slept, and go on to fail as it would have under the old code.
     is_due = row.wake_at is not None and aware(row.wake_at).timestamp() <= clock.now(context.using)
     if row.status == Status.WAITING and not is_due and isinstance(error, Exception):
-        cause = f"the run is waiting, but the body {ending}"
-        return Divergence(cause, f"the run is waiting, but the body raises {_format_error(error, row)}")
+        cause = f"the run is waiting, but the code {ending}"
+        return Divergence(cause, f"the run is waiting, but the code raises {_format_error(error, row)}")
     difference = _compare_outcomes(row, end)
     return Divergence("the outcome differs", difference) if difference else None
 
@@ -352,8 +352,8 @@ def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResul
 def _find_skipped_call(context: ReplayContext, instead: str) -> Divergence | None:
     for number, recorded in sorted(context.history.items()):
         if number > 0 and not context.numbering.has_taken(number):
-            history, body = f"the history continues with {recorded.name!r}", f"but the body {instead}"
-            return Divergence(f"{history}, {body}", f"{history} as step {number}, {body}")
+            history, code = f"the history continues with {recorded.name!r}", f"but the code {instead}"
+            return Divergence(f"{history}, {code}", f"{history} as step {number}, {code}")
     return None
 
 

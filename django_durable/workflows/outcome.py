@@ -180,7 +180,7 @@ def _handle_error(error: BaseException, body: Body) -> Outcome:
         outcome = _classify(error, body, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.
         substitute = InvalidOption(
-            f"the body ended with {type_name(type(error))}, and inspecting that raised "
+            f"the workflow function ended with {type_name(type(error))}, and inspecting that raised "
             f"{type_name(type(fault))}; raise it with plain values"
         ).with_traceback(error.__traceback__)
         return Failed(serializer.encode_error(substitute), substitute)

@@ -85,7 +85,7 @@ def test_mismatches_are_grouped_across_pages_and_step_numbers(monkeypatch):
     deploy(lambda times: [*(charge() for _ in range(times - 1)), screen()])
     first, second = check()["mismatches"]
     assert (first["name"], first["runs"], first["ids"]) == ("order", 4, sorted(ids)[:3])
-    assert first["cause"] == "the history has 'charge', but the body calls 'screen'"
+    assert first["cause"] == "the history has 'charge', but the code calls 'screen'"
     assert (second["name"], second["runs"], second["cause"]) == ("removed", 1, "no workflow has this name")
 
     out = StringIO()
@@ -98,9 +98,9 @@ def test_mismatches_are_grouped_across_pages_and_step_numbers(monkeypatch):
     ("changed", "told"),
     [
         (lambda: charge(), "patch('new')"),
-        (lambda: patch("new"), "continues with 'charge', but the body ends"),
-        (lambda: [patch("new"), {}["key"]], "continues with 'charge', but the body raises KeyError"),
-        (lambda: [patch("new"), charge(), {}["key"]], "waiting, but the body raises KeyError"),
+        (lambda: patch("new"), "continues with 'charge', but the code ends"),
+        (lambda: [patch("new"), {}["key"]], "continues with 'charge', but the code raises KeyError"),
+        (lambda: [patch("new"), charge(), {}["key"]], "waiting, but the code raises KeyError"),
         (lambda: [patch("new"), StepOutput.objects.update(attempts=2)], "writes to the database"),
         (lambda customer: None, "'customer'"),
     ],

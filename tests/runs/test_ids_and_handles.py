@@ -58,7 +58,7 @@ def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
     ("verb", "given"), [*(("cancel", given) for given in NO_IDS), *((verb, [5]) for verb in VERBS)], ids=repr
 )
 def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
-    with pytest.raises(InvalidIdentifier, match="workflow id must be a"):
+    with pytest.raises(InvalidIdentifier, match="run id must be a"):
         VERBS[verb][0](given)
 
 

@@ -55,7 +55,7 @@ def test_an_unknown_option_is_reported_with_the_nearest_known(name):
 
 
 NAMES = {
-    "id": "workflow id",
+    "id": "run id",
     "queue": "queue name",
     "partition_key": "partition_key",
     "limit_key": "limit_key",

@@ -73,7 +73,7 @@ def test_each_crash_is_recovered_from_the_same_rows_and_checked():
         f"after {BOOK}",
         "before step 'upsert'",
         "after step 'upsert'",
-        "after the body",
+        "after the function",
     ]
     assert all(point.startswith(place) for point, place in zip(points, expected, strict=True))
     assert booked() == ["before"]

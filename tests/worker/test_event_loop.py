@@ -310,7 +310,7 @@ def test_a_call_that_blocks_the_loop_is_reported_once_with_its_run_and_line(work
     worker.await_ends(1)
     (record,) = [record for record in caplog.records if record.event == "blocked_loop"]
     assert record.workflow_id == handle.id
-    assert f"Workflow tests.blocks {handle.id} has kept the event loop busy" in record.getMessage()
+    assert f"Run tests.blocks {handle.id} has kept the event loop busy" in record.getMessage()
     assert f"{__file__}:" in record.getMessage()
     assert "let_go.wait(LONGEST)" in record.getMessage()
 

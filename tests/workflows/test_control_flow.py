@@ -118,7 +118,7 @@ def test_an_error_that_cannot_be_inspected_fails_the_run_and_shows_where_it_was_
     run = body.enqueue()
     assert drain() == 1
     assert run.status == Status.ERROR
-    with pytest.raises(InvalidOption, match=r"the body ended with .*, and inspecting that raised"):
+    with pytest.raises(InvalidOption, match=r"function ended with .*, and inspecting that raised"):
         run.result()
     assert "raise make()" in run.record.error
 

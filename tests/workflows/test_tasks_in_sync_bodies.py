@@ -89,7 +89,7 @@ def test_calls_in_an_unpredictable_order_are_refused(die_once, calls):
     run = in_a_body(die_once, calls)
     drain_all()
     assert run.status == Status.ERROR
-    with pytest.raises(AsyncBodyNeeded, match="make the body async"):
+    with pytest.raises(AsyncBodyNeeded, match="make the workflow async"):
         run.result()
 
 

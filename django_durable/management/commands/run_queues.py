@@ -55,7 +55,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Command(BaseCommand):
-    help = "Run workflows from the queues. TERM or INT drains the worker; a second signal stops it at once."
+    help = "Execute the runs in the queues. TERM or INT drains the worker; a second signal stops it at once."
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)

@@ -16,7 +16,7 @@ DECLARE
 BEGIN
     PERFORM durable_check_identifier('workflow name', $1);
     PERFORM durable_check_identifier('queue name', $2);
-    PERFORM durable_check_identifier('workflow id', new_id);
+    PERFORM durable_check_identifier('run id', new_id);
     PERFORM durable_check_identifier(optional.kind, optional.value)
     FROM (VALUES ('partition_key', $8), ('limit_key', $9), ('deduplication_id', $10), ('app version', $13))
         AS optional (kind, value)
@@ -71,10 +71,10 @@ FROM (
         RETURN new_id;
     ELSIF found_name IS NOT NULL THEN
         RAISE EXCEPTION USING ERRCODE = 'unique_violation',
-            MESSAGE = 'workflow id ' || new_id || ' already belongs to a run of ' || found_name;
+            MESSAGE = 'run id ' || new_id || ' already belongs to a run of ' || found_name;
     END IF;
     RAISE EXCEPTION USING ERRCODE = 'unique_violation',
-        MESSAGE = 'queue ' || $2 || ' already has an active workflow with deduplication_id ' || coalesce($10, '');
+        MESSAGE = 'queue ' || $2 || ' already has an unfinished run with deduplication_id ' || coalesce($10, '');
 END
 $$;
 CREATE OR REPLACE FUNCTION durable_send(
@@ -87,7 +87,7 @@ DECLARE
 BEGIN
     PERFORM FROM durable_workflow_status AS w WHERE w.id = $1 FOR KEY SHARE;
     IF NOT FOUND THEN
-        RAISE EXCEPTION USING ERRCODE = 'no_data_found', MESSAGE = 'no workflow has the id ' || coalesce($1, 'null');
+        RAISE EXCEPTION USING ERRCODE = 'no_data_found', MESSAGE = 'no run has the id ' || coalesce($1, 'null');
     ELSIF $2 IS NULL THEN
         RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'the message must be JSON';
     END IF;

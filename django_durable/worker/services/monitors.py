@@ -43,7 +43,7 @@ from django_durable.workflows.runtime.context import WorkflowContext, enclosing_
 MINUTE = 60.0
 SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
 SLOT_STUCK = (
-    "Workflow %s %s was cancelled, timed out or taken over %.0f s ago, but its code is still running. "
+    "Run %s %s was cancelled, timed out or taken over %.0f s ago, but its code is still running. "
     "%d of %d slots are stuck this way."
 )
 ALL_STUCK = (
@@ -63,7 +63,7 @@ BLOCKED = (
     "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()."
 )
 REPLAYING = (
-    "Replaying the %d records of workflow %s %s has delayed all other async runs by more than %g s. "
+    "Replaying the %d records of run %s %s has delayed all other async runs by more than %g s. "
     "Use continue_as_new() to keep its history short."
 )
 
@@ -206,7 +206,7 @@ def _report_replay(context: WorkflowContext) -> None:
 
 def _report_blocked(context: WorkflowContext | None, frames: list[FrameType]) -> None:
     run = None if context is None else context.run
-    who = "A task" if run is None else f"Workflow {run.name} {run.id}"
+    who = "A task" if run is None else f"Run {run.name} {run.id}"
     frame = next((frame for frame in frames if not frame.f_code.co_filename.startswith(LIBRARIES)), frames[0])
     path, line = frame.f_code.co_filename, frame.f_lineno
     extra = {"event": "blocked_loop", "workflow_id": run and run.id, "workflow": run and run.name}

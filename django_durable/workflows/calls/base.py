@@ -83,7 +83,7 @@ def add_database_hint(error: E, using: str) -> E | WorkflowNotFound:
         return error
     return WorkflowNotFound(
         error.workflow_id,
-        f"a workflow body reaches only runs in its own database, {using!r}. "
+        f"a workflow function reaches only runs in its own database, {using!r}. "
         "If this run is in another one, make the call in a step.",
     )
 

@@ -75,7 +75,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
             is_collection = isinstance(run, list | tuple | set | dict)
             hint = f"put a * before the {type(run).__name__}" if is_collection else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
-            raise InvalidIdentifier("workflow id", fault)
+            raise InvalidIdentifier("run id", fault)
     return [get_run_id(run) for run in runs]
 
 

@@ -101,13 +101,13 @@ def get_run_id(run: AnyRun) -> str:
     if isinstance(run, str):
         return run
     if not isinstance(run, Handle | AnyTaskResult):
-        raise InvalidIdentifier("workflow id", f"must be a string or a handle, got {quoted(run)}")
+        raise InvalidIdentifier("run id", f"must be a string or a handle, got {quoted(run)}")
     return run.id
 
 
 def get_run_ids(runs: AnyRun | Iterable[AnyRun]) -> list[str]:
     """Return the ids of one or several runs, or raise InvalidIdentifier."""
-    return [get_run_id(run) for run in to_list("workflow id", runs)]
+    return [get_run_id(run) for run in to_list("run id", runs)]
 
 
 def get_address(run: AnyRun) -> RunAddress:
@@ -117,7 +117,7 @@ def get_address(run: AnyRun) -> RunAddress:
 
 def get_addresses(runs: AnyRun | Iterable[AnyRun]) -> list[RunAddress]:
     """Return the addresses of one or several runs."""
-    return [get_address(run) for run in to_list("workflow id", runs)]
+    return [get_address(run) for run in to_list("run id", runs)]
 
 
 def to_list(kind: str, given: Any) -> list[Any]:

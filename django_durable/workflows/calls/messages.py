@@ -56,7 +56,7 @@ def send(
     """Send the message to all the runs. If one is missing, send nothing and raise WorkflowNotFound."""
     check_identifier("topic", topic, optional=True)
     check_identifier("idempotency key", idempotency_key, optional=True)
-    ids = sorted({check_identifier("workflow id", run.id) for run in runs})
+    ids = sorted({check_identifier("run id", run.id) for run in runs})
     tag = serializer.own().tag
     row = {
         "topic": topic or "",

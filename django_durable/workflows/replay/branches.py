@@ -28,7 +28,7 @@ from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.workflows.replay.numbering import Branch, Numbering, TaskScope, current_task
 
 WHY = "several concurrent tasks make durable calls"
-INSTEAD = "make the body async, so that a replay can tell their calls apart"
+INSTEAD = "make the workflow async, so that a replay can tell their calls apart"
 CHECK_INTERVAL = 0.1  # seconds between checks for a lost run while a sync body awaits a call
 
 # The loop iterations between two deliveries. asyncio can't tell when a body has finished with a result,

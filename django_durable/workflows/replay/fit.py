@@ -34,7 +34,7 @@ POLL_INTERVAL = 0.005  # seconds
 STALL_POLLS, STALL_POLLS_OF_DRY_RUN = 200, 10
 STALLS = 10  # stalls to sit out while a task awaits something that ends by itself, such as asyncio.sleep()
 FEWER_CALLS = (
-    "The body of workflow %s %s ended without a call of %r, which its history has as number %d. Did the code "
+    "Run %s %s ended without a call of %r, which its history has as number %d. Did the code "
     "change while the run was in progress?"
 )
 

@@ -58,7 +58,7 @@ SUSPENSION_COST, REPLAY_COST, MAX_PATIENCE = 0.01, 0.00005, 0.1
 REFUSALS = 100  # rejected calls after which a body is assumed to be looping forever
 REFUSED_FOR = 0.1  # seconds by which each further call is delayed
 STILL_RUNNING = (
-    "The body of workflow %s %s is still running although its execution has ended (%s). It catches "
+    "The code of run %s %s is still running although its execution has ended (%s). It catches "
     "BaseException, and keeps its slot until it returns or the process exits."
 )
 
@@ -236,7 +236,7 @@ class WorkflowContext:
 
     @cached_property
     def lost_connections(self) -> UserCodeRetryState:
-        return UserCodeRetryState(self.using, f"workflow {self.run.name} {self.run.id}")
+        return UserCodeRetryState(self.using, f"run {self.run.name} {self.run.id}")
 
     @cached_property
     def numbering(self) -> Numbering:
@@ -496,7 +496,7 @@ def required(call: str) -> WorkflowContext:
     context = current()
     if context is None:
         step = step_here.get()
-        instead = f"step {step.name!r} calls it: do that in the body, between two steps" if step else ""
+        instead = f"step {step.name!r} calls it: do that between two steps instead" if step else ""
         if step is not None and step.is_task:
             instead = f"task {step.name!r} is isolated. Declare it with isolated=False, and isolate its steps"
         raise OutsideWorkflow(call, instead=instead)

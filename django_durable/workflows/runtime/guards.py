@@ -44,9 +44,9 @@ C = TypeVar("C", bound=Coroutine[Any, Any, Any])
 CALLER_OF_BODIES = "django_durable.workflows.body"
 THREAD_POOLS = ("concurrent.futures", "multiprocessing.pool")
 NOT_RECORDED = (
-    "Thread %r made a durable call while the body of workflow %s %s was waiting for a thread. If the body "
+    "Thread %r made a durable call while run %s %s was waiting for a thread. If its workflow function "
     "started that thread, the call is not recorded and every replay repeats it. Use threads inside a step, "
-    "or make the body async and use asyncio.gather."
+    "or make the workflow async and use asyncio.gather."
 )
 
 QUERY = re.compile(r"[\s(]*(?:(?P<write>INSERT|UPDATE|DELETE)|SELECT|WITH)\b", re.IGNORECASE)
@@ -55,20 +55,20 @@ THREAD_ENTRIES = {"asgiref.sync", "concurrent.futures.thread", "django_durable.w
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
 UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (
-    "The body of workflow %s %s writes to the database outside of a step (%s). The write is repeated after "
+    "Run %s %s writes to the database outside of a step (%s). The write is repeated after "
     "every wait, crash or retry. Move it into a step, with atomic=True if it must happen exactly once."
 )
 READS_AGAIN = (
-    "The body of workflow %s %s queries the database outside of a step (%s). The query is repeated after "
+    "Run %s %s queries the database outside of a step (%s). The query is repeated after "
     "every wait, crash or retry, and if its result has changed, steps get the recorded results of other "
     "calls. Move it into a step."
 )
 TIMER_IS_LOST = (
-    "Workflow %s %s is suspended with an asyncio timer pending (%s). That timer is lost, and won't wake the "
-    "run. Use asleep(), or the timeout of the durable call, as in arecv(timeout=...)."
+    "Run %s %s is suspended with an asyncio timer pending (%s). That timer is lost, and won't wake the run. "
+    "Use asleep(), or the timeout of the durable call, as in arecv(timeout=...)."
 )
 NEVER_AWAITED = (
-    "Workflow %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
+    "Run %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
     "synchronous one, use the call without the prefix a."
 )
 

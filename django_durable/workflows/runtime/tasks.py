@@ -178,7 +178,7 @@ def discard_result(context: WorkflowContext, call: AsyncCall) -> None:
 def _record(context: WorkflowContext, call: AsyncCall) -> None:
     seconds = time.monotonic() - context.began
     output = json.dumps({"call": call.title, "seconds": round(seconds, 3)})
-    error = serializer.encode_error(asyncio.CancelledError(f"the body gave up {call.title} before it ended"))
+    error = serializer.encode_error(asyncio.CancelledError(f"the workflow cancelled {call.title}"))
     given = {"output": output, "error": error, "seconds": seconds, "key": call.number.key}
     _write("insert_cancelled_call", context, call.number, **given)
 

@@ -34,7 +34,7 @@ R = TypeVar("R")
 
 REPORT_AFTER = 5.0  # seconds after which the wait for an abandoned call is logged
 STILL_ON_THREAD = (
-    "Workflow %s %s is waiting for a call that it left on a thread with asyncio.to_thread() or "
+    "Run %s %s is waiting for a call that it left on a thread with asyncio.to_thread() or "
     "sync_to_async(). It can't end or be suspended until that call returns, so give the call a timeout."
 )
 
