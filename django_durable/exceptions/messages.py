@@ -14,7 +14,6 @@ CONTROLS = re.compile(r"[\x00-\x08\x0a-\x1f\x7f-\x9f\u2028-\u202e\u2066-\u2069\u
 OTHER_NAMES = {
     "attempts": "max_attempts",
     "autoretry_for": "retry_on",
-    "concurrency": "max_running",
     "countdown": "delay",
     "dedup_id": "deduplication_id",
     "eta": "run_at",

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from datetime import timedelta
-from typing import Any, Self, TypeVar, cast
+from typing import Any, ClassVar, Self, TypeVar, cast
 
 from django.core.exceptions import ValidationError
 from django.core.validators import MaxValueValidator, MinValueValidator
@@ -55,6 +55,8 @@ class PinnedQuerySet(models.QuerySet[M]):
 
 
 class SettableQuerySet(PinnedQuerySet[M]):
+    fields_by_option: ClassVar[Mapping[str, str]] = {}  # options that are not named like their field
+
     def update(self, **values: Any) -> int:
         changed = super().update(**values)
         if changed:
@@ -81,7 +83,7 @@ class SettableQuerySet(PinnedQuerySet[M]):
         """Create or update the row with this key, writing only the given columns."""
         rows = self.here
         what = f"{self.model._meta.verbose_name} {key!r}"
-        values = {name: self._convert(what, name, value) for name, value in given.items()}
+        values = self._convert(what, given)
         try:
             with transaction.atomic(using=rows.db):
                 return rows._upsert(what, key, values)
@@ -103,17 +105,23 @@ class SettableQuerySet(PinnedQuerySet[M]):
                 row.save(using=self.db, update_fields=[*values, *stamps])
         return row
 
-    def _convert(self, what: str, name: str, value: Any) -> Any:
+    def _convert(self, what: str, given: Mapping[str, Any]) -> dict[str, Any]:
+        """Return the values of these options by field name, or raise InvalidLimit."""
         fields = {
             each.name: each
             for each in self.model._meta.concrete_fields
             if each.editable and not each.primary_key
         }
-        if name not in fields:
-            hint = suggestion(name, fields, "names")
-            raise InvalidLimit(what, f"unknown option {name!r}{hint}")
+        options: dict[str, str] = {}
+        for option in given:
+            name = self.fields_by_option.get(option, option)
+            if name not in fields:
+                hint = suggestion(option, [*self.fields_by_option, *fields], "names")
+                raise InvalidLimit(what, f"unknown option {option!r}{hint}")
+            if (other := options.setdefault(name, option)) != option:
+                raise InvalidLimit(what, f"{option} and {other} are mutually exclusive; pass only one")
         try:
-            return to_field_type(name, fields[name], value)
+            return {name: to_field_type(each, fields[name], given[each]) for name, each in options.items()}
         except InvalidOption as error:
             raise InvalidLimit(what, str(error)) from None
 

@@ -7,7 +7,7 @@ from collections import Counter
 from collections.abc import Collection, Iterable, Mapping
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from typing import Any, NamedTuple
+from typing import Any, ClassVar, NamedTuple
 
 from asgiref.sync import sync_to_async
 from django.core.exceptions import ValidationError
@@ -174,12 +174,19 @@ def _write_hold(params: dict[str, Any], using: str) -> None:
 
 
 class LimitQuerySet(SettableQuerySet["Limit"]):
+    fields_by_option: ClassVar[Mapping[str, str]] = {
+        "concurrency": "max_running",
+        "rate_limit": "max_starts",
+        "rate_period": "window",
+        "per": "window",
+    }
+
     def set(self, key: str, /, **limits: Any) -> Limit:
         """Create or update the limit of a key.
 
-        `max_running` limits the runs in flight. `max_starts` limits the starts in each window of length
-        `per`, which is a timedelta or a number of seconds. Omitted values are left unchanged, and None
-        removes a value.
+        As for a queue, `concurrency` limits the runs in flight, and `rate_limit` the starts in each
+        `rate_period`, which is a timedelta or a number of seconds. They are also accepted as `max_running`,
+        `max_starts` and `per`. Omitted values are left unchanged, and None removes a value.
 
         With `pattern=True`, the key must end with `*`. The limit then applies separately to each key with
         that prefix, unless that key has a limit of its own or matches a longer pattern.
@@ -190,10 +197,6 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         `update()` and `bulk_create()` bypass the validation, except for the table's constraints.
         """
         check_identifier("limit key", key)
-        if "per" in limits and "window" in limits:
-            raise InvalidLimit(f"limit {key!r}", "per and window are mutually exclusive; pass only one")
-        if "per" in limits:
-            limits["window"] = limits.pop("per")
         limit = self.upsert(key, limits)
         if limit.looks_like_pattern and "pattern" not in limits:
             logger.warning(NOT_A_PATTERN, key, extra={"event": "not_a_pattern", "limit_key": key})
@@ -415,13 +418,13 @@ class Limit(Settable):
         if self.pattern and not (self.key.endswith("*") and self.key.count("*") == 1):
             raise ValidationError({"pattern": INVALID_PATTERN})
         if all(number is None for number in self.as_limits):
-            raise ValidationError({"max_running": "Set max running, max starts with a window, or both."})
+            raise ValidationError({"max_running": "Set a concurrency limit, a rate limit, or both."})
         if (self.max_starts is None) != (self.window is None):
             missing = "window" if self.window is None else "max_starts"
-            message = "A rate needs both max starts and a window."
+            message = "A rate needs both a rate limit and a rate period."
             raise ValidationError({missing: message})
         if self.window is not None and (fault := validate_period(self.window)):
-            raise ValidationError({"window": f"The window {fault}."})
+            raise ValidationError({"window": f"The rate period {fault}."})
 
 
 class RateStart(models.Model):

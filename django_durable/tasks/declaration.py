@@ -18,13 +18,14 @@ from typing import (
     Protocol,
     Self,
     TypedDict,
+    TypeGuard,
     TypeVar,
     Unpack,
     overload,
 )
 
 from django_durable.core.options import OnDuplicate, Options
-from django_durable.core.retry import RetryOn, RetryPolicy
+from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
 from django_durable.core.validators import MAX_BYTES, check_boolean, check_duration, check_template
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
@@ -94,7 +95,7 @@ class DecoratorOptions(TaskOptions, total=False):
     name: str | None
     aliases: Iterable[str]
     interval: timedelta | float | None
-    backoff: float | TaskBackOff | None
+    backoff: float | BackoffFunction | TaskBackOff | None
     max_interval: timedelta | float | None
     retry_on: RetryOn | None
     priority: int | None
@@ -155,7 +156,7 @@ class TaskFields(GenericTask[P, R]):
     keeps_types: bool = False  # true for the tasks of this package's decorator, but not for those of Django's
     max_attempts: int | None = None
     interval: timedelta | float | None = None
-    backoff: float | TaskBackOff | None = None
+    backoff: float | BackoffFunction | TaskBackOff | None = None
     max_interval: timedelta | float | None = None
     retry_on: RetryOn | None = None
     expires_in: timedelta | float | None = None
@@ -183,8 +184,8 @@ class DurableTask(TaskFields[P, R]):
     task is cancelled. At `soft_timeout`, SoftTimeout is raised inside it. `max_memory` is in megabytes.
 
     The delay between attempts starts at `interval` and grows by the factor `backoff`, up to `max_interval`.
-    `backoff` can also be a callable, which takes (exception, task_result) and returns the seconds until the
-    next attempt, or None to stop retrying.
+    As for a step, `backoff` can also be a function that takes (attempt, error) and returns the delay. If its
+    first parameter has another name, it takes (exception, task_result), and can return None to stop retrying.
 
     Keys are strings that can contain argument names in braces, as in "account:{account_id}". With
     `unique=True`, the key consists of the task and all of its arguments. A duplicate returns the existing
@@ -373,10 +374,15 @@ def check_options(task: AnyTask) -> None:
             raise InvalidOption(f"{name} must be a string, got {type(template).__name__}")
 
 
+def takes_task_result(backoff: object) -> TypeGuard[TaskBackOff]:
+    """Return whether `backoff` is a function of (exception, task_result), rather than of (attempt, error)."""
+    return callable(backoff) and next(iter(get_signature(backoff).parameters), None) != "attempt"
+
+
 def build_retry_policy(options: Mapping[str, Any]) -> RetryPolicy:
-    """Build a task's retry policy from its options. If `backoff` is a callable, the caller must apply it."""
+    """Build a task's retry policy from its options. The caller applies a `backoff` that takes the result."""
     given = {name: options[name] for name in RETRIES if options.get(name) is not None}
-    if callable(given.get("backoff")):
+    if takes_task_result(given.get("backoff")):
         del given["backoff"]
     if "interval" in given and "max_interval" not in given:  # The default must not be below the first delay.
         given["max_interval"] = max(check_duration("interval", given["interval"]), LONGEST_DEFAULT_DELAY)

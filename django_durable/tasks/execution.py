@@ -53,6 +53,7 @@ from django_durable.tasks.declaration import (
     get_handler,
     get_limits,
     get_run_name,
+    takes_task_result,
 )
 from django_durable.tasks.results import describe_error, update_result
 from django_durable.tasks.storage import (
@@ -112,7 +113,9 @@ class TaskDeclaration(BaseTaskDeclaration):
         policy, backoff = build_retry_policy(options), options.get("backoff")
         if not (isinstance(error, Retry) or policy.allows(error)):
             return None
-        return _call_backoff(backoff, run, error) if callable(backoff) else policy.delay(failures, error)
+        if takes_task_result(backoff):
+            return _call_backoff(backoff, run, error)
+        return policy.delay(failures, error)
 
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
         return isinstance(outcome, Completed) and compat.is_only_receiver(task_finished, log_task_finished)

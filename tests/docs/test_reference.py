@@ -17,6 +17,7 @@ from django_durable.core.options import NAMES, Options
 from django_durable.decorators import Workflow
 from django_durable.exceptions import ControlFlow, DurableError
 from django_durable.models import Limit
+from django_durable.models.limit import LimitQuerySet
 from django_durable.models.sync import DECLARABLE_FIELDS
 from django_durable.workflows.calls.handle import Handle
 
@@ -65,7 +66,7 @@ def test_the_reference_lists_each_limit_of_a_queue_with_its_default():
 
 def test_the_reference_lists_each_limit_of_a_key():
     columns = {field.name for field in Limit._meta.concrete_fields if field.help_text}
-    assert names("Limits of a key") == columns - {"window"} | {"per"}
+    assert {LimitQuerySet.fields_by_option.get(name, name) for name in names("Limits of a key")} == columns
 
 
 def public(place):

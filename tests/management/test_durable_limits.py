@@ -56,6 +56,11 @@ def test_the_list_is_a_table_of_limits_and_what_is_in_use_of_them(in_use):
     ]
 
 
+def test_set_takes_the_names_that_queues_use():
+    said = durable_limits("set", "stripe", "--concurrency=3", "--rate-limit=100", "--rate-period=1m")
+    assert said == "stripe: 3 running, 100 starts in 1 min\n"
+
+
 def test_only_the_keys_asked_for_are_shown_and_a_missing_one_is_named(in_use):
     assert "mail" not in durable_limits("list", "stripe")
     out = StringIO()
@@ -112,11 +117,11 @@ def test_a_limit_is_set_edited_and_cleared():
 @pytest.mark.parametrize(
     ("arguments", "words"),
     [
-        (["stripe"], "--running N"),
-        (["stripe", "--running=0"], "'stripe': max_running"),
+        (["stripe"], "--concurrency N"),
+        (["stripe", "--running=0"], "'stripe': concurrency"),
         (["stripe", "--running=1.5"], "'1.5'"),
-        (["stripe", "--running="], "--running expects a positive integer"),
-        (["stripe", "--running", "9" * 5000], "--running expects a positive integer"),
+        (["stripe", "--running="], "--concurrency expects a positive integer"),
+        (["stripe", "--running", "9" * 5000], "--concurrency expects a positive integer"),
         (["stripe", "--starts=5"], "A rate needs both"),
         (["stripe", "--starts=5", "--per=soon"], "'soon'"),
         (["stripe", "--starts=5", "--per=0"], "must be longer than zero"),
@@ -125,7 +130,7 @@ def test_a_limit_is_set_edited_and_cleared():
             "36525",
         ),
         (["stripe", "--starts=5", "--per=0.0000001s"], "microseconds"),
-        (["stripe", "--running=none"], "max running"),
+        (["stripe", "--running=none"], "a concurrency limit"),
         ([" ", "--running=1"], "limit key"),
         (["stripe", "--running=1", "--database=nowhere"], "'nowhere'"),
     ],

@@ -38,10 +38,17 @@ class TestTheLimitOfAKey:
         assert Limit.objects.clear("stripe") is False
         assert not Limit.objects.exists()
 
+    def test_set_takes_the_names_that_queues_use(self):
+        Limit.objects.set("stripe", concurrency=3, rate_limit=100, rate_period=60)
+        limit = Limit.objects.get()
+        assert (limit.max_running, limit.max_starts, limit.window) == (3, 100, MINUTE)
+
     @pytest.mark.parametrize(
         ("limits", "words"),
         [
-            ({}, "max running"),
+            ({}, "a concurrency limit"),
+            ({"concurrency": 0}, "concurrency must"),
+            ({"concurrency": 1, "max_running": 2}, "max_running and concurrency are mutually exclusive"),
             ({"max_running": 0}, "max_running must"),
             ({"max_running": -1}, "got -1"),
             ({"max_running": 2**31}, "got 2147483648"),
@@ -57,7 +64,7 @@ class TestTheLimitOfAKey:
             ({"max_starts": 5, "window": 5, "per": 60}, "per and window are mutually exclusive"),
             ({"max_starts": 5, "per": 10**400}, "36525"),
             ({"max_runing": 5}, "'max_running'?"),
-            ({"key": "other"}, "known names: max_running, max_starts, window"),
+            ({"key": "other"}, "known names: concurrency, rate_limit, rate_period"),
         ],
         ids=str,
     )

@@ -197,6 +197,15 @@ def test_retry_uses_an_attempt_regardless_of_retry_on(jobs, after, delay, in_ste
     assert [error.exception_class for error in result.errors] == [jobs.Retry] * 2
 
 
+def test_a_backoff_function_can_take_the_attempt_and_the_error(jobs):
+    result = jobs.back_off_like_a_step.enqueue()
+    for delay in (100, 200):
+        drain()
+        assert 0.85 * delay < get_delay(result) <= delay
+        shift(delay)
+    assert finish(result).status == "FAILED"
+
+
 def test_a_backoff_function_that_raises_ends_the_retries(jobs):
     (error,) = finish(jobs.fail_to_back_off.enqueue()).errors
     assert error.exception_class is ConnectionError

@@ -35,4 +35,4 @@ def write_rate_limits() -> None:
             per_second = rate(task.rate_limit)
             starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.
             for limits in (Limit.objects.all(), *map(Limit.objects.using, settings().extra_databases)):
-                limits.set(key, max_starts=starts, per=starts / per_second)
+                limits.set(key, rate_limit=starts, rate_period=starts / per_second)

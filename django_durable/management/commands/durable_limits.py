@@ -20,7 +20,7 @@ from django_durable.models.limit import LimitHold, LimitInUse, count_waiting_ste
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")
-GIVEN = {"running": "max_running", "starts": "max_starts", "per": "per"}
+GIVEN = {"running": "concurrency", "starts": "rate_limit", "per": "rate_period"}
 
 
 class Command(DurableCommand):
@@ -36,11 +36,21 @@ class Command(DurableCommand):
         )
         setting.add_argument("key", metavar="KEY")
         setting.add_argument(
-            "--running", metavar="N", help="maximum number of runs in progress, across all queues"
+            "--concurrency",
+            "--running",
+            dest="running",
+            metavar="N",
+            help="maximum number of runs in progress, across all queues",
         )
-        setting.add_argument("--starts", metavar="N", help="maximum number of starts within --per")
         setting.add_argument(
-            "--per", metavar="DURATION", help="sliding window for --starts, such as 30s, 1m or 1h30m"
+            "--rate-limit",
+            "--starts",
+            dest="starts",
+            metavar="N",
+            help="maximum number of starts in a period",
+        )
+        setting.add_argument(
+            "--rate-period", "--per", dest="per", metavar="DURATION", help="such as 30s, 1m or 1h30m"
         )
         setting.add_argument(
             "--pattern",
@@ -99,14 +109,16 @@ class Command(DurableCommand):
 
     def _set(self, using: str, options: dict[str, Any]) -> None:
         given = {
-            name: _parse_value(option, options[option])
+            name: _parse_value(name, options[option])
             for option, name in GIVEN.items()
             if options[option] is not None
         }
         if options["pattern"] is not None:
             given["pattern"] = options["pattern"]
         if not given:
-            raise CommandError("say what to set: --running N, or --starts N --per 1m, or both")
+            raise CommandError(
+                "say what to set: --concurrency N, or --rate-limit N --rate-period 1m, or both"
+            )
         limit = Limit.objects.using(using).set(options["key"], **given)
         self.stdout.write(f"{printable(limit.key)}: {_describe(limit)}")
 
@@ -130,14 +142,15 @@ def _describe_hold(key: str, until: datetime) -> str:
     return f"{printable(key)}: on hold until {format_time(until)}"
 
 
-def _parse_value(option: str, text: str) -> Any:
+def _parse_value(name: str, text: str) -> Any:
     if text.lower() == NONE:
         return None
-    if option == "per":
+    if name == "rate_period":
         return read(text)
     try:
         return int(text)
     except ValueError:
+        option = name.replace("_", "-")
         raise CommandError(f"--{option} expects a positive integer or {NONE}, got {quoted(text)}") from None
 
 

@@ -160,7 +160,7 @@ def step_context() -> StepContext:
     """Return the current step. Raise OutsideWorkflow if no step is running."""
     step = step_here.get()
     if step is None:
-        raise OutsideWorkflow("step_context()", "a step that runs")
+        raise OutsideWorkflow("step_context()", "a running step")
     return step
 
 
