@@ -365,7 +365,7 @@ class StepNotLoaded(StepProcessDied):
 class OutsideWorkflow(DurableError, RuntimeError):
     """A call that needs a running workflow was made outside one."""
 
-    def __init__(self, call: str, place: str = "the body of a running workflow", instead: str = "") -> None:
+    def __init__(self, call: str, place: str = "a workflow function during a run", instead: str = "") -> None:
         super().__init__(f"{call} can only be called from {place}{'; ' if instead else ''}{instead}")
 
 
@@ -374,7 +374,7 @@ class InsideWorkflow(DurableError, RuntimeError):
 
     def __init__(self, call: str) -> None:
         super().__init__(
-            f"{call} cannot be called from a workflow body, because its result is not recorded and could "
+            f"{call} cannot be called from a workflow function, because its result is not recorded and could "
             "differ in a replay. Call it in a step."
         )
 
@@ -392,7 +392,7 @@ class AsyncBodyNeeded(DurableError, RuntimeError):
     def __init__(
         self,
         why: str = "an awaited call has to suspend the run",
-        instead: str = "use the blocking version of the call, or make the body async",
+        instead: str = "use the blocking version of the call, or make the workflow async",
     ) -> None:
         super().__init__(f"{why}, but the workflow is not an async def; {instead}")
 
@@ -469,7 +469,7 @@ class TransactionLeftOpen(DurableError, RuntimeError):
 
     def __init__(self, alias: str) -> None:
         super().__init__(
-            f"a call in an async body left a transaction open on database {alias!r}. It was rolled back, "
+            f"a call in an async workflow left a transaction open on database {alias!r}. It was rolled back, "
             "because other runs share the connection. Put the whole transaction in one function, and call "
             "that as a step or with sync_to_async()."
         )

@@ -47,8 +47,8 @@ class TestTheLimitOfAKey:
         ("limits", "words"),
         [
             ({}, "a concurrency limit"),
-            ({"concurrency": 0}, "concurrency must"),
-            ({"concurrency": 1, "max_running": 2}, "max_running and concurrency are mutually exclusive"),
+            ({"rate_limit": 0}, "rate_limit must"),
+            ({"concurrency": 1, "max_running": 2}, "concurrency and max_running are mutually exclusive"),
             ({"max_running": 0}, "max_running must"),
             ({"max_running": -1}, "got -1"),
             ({"max_running": 2**31}, "got 2147483648"),
