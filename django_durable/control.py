@@ -205,6 +205,11 @@ def handle(workflow_id: AnyRun) -> Handle:
     return Handle(workflow_id)
 
 
+def databases() -> list[str]:
+    """Return the aliases of the databases that hold queues, the main one first."""
+    return routing.aliases()
+
+
 def use_database(alias: str) -> AbstractContextManager[None]:
     """Return a context manager that restricts listings, lookups and changes to one database.
 

@@ -23,7 +23,7 @@ READS_NOTHING = {
         "workflow",
         "workflow_id",
     },
-    control: {"handle", "use_database"},
+    control: {"databases", "handle", "use_database"},
     Enqueuer: {"debounce", "using"},
     Workflow: {"debounce", "using", "name", "call"},
     Debounced: set(),

@@ -9,7 +9,7 @@ from typing import Any
 from celery import current_app
 from celery.utils.time import rate
 
-from django_durable.conf import settings
+from django_durable import control
 from django_durable.models import Limit
 
 
@@ -34,5 +34,5 @@ def write_rate_limits() -> None:
         if key := get_limit_key(task):
             per_second = rate(task.rate_limit)
             starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.
-            for limits in (Limit.objects.all(), *map(Limit.objects.using, settings().extra_databases)):
-                limits.set(key, rate_limit=starts, rate_period=starts / per_second)
+            for alias in control.databases():
+                Limit.objects.using(alias).set(key, rate_limit=starts, rate_period=starts / per_second)
