@@ -15,7 +15,7 @@ def page(load_page):
 
 
 def test_a_rate_limit_holds_runs_back_until_it_is_raised_or_cleared(page):
-    page.run_snippet("max_starts=100")
+    page.run_snippet("rate_limit=100")
     page.charge.enqueue_many([((order_id,), {}) for order_id in range(104)])
     assert drain() == 100
     Limit.objects.set("stripe", max_starts=102)
@@ -26,7 +26,7 @@ def test_a_rate_limit_holds_runs_back_until_it_is_raised_or_cleared(page):
 
 
 def test_a_pattern_limits_each_customer_unless_that_has_a_limit_of_its_own(page):
-    page.run_snippet("max_starts=100")
+    page.run_snippet("rate_limit=100")
     page.run_snippet("pattern=True")
     assert [use.max_running for use in Limit.objects.in_use(["customer:3", "customer:7"])] == [1, 5]
 

@@ -18,7 +18,7 @@ def page(load_page):
 
 
 def test_one_429_pauses_all_runs_and_recipients_count_as_starts(page):
-    page.run_snippet("max_starts=100")
+    page.run_snippet("rate_limit=100")
     Limit.objects.set("mail:7", max_starts=3, per=60)
     page.payments.charge.side_effect = [None, TooManyRequests, None, None]
     runs = [page.checkout.enqueue(order_id, 7, ["ann", "bob"]) for order_id in range(3)]
