@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import asyncio
 import os
 import signal
 import time
@@ -96,6 +97,11 @@ def double_later(self, number, in_transaction=False):
     return self.replace(add.s(number, number))
 
 
+@app.task(name="replace_with", bind=True)
+def replace_with(self, signature):
+    return self.replace(app.signature(signature))
+
+
 @app.task(name="report_progress", bind=True)
 def report_progress(self):
     with transaction.atomic():
@@ -111,8 +117,8 @@ def reject(self, requeue):
 
 
 @app.task(name="leave")
-def leave():
-    raise SystemExit(3)
+def leave(is_cancelled=False):
+    raise asyncio.CancelledError if is_cancelled else SystemExit(3)
 
 
 @app.task(name="limited", rate_limit="2/m")

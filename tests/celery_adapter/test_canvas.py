@@ -8,7 +8,16 @@ from celery.exceptions import ChordError
 
 from django_durable import control, retrieve
 from django_durable.testing import drain
-from tests.celery_adapter.project import add, calls, double_later, echo, fail, needs_repair, total
+from tests.celery_adapter.project import (
+    add,
+    calls,
+    double_later,
+    echo,
+    fail,
+    needs_repair,
+    replace_with,
+    total,
+)
 from tests.crashes import die
 
 CANVASES = {
@@ -22,6 +31,8 @@ CANVASES = {
     "link to a chain": (lambda: add.s(1, 1).set(link=[add.s(1) | echo.s()]), [3]),
     "errback": (lambda: fail.s().on_error(echo.si("failed")), ["failed"]),
     "replace": (lambda: double_later.s(4) | echo.s(), [8]),
+    "replace with a chain": (lambda: replace_with.s(add.s(1, 1) | add.s(1)) | echo.s(), [3]),
+    "replace with a group": (lambda: replace_with.s(group(echo.s(1), echo.s(1))) | total.s(), [1, 1, [1, 1]]),
 }
 
 
@@ -87,7 +98,8 @@ def test_a_task_can_be_revoked_before_its_chain_has_sent_it():
     assert (calls, result.state, retrieve(result.id).status) == ([1], "REVOKED", "CANCELLED")
 
 
-def test_a_replacement_that_is_rolled_back_fails_the_task():
+@pytest.mark.django_db(transaction=True)
+def test_a_replacement_that_would_be_rolled_back_fails_the_task():
     result = double_later.delay(1, in_transaction=True)
     drain()
     with pytest.raises(RuntimeError, match="outside atomic"):

@@ -99,7 +99,7 @@ assert find_related_module("django_durable", "tasks") is None
 
 def test_the_settings_and_the_app_of_the_guide_work(settings):
     setup, moving = blocks("py", "docs/celery.md")
-    given = {"INSTALLED_APPS": []}
+    given = {"INSTALLED_APPS": ["django_durable"]}
     exec(setup, given)
     assert given["INSTALLED_APPS"] == ["django_durable", ADAPTER]
     assert {name: given[f"CELERY_{name.upper()}"] for name in CONFIG} == CONFIG
@@ -160,7 +160,7 @@ def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, capl
     [
         (lambda app: app.control.inspect().active(), "durable_status"),
         (lambda app: app.control.ping(), "durable_health"),
-        (lambda app: app.control.revoke("id", reply=True), "without `reply`"),
+        (lambda app: app.control.revoke_by_stamped_headers({"order": 7}), "django_durable.control"),
         (lambda app: app.control.purge(), "cancel"),
         (lambda app: app.amqp.TaskConsumer(app.connection()).consume(), "run_queues"),
         (lambda app: app.send_task("echo", queue="all"), "its own queue"),

@@ -9,8 +9,8 @@ from decimal import Decimal
 from uuid import uuid4
 
 import pytest
-from celery import signals
-from celery.exceptions import Reject, TaskRevokedError, WorkerLostError
+from celery import Task, signals
+from celery.exceptions import Reject, TaskRevokedError, TimeLimitExceeded, WorkerLostError
 from django.core.management import call_command
 from django.core.management.commands import flush
 from django.db import transaction
@@ -19,9 +19,10 @@ from kombu import Exchange, Queue
 from kombu.exceptions import ContentDisallowed
 
 from django_durable import control, retrieve, step, workflow
+from django_durable.exceptions import StepTimeout
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, WorkflowStatus
-from django_durable.testing import drain, shift
+from django_durable.testing import drain, fail_step, shift
 from tests.celery_adapter import project
 from tests.celery_adapter.project import add, calls, count_down, echo, fail, flaky
 
@@ -95,6 +96,12 @@ def test_routes_and_exchanges_choose_the_queue(new_app):
         app.send_task("x", exchange="events", routing_key="weather")
 
 
+def test_an_option_that_celery_does_not_know_can_have_any_value():
+    result = echo.apply_async([1], origin_of_call=object())
+    drain()
+    assert result.get() == 1
+
+
 def test_two_tasks_can_share_an_id():
     echo.apply_async([1], task_id="same")
     echo.apply_async([2], task_id="same")
@@ -146,6 +153,34 @@ def test_rejecting_and_exiting():
     assert requeued.state == "SUCCESS"
     assert (type(rejected.result), type(left.result)) == (Reject, WorkerLostError)
     assert retrieve(rejected.id).status == retrieve(left.id).status == "ERROR"
+
+
+def test_a_cancelled_coroutine_fails_the_result_too():
+    result = project.leave.delay(is_cancelled=True)
+    drain()
+    assert isinstance(result.result, WorkerLostError)
+
+
+def test_the_hooks_see_the_attempt_that_has_reached_its_time_limit(app):
+    class Watched(Task):
+        def on_failure(self, error, task_id, args, *_):
+            calls.append((type(error), args, self.request.retries))
+
+        def after_return(self, state, *_):
+            calls.append(state)
+
+    @app.task(name="export", base=Watched, bind=True, shared=False)
+    def export(self, page):
+        raise self.retry(args=[page + 1], countdown=60)
+
+    from django_durable.contrib.celery.attempts import make_attempt
+
+    export.delay(1)
+    drain()
+    shift(60)
+    with fail_step(make_attempt, StepTimeout("attempt", 1)):
+        drain()
+    assert calls == [(TimeLimitExceeded, [2], 1), "FAILURE"]
 
 
 @pytest.mark.django_db(transaction=True)
@@ -220,6 +255,14 @@ def test_a_revoked_task_does_not_run_until_an_operator_resumes_it():
     control.resume(queued.id)
     drain()
     assert calls[-1] == "queued"
+
+
+def test_revoking_can_wait_for_a_reply(app):
+    result = echo.delay(1)
+    result.revoke(wait=True)
+    assert result.state == "REVOKED"
+    (reply,) = app.control.revoke("other", reply=True)
+    assert [list(answer) for answer in reply.values()] == [["ok"]]
 
 
 def test_revoking_no_id_or_an_unknown_one_is_not_an_error(app, caplog):

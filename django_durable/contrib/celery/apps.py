@@ -15,9 +15,10 @@ class CeleryConfig(AppConfig):
     default_auto_field = "django.db.models.BigAutoField"
 
     def ready(self) -> None:
-        from celery.signals import beat_init
+        from celery.signals import beat_init, task_prerun
 
-        from django_durable.contrib.celery import beat, checks, runs, worker  # These need the models.
+        # These need the models.
+        from django_durable.contrib.celery import beat, checks, replacements, runs, worker
 
         register(checks.check_celery, "durable")
         post_migrate.connect(runs.forget_queues)
@@ -25,3 +26,4 @@ class CeleryConfig(AppConfig):
         process_started.connect(worker.start_process)
         process_stopping.connect(worker.stop_process)
         beat_init.connect(beat.refuse_second_scheduler)
+        task_prerun.connect(replacements.prepare_task)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+from asyncio import CancelledError
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -16,9 +17,9 @@ from uuid import NAMESPACE_OID, uuid5
 from celery import current_app, states
 from celery.app import trace
 from celery.app.task import Context
-from celery.exceptions import Reject, WorkerLostError
+from celery.exceptions import Reject, TimeLimitExceeded, WorkerLostError
 
-from django_durable import Cancel, control, step
+from django_durable import Cancel, step
 from django_durable.contrib.celery import revocations
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.models import is_in_transaction
@@ -30,7 +31,6 @@ SHARED_PROCESS = (
     "Celery tasks are running as threads of one process, which is not Celery's default. Start the worker "
     "with `--processes N --slots 1`, or set CELERY_WORKER_POOL = 'threads' if your tasks are thread-safe."
 )
-ROLLED_BACK = "The replacement of this task was rolled back. Call replace() outside atomic()."
 
 logger = logging.getLogger("django_durable.celery")
 
@@ -43,7 +43,11 @@ class Attempt:
     key: str  # the same if the attempt is repeated after a crash
     began_in_transaction: bool = field(default_factory=is_in_transaction)  # as in a TestCase
     retry: Message | None = None
-    last_sent: str | None = None  # the id of a run
+    replacement: list[Message] | None = None  # while replace() is sending it
+
+    @property
+    def has_opened_transaction(self) -> bool:
+        return not self.began_in_transaction and is_in_transaction()
 
 
 current_attempt: ContextVar[Attempt | None] = ContextVar("durable_celery_attempt", default=None)
@@ -81,8 +85,6 @@ def _conclude(attempt: Attempt, task: Any, request: dict[str, Any], state: str, 
         return _describe_retry(value, attempt.message, REQUEUE_DELAY)
     if state == states.REJECTED:
         _fail(task, request, value)
-    if state == states.IGNORED and attempt.last_sent and not control.list_workflows(ids=attempt.last_sent):
-        _fail(task, request, RuntimeError(ROLLED_BACK))
     is_shown = state == states.SUCCESS and not (request.get("ignore_result") or task.ignore_result)
     return {"state": state, "result": value if is_shown else None}
 
@@ -95,7 +97,7 @@ def _trace(task: Any, request: dict[str, Any]) -> tuple[str, Any]:
         traced = trace.trace_task(task, request["id"], request["args"], request["kwargs"], request, app=app)
     except Reject as rejection:  # from one of the task's hooks
         return states.REJECTED, rejection
-    except (SystemExit, KeyboardInterrupt) as error:
+    except (SystemExit, KeyboardInterrupt, CancelledError) as error:  # The tracer lets these through.
         _fail(task, request, WorkerLostError(f"The task raised {error!r}."))
     return (states.SUCCESS, traced.retstr) if traced.info is None else (traced.info.state, traced.info.retval)
 
@@ -147,6 +149,8 @@ def report_failure(task: Any, request: dict[str, Any], error: Exception) -> None
         raise error
     except Exception:
         trace.TraceInfo(states.FAILURE, error).handle_error_state(task, context)
+        if isinstance(error, TimeLimitExceeded):
+            task.after_return(states.FAILURE, error, context.id, context.args, context.kwargs, None)
     finally:
         task.request_stack.pop()
 

@@ -32,7 +32,10 @@ class Message:
 
     @classmethod
     def from_kombu(cls, published: dict[str, Any], queue: str) -> Self:
-        envelope = json.loads(typed_json.dumps({**published, "body": None, "queue": queue}))
+        # Celery turns each option that it doesn't know into a property, and RabbitMQ accepts any value.
+        properties = json.loads(json.dumps(published["properties"], default=str))
+        envelope = {**published, "body": None, "properties": properties, "queue": queue}
+        envelope = json.loads(typed_json.dumps(envelope))
         headers, body = envelope["headers"], published["body"]
         if envelope["content-type"] == "application/json" and not headers.get("compression"):
             args, kwargs, canvas = json.loads(body)
@@ -45,7 +48,8 @@ class Message:
 
     @cached_property
     def headers(self) -> dict[str, Any]:
-        return dict(_restore_types(self.envelope["headers"]))
+        """The headers, with kombu's markers turned back into dates, decimals and UUIDs."""
+        return dict(typed_json.loads(json.dumps(self.envelope["headers"])))
 
     @property
     def id(self) -> str:
@@ -74,7 +78,7 @@ class Message:
 
     def build_request(self) -> dict[str, Any]:
         """Decode the message for Celery's tracer. Raise an error unless `accept_content` allows its type."""
-        envelope, properties = self.envelope, _restore_types(self.envelope["properties"])
+        envelope, properties = self.envelope, self.envelope["properties"]
         if envelope["body"] is None:
             body = json.dumps([self.args, self.kwargs, envelope["canvas"]]).encode()
         else:
@@ -95,8 +99,3 @@ class Message:
             "hostname": gethostname(),
             "delivery_info": properties["delivery_info"] | delivery,
         }
-
-
-def _restore_types(plain: Any) -> Any:
-    """Turn kombu's markers back into dates, decimals and UUIDs."""
-    return typed_json.loads(json.dumps(plain))

@@ -9,6 +9,8 @@ from typing import Any, TypeVar
 from django.db import connections, models, router
 from django.db.models.functions import Now
 
+from django_durable import control
+
 M = TypeVar("M", bound=models.Model)
 
 
@@ -18,7 +20,9 @@ def get_rows(model: type[M]) -> models.QuerySet[M]:
 
 
 def is_in_transaction() -> bool:
-    return connections[router.db_for_write(Result)].in_atomic_block
+    """Return whether a transaction is open on a database that holds results or queues."""
+    aliases = (router.db_for_write(Result), *control.databases())
+    return any(connections[alias].in_atomic_block for alias in aliases)
 
 
 def expires_after(seconds: float | None) -> Any:

@@ -39,7 +39,7 @@ logger = logging.getLogger("django_durable.celery")
 def _commit_at_once(write: Callable[[], object]) -> None:
     """Write outside a transaction that a task has opened, or nobody would see its progress until the end."""
     attempt = current_attempt.get()
-    if attempt is not None and not attempt.began_in_transaction and is_in_transaction():
+    if attempt is not None and attempt.has_opened_transaction:
         call_on_thread(write)
     else:
         write()
@@ -69,11 +69,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
     def cleanup(self) -> None:
         """Delete what has expired. Celery's task `celery.backend_cleanup` calls this once a day."""
-        for expired in (get_rows(model).filter(expires_at__lt=Now()) for model in (Result, Chord)):
-            while expired.filter(pk__in=list(expired.values_list("pk", flat=True)[:CLEANUP_BATCH])).delete()[
-                0
-            ]:
-                pass
+        for model in (Result, Chord):
+            expired = get_rows(model).filter(expires_at__lt=Now())
+            while batch := list(expired.values_list("pk", flat=True)[:CLEANUP_BATCH]):
+                expired.filter(pk__in=batch).delete()
 
     def wait_for(
         self,

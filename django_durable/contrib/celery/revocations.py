@@ -37,18 +37,25 @@ def revoke(task_ids: object, *, terminate: bool) -> None:
     Result.write([PREFIX + each for each in ids], b"", REVOKE_EXPIRES)
     backend = current_app.backend
     for task_id in ids:
+        running = [_cancel_runs(task_id, alias, terminate=terminate) for alias in control.databases()]
+        if any(running) or isinstance(backend, DisabledBackend):
+            continue
+        if backend.get_state(task_id) in (states.PENDING, states.RETRY):
+            backend.mark_as_revoked(task_id, REASON)
+
+
+def _cancel_runs(task_id: str, alias: str, *, terminate: bool) -> bool:
+    """Cancel the task's runs in one database. Return whether the task was running there."""
+    with control.use_database(alias):
         runs = control.list_workflows(ids=task_id, status=UNFINISHED)
         runs += control.list_workflows(attributes={"task_id": task_id}, status=UNFINISHED)
         running = [run for run in runs if run.status == Status.PENDING]
         with suppress(TransitionRefused):  # The run has just ended.
             control.cancel([run.id for run in runs if terminate or run not in running], reason=REASON)
-        for run in running:
-            if terminate and not any(get_time_limits(current_app.tasks.get(run.name))):
-                logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})
-        if running or isinstance(backend, DisabledBackend):
-            continue
-        if backend.get_state(task_id) in (states.PENDING, states.RETRY):
-            backend.mark_as_revoked(task_id, REASON)
+    for run in running:
+        if terminate and not any(get_time_limits(current_app.tasks.get(run.name))):
+            logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})
+    return bool(running)
 
 
 def is_revoked(task_id: str) -> bool:

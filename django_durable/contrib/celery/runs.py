@@ -2,9 +2,10 @@
 
 from __future__ import annotations
 
+from contextlib import suppress
 from datetime import timedelta
 from functools import cache, lru_cache, partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from uuid import NAMESPACE_OID, uuid4, uuid5
 
 from celery import current_app, signals
@@ -14,9 +15,10 @@ from celery.utils.time import maybe_timedelta
 from django.db import connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
-from django_durable import continue_as_new, retrieve, sleep, step, workflow
+from django_durable import continue_as_new, control, sleep, step, workflow
 from django_durable.contrib.celery import attempts, limits, revocations
 from django_durable.contrib.celery.messages import Message
+from django_durable.decorators import Step, Workflow
 from django_durable.exceptions import (
     ConflictingWorkflow,
     Fail,
@@ -28,10 +30,7 @@ from django_durable.exceptions import (
     WorkflowParked,
 )
 from django_durable.models import Queue
-
-if TYPE_CHECKING:
-    from django_durable.decorators import Step, Workflow
-    from django_durable.workflows.calls.handle import Handle
+from django_durable.workflows.calls.handle import Handle
 
 HIGHEST_PRIORITY = 100
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
@@ -40,29 +39,34 @@ KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its
 _known_queues: set[str] = set()
 
 
-def enqueue(message: Message, sender: str | None) -> Handle:
-    """Enqueue a run, with the task's id if that is free. `sender` is the key of the attempt that sends it.
+def enqueue(message: Message, sender: str | None) -> str:
+    """Enqueue a run, and return its id. `sender` is the key of the attempt that sends the message.
 
-    An attempt that is repeated after a crash finds the run that it has already enqueued.
+    The run gets the task's id if that is free. An attempt that is repeated after a crash finds the run that
+    it has already enqueued.
     """
     create_queue(message.queue)
-    sent_by = {} if sender is None else {"sent_by": f"{sender} to {message.queue}"}
+    sent_by = {} if sender is None else {"sent_by": sender}
     job = declare(message.name).using(
         queue=message.queue,
         priority=clamp_priority(message.priority),
         run_at=message.get_time("eta"),
         expires_at=message.get_time("expires"),
-        on_conflict="reject",
     )
-    try:
-        return job.using(id=message.id, attributes=sent_by).enqueue(**message.as_arguments())
-    except (WorkflowIDInUse, ConflictingWorkflow):  # Celery lets tasks share an id, as replace() does.
-        holder = retrieve(message.id)
-    if sent_by and sent_by.items() <= holder.record.attributes.items():
-        return holder
-    suffix = uuid5(NAMESPACE_OID, sent_by["sent_by"]) if sent_by else uuid4()
-    job = job.using(id=f"{message.id}:{suffix.hex[:12]}", attributes={"task_id": message.id})
-    return job.using(on_conflict="return_existing").enqueue(**message.as_arguments())
+    with suppress(WorkflowIDInUse, ConflictingWorkflow):  # Celery lets tasks share an id, as replace() does.
+        first = job.using(id=message.id, attributes=sent_by, on_conflict="reject")
+        return first.enqueue(**message.as_arguments()).id
+    if sent_by:
+        with control.use_database(get_database(message.queue)):
+            if control.list_workflows(ids=message.id, queue=message.queue, attributes=sent_by):
+                return message.id
+    suffix = uuid5(NAMESPACE_OID, f"{sender} to {message.queue}") if sent_by else uuid4()
+    another = job.using(id=f"{message.id}:{suffix.hex[:12]}", attributes={"task_id": message.id, **sent_by})
+    return another.enqueue(**message.as_arguments()).id
+
+
+def get_database(queue: str) -> str:
+    return Queue.objects.for_queue(queue).db
 
 
 def clamp_priority(priority: int) -> int:
@@ -114,7 +118,7 @@ def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
 @step(name="move")
 def _move(message: Message, idempotency_key: str = "") -> str:
     """Continue in a new run, for a retry that names another queue."""
-    return f"retried as {enqueue(message, idempotency_key).id}"
+    return f"retried as {enqueue(message, idempotency_key)}"
 
 
 def _get_step(task: Any, message: Message) -> Step[..., dict[str, Any]]:
@@ -137,11 +141,10 @@ def _configure_step(hard: float | None, soft: float | None, key: str | None) -> 
 @step(name="report")
 def _report_ending(run: Handle) -> None:
     error = _read_error(run)
-    declare(run.record.name)  # This worker may not know the task.
-    message = Message(**run.arguments())
     if isinstance(error, WorkflowCancelled):
-        _report_revoked(message, is_expired=error.reason == attempts.EXPIRED)
+        _report_revoked(_read_last_message(run), is_expired=error.reason == attempts.EXPIRED)
     elif isinstance(error, StepTimeout | StepProcessDied | WorkflowParked | Fail):
+        message = _read_last_message(run)
         kind = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
         if (task := current_app.tasks.get(message.name)) is None:
             current_app.backend.mark_as_failure(message.id, kind(str(error)))
@@ -161,6 +164,15 @@ def _read_error(run: Handle) -> BaseException | None:
     except (Exception, Fail) as error:
         return error
     return None
+
+
+def _read_last_message(run: Handle) -> Message:
+    """Return the message of the run's last attempt. Each retry has its own, perhaps with other arguments."""
+    finished = [each for each in run.steps() if each.name == "attempt" and not each.failed]
+    if finished and (arguments := finished[-1].value().get("next")):
+        return Message(**arguments)
+    declare(run.record.name)  # This worker may not know the task.
+    return Message(**run.arguments())
 
 
 def _report_revoked(message: Message, *, is_expired: bool) -> None:

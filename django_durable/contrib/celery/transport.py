@@ -7,6 +7,7 @@ from functools import cache
 from typing import Any, NoReturn
 
 from celery import current_app
+from celery.utils.nodenames import gethostname
 from kombu.serialization import loads
 from kombu.transport import virtual
 
@@ -21,7 +22,6 @@ NO_REMOTE_CONTROL = (
     "Workers don't receive Celery's remote commands, such as {!r}. Use the admin, "
     "`manage.py durable_status`, `manage.py durable_health` or django_durable.control instead."
 )
-NO_REPLIES = "Workers don't reply to revoke(). It takes effect at once, so call it without `reply`."
 NO_PURGE = "To empty the queue {!r}, cancel its runs in the admin or with django_durable.control.cancel()."
 NO_BROADCASTS = "A task runs on one worker, so it can't be broadcast to {!r}. Give each worker its own queue."
 NO_QUEUE = "No queue in task_queues is bound to the exchange {!r} with the routing key {!r}."
@@ -64,8 +64,12 @@ class Channel(virtual.Channel):  # type: ignore[misc]
 
     def queue_declare(self, queue: str | None = None, passive: bool = False, **kwargs: Any) -> Any:
         """A passive declaration is how monitoring code asks for the length of a queue."""
-        length = sum(control.counts(queue=queue, status=Status.ENQUEUED).values()) if passive else 0
-        return super().queue_declare(queue, **kwargs)._replace(message_count=length)
+        declared = super().queue_declare(queue, **kwargs)
+        if not passive:
+            return declared
+        with control.use_database(runs.get_database(declared.queue)):
+            counts = control.counts(queue=declared.queue, status=Status.ENQUEUED)
+        return declared._replace(message_count=sum(counts.values()))
 
     def queue_purge(self, queue: str, **_: Any) -> NoReturn:
         raise NotImplementedError(NO_PURGE.format(queue))
@@ -94,16 +98,19 @@ def _send(message: Message) -> None:
         runs.enqueue(message, None)
     elif message.is_retry_of(attempt.message):
         attempt.retry = message  # The run takes it over, so it survives a rollback of the task's transaction.
+    elif attempt.replacement is not None:
+        attempt.replacement.append(message)
     else:
-        attempt.last_sent = runs.enqueue(message, attempt.key).id
+        runs.enqueue(message, attempt.key)
 
 
 def _obey(command: dict[str, Any]) -> None:
     if command["method"] != "revoke":
         raise NotImplementedError(NO_REMOTE_CONTROL.format(command["method"]))
-    if "ticket" in command:
-        raise NotImplementedError(NO_REPLIES)
-    revocations.revoke(command["arguments"]["task_id"], terminate=bool(command["arguments"].get("terminate")))
+    arguments = command["arguments"]
+    revocations.revoke(arguments["task_id"], terminate=bool(arguments.get("terminate")))
+    if ticket := command.get("ticket"):  # The caller wants a reply, and looks here before it asks the broker.
+        current_app.control.mailbox.unclaimed[ticket] = [{gethostname(): {"ok": revocations.REASON}}]
 
 
 @cache

@@ -1,0 +1,46 @@
+"""Celery tasks in a project that keeps the queue `bulk` in a second database."""
+
+from __future__ import annotations
+
+import pytest
+from celery import chord, signals
+
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain
+from tests.celery_adapter.project import add, calls, echo, replace_with, total
+from tests.crashes import die
+from tests.several_databases.conftest import _second_alias, second_name  # noqa: F401 (fixtures)
+from tests.several_databases.project import ROUTERS, SETTING
+
+pytestmark = pytest.mark.django_db(databases=["default", "second"])
+
+
+@pytest.fixture(autouse=True)
+def _routed(settings):
+    settings.DURABLE, settings.DATABASE_ROUTERS = SETTING, ROUTERS
+
+
+def test_a_chord_can_span_databases():
+    result = chord([add.s(1, 1).set(queue="bulk"), add.s(2, 2)], total.s().set(queue="bulk")).delay()
+    drain()
+    assert (result.get(), WorkflowStatus.objects.using("second").count()) == (6, 2)
+
+
+def test_a_task_is_counted_and_revoked_in_the_database_of_its_queue(app):
+    result = echo.apply_async([1], queue="bulk")
+    with app.connection() as connection:
+        assert connection.default_channel.queue_declare("bulk", passive=True).message_count == 1
+    result.revoke()
+    assert WorkflowStatus.objects.using("second").get(pk=result.id).status == "CANCELLED"
+
+
+def test_a_replacement_in_another_database_is_sent_once_after_a_crash():
+    def crash_once(**_):
+        signals.task_postrun.disconnect(crash_once)
+        die()
+
+    signals.task_postrun.connect(crash_once)
+    result = replace_with.delay(echo.s(1).set(queue="bulk") | echo.s())
+    drain()
+    assert calls == [1, 1]
+    assert WorkflowStatus.objects.using("default").get(pk=result.id).status == "SUCCESS"
