@@ -9,8 +9,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 
 STOP_SIGNALS = [signal.Signals[name] for name in ("SIGTERM", "SIGINT", "SIGHUP") if hasattr(signal, name)]
-STACKS = "SIGQUIT"
-SIGNALS = [*STOP_SIGNALS, signal.Signals[STACKS]] if hasattr(signal, STACKS) else STOP_SIGNALS
+SIGNALS = [*STOP_SIGNALS, signal.SIGQUIT] if hasattr(signal, "SIGQUIT") else STOP_SIGNALS
 
 
 class ForkSignals:

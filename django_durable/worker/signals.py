@@ -13,12 +13,10 @@ import threading
 import traceback
 from contextlib import ExitStack, suppress
 from types import FrameType
-from typing import Any, NamedTuple
+from typing import NamedTuple
 
 from django_durable import compat
-from django_durable.core.os_signals import SIGNALS, STACKS
-
-EXIT_CODES = {"SIGINT": 130, "SIGTERM": 143, "SIGHUP": 129}
+from django_durable.core.os_signals import SIGNALS, STOP_SIGNALS, fork_signals
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -33,11 +31,6 @@ class Wakeup:
     def set(self) -> None:
         with suppress(RuntimeError):  # already set
             self._closed.release()
-
-    @property
-    def is_set(self) -> bool:
-        """Whether the next wait will return immediately."""
-        return not self._closed.locked()
 
     def wait(self, seconds: float = math.inf) -> bool:
         """Wait up to `seconds` for a wake-up, and return whether one came."""
@@ -59,44 +52,53 @@ class StopRequests:
         self.wants_stop = False
         self.wants_force = False
         self.wants_stacks = False
-        self.last = ""
-        self._stops = 0
-        self._former: dict[int, Any] = {}
-        self._installed = ExitStack()
+        self._signals: list[int] = []  # the stop signals whose handler has run
+        self._installed: ExitStack | None = None
 
     def install(self) -> None:
-        if threading.current_thread() is not threading.main_thread() or self._former:
+        if threading.current_thread() is not threading.main_thread() or self._installed is not None:
             return
+        self._installed = undo = ExitStack()
+        undo.enter_context(fork_signals.enabled())  # A fork must not report its signals to this process.
         for number in SIGNALS:
             is_under_nohup = number.name == "SIGHUP" and signal.getsignal(number) == signal.SIG_IGN
             if not is_under_nohup:
-                self._former[number] = signal.signal(number, self._received)
+                undo.callback(signal.signal, number, signal.signal(number, self._received) or signal.SIG_DFL)
         arrivals, doorbell = socket.socketpair()
-        thread = threading.Thread(
-            target=self._wake_main_thread, args=[arrivals], name="durable-signals", daemon=True
-        )
+        thread = threading.Thread(target=self._count, args=[arrivals], name="durable-signals", daemon=True)
         thread.start()
-        self._installed.callback(thread.join)
-        self._installed.enter_context(doorbell).setblocking(False)
+        undo.callback(thread.join)
+        undo.enter_context(doorbell).setblocking(False)
         # Closing isn't enough to end the thread, because a forked process may have a copy of the socket.
-        self._installed.callback(doorbell.shutdown, socket.SHUT_WR)
-        self._installed.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(doorbell.fileno()))
+        undo.callback(doorbell.shutdown, socket.SHUT_WR)
+        undo.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(doorbell.fileno()))
 
-    def _wake_main_thread(self, arrivals: socket.socket) -> None:
-        """Make the main thread run its handlers at once, whichever thread the OS has given a signal to.
+    def _count(self, arrivals: socket.socket) -> None:
+        """Wake the main thread to run its handlers, whichever thread the OS has given a signal to.
 
-        Otherwise it would sleep on, and two signals that arrive in that time would count as one.
+        Python calls a handler only once for signals that arrive while native code holds the GIL. The socket
+        gets a byte for each of them, so this thread also finds a second signal that the handler has missed.
         """
+        stops = 0
         with arrivals:
             arrivals.setblocking(True)  # The project may have set a default timeout.
-            while arrivals.recv(1):
+            while number := arrivals.recv(1):
+                stops += number[0] in STOP_SIGNALS
+                if stops > 1:
+                    self.force()
                 self.wakeup.set()
 
     def restore(self) -> None:
-        self._installed.close()
-        for number, former in self._former.items():
-            signal.signal(number, signal.SIG_DFL if former is None else former)
-        self._former.clear()
+        if self._installed is not None:
+            self._installed.close()
+            self._installed = None
+
+    def wait(self, seconds: float) -> None:
+        """Wait for a wake-up, and log the stacks if a signal has asked for them."""
+        self.wakeup.wait(seconds)
+        if self.wants_stacks:
+            self.wants_stacks = False
+            log_stacks()
 
     def stop(self) -> None:
         self.wants_stop = True
@@ -109,17 +111,18 @@ class StopRequests:
     @property
     def exit_code(self) -> int:
         """The exit code: 0 after a drain, or 128 plus the signal's number after a second signal."""
-        return EXIT_CODES.get(self.last, 1) if self.wants_force else 0
+        if not self.wants_force:
+            return 0
+        return 128 + self._signals[-1] if self._signals else 1
 
     def _received(self, number: int, frame: FrameType | None) -> None:
-        name = signal.Signals(number).name
-        if name == STACKS:
-            self.wants_stacks = True
-        else:
-            self.last = name
-            self._stops += 1
+        if number in STOP_SIGNALS:
+            self._signals.append(number)
             self.wants_stop = True
-            self.wants_force = self.wants_force or self._stops > 1
+            if len(self._signals) > 1:
+                self.force()
+        else:
+            self.wants_stacks = True
         self.wakeup.set()
 
 

@@ -93,7 +93,7 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
         if not is_logged:
             logger.warning("Waiting for `migrate`. These migrations are missing: %s", names, extra=extra)
             is_logged = True
-        requests.wakeup.wait(CHECK_INTERVAL)
+        requests.wait(CHECK_INTERVAL)
 
 
 def wait_for_triggers(using: str, requests: StopRequests) -> None:
@@ -108,7 +108,7 @@ def wait_for_triggers(using: str, requests: StopRequests) -> None:
             if not is_logged:
                 logger.error("%s The worker will start then.", error, extra={"event": "missing_triggers"})
             is_logged = True
-        requests.wakeup.wait(CHECK_INTERVAL)
+        requests.wait(CHECK_INTERVAL)
     return None
 
 

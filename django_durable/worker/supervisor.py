@@ -19,7 +19,7 @@ from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.worker.forks import ForkedProcess
 from django_durable.worker.options import get_child_file
-from django_durable.worker.signals import StopRequests, log_stacks
+from django_durable.worker.signals import StopRequests
 
 INTERVAL = 1.0  # seconds between polls
 INSTALLED = "site-packages"
@@ -185,7 +185,7 @@ class ProcessSupervisor:
         logger.info("Starting worker processes: %d", count, extra={"event": "start", "processes": count})
         while not self.requests.wants_stop and self.children:
             self._start_children()
-            self.requests.wakeup.wait(CHECK_INTERVAL)
+            self.requests.wait(CHECK_INTERVAL)
             self._watch()
             self._restart_if_code_changed()
             self._beat()
@@ -198,9 +198,6 @@ class ProcessSupervisor:
                 child.spawn()
 
     def _watch(self) -> None:
-        if self.requests.wants_stacks:
-            self.requests.wants_stacks = False
-            log_stacks()
         for child in [child for child in self.children if not child.is_reaped and not child.is_running]:
             pid = child.process.pid if child.process else 0
             code = child.reap()
@@ -242,7 +239,7 @@ class ProcessSupervisor:
                 is_forced = True
                 until = min(until, time.monotonic() + GRACE)
                 self._send(FORCE)
-            self.requests.wakeup.wait(CHECK_INTERVAL)
+            self.requests.wait(CHECK_INTERVAL)
         for child in self.children:
             if child.is_running and child.process:
                 logger.error(

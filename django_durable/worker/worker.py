@@ -326,7 +326,7 @@ class Worker:
         self.threads.start()
         self._log_start()
         while not self.requests.wants_stop and not self.should_exit():
-            self.requests.wakeup.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
+            self.requests.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
         is_hung = not self._stop()
         _send_signal(process_stopping)
@@ -389,16 +389,13 @@ class Worker:
         while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
             if not self.threads.can_write or (self.is_stuck and not self._count_unfinished()):
                 break
-            self.requests.wakeup.wait(QUICK_CHECK_INTERVAL)
+            self.requests.wait(QUICK_CHECK_INTERVAL)
             self._watch()
         return self.threads.finish(
             time.monotonic() + (GRACE_WHEN_FORCED if self.requests.wants_force else GRACE)
         )
 
     def _watch(self) -> None:
-        if self.requests.wants_stacks:
-            self.requests.wants_stacks = False
-            log_stacks()
         for job_thread in self.threads.job_threads.values():
             if not job_thread.is_alive and not job_thread.is_stopping:
                 logger.critical(

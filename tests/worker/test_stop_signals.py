@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import ctypes
 import os
 import signal
 import threading
@@ -10,6 +11,7 @@ from collections.abc import Iterator
 import pytest
 
 from django_durable.worker.signals import StopRequests
+from tests.lifecycle.workers import until
 
 SECONDS = 30
 
@@ -40,6 +42,13 @@ class TestStopRequests:
         assert requests.wakeup.wait(SECONDS)
         sender.join()
         assert (requests.wants_stop, requests.wants_force) == (True, False)
+
+    def test_two_signals_count_as_two_while_native_code_holds_the_gil(self, requests):
+        # Each signal is delivered before raise() returns, and no Python code runs between the two calls.
+        send = getattr(ctypes.PyDLL(None), "raise")
+        assert list(map(send, [int(signal.SIGTERM)] * 2)) == [0, 0]
+        until(lambda: requests.wants_force, SECONDS)
+        assert requests.exit_code == 143
 
     def test_a_call_of_stop_does_not_count_as_the_first_signal(self, requests):
         requests.stop()
