@@ -79,55 +79,17 @@ class Snapshot(NamedTuple):
         return cls(int(xmax), tuple(int(xid) for xid in running.split(",") if xid))
 
 
-class NewArrivals:
-    """Polls for new rows since one snapshot, which all queues share.
+class Cursors:
+    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect.
 
-    A queue that is added later misses nothing, because its full pass runs after that snapshot.
+    All queues share the snapshot of the last poll. A queue that gets cursors later misses nothing, because
+    its full pass runs after that snapshot.
     """
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self._queues: set[str] = set()
         self._seen = Snapshot(0, ())
-        # A marker that changes whenever the server may have lost committed transactions.
-        self._since = ""
-
-    def start(self, queue: str) -> None:
-        """Start tracking the queue; call this before its full pass."""
-        if not self._queues:
-            ((text, self._since),) = statements.fetch("select_snapshot", {}, self.using)
-            self._seen = Snapshot.parse(text)
-        self._queues.add(queue)
-
-    def stop(self, queue: str) -> None:
-        self._queues.discard(queue)
-
-    def build_query(self, most: int = EXPECTED_ARRIVALS) -> Statement:
-        """Build the statement that finds the rows which became visible since the last poll."""
-        running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
-        return "select_new_arrivals", {"xmax": str(self._seen.xmax), "running": running, "most": most}
-
-    def read(self, rows: Rows) -> list[Arrival] | None:
-        """Return at least all new rows, given the result of `build_query`, and advance the snapshot.
-
-        Return None if the cursors are no longer valid. A server that crashed behind a pooler may have lost
-        committed claims, which puts their rows back in the queue.
-        """
-        if sum(row[6] or 0 for row in rows) >= EXPECTED_ARRIVALS:
-            rows = statements.fetch(*self.build_query(NO_LIMIT), self.using)
-        text, since = rows[0][:2]
-        if since != self._since:
-            return None
-        self._seen = Snapshot.parse(text)
-        return [Arrival(*row[2:6]) for row in rows if row[2] is not None]
-
-
-class Cursors:
-    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect."""
-
-    def __init__(self, using: str) -> None:
-        self.using = using
-        self.arrivals = NewArrivals(using)
+        self._since = ""  # a marker that changes whenever the server may have lost committed transactions
         self._cursors: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
         self._needed_until: dict[str, float] = {}
@@ -184,23 +146,29 @@ class Cursors:
         """Return whether the queue has cursors that may lead to runs, or needs a full pass."""
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
-    def build_poll(self) -> list[Statement]:
+    def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:
         """Build the query for the new arrivals of all queues, or nothing if no queue has cursors."""
         self._forget_other_connection()
-        return [self.arrivals.build_query()] if self._cursors else []
+        running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
+        params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
+        return [("select_new_arrivals", params)] if self._cursors else []
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Move the cursors back to the arrivals that `build_poll` found.
+        """Move the cursors back to the arrivals that `build_poll` found, and advance the snapshot.
 
         If a queue's next claim starts immediately, it reuses this poll and leaves later arrivals to the claim
         after it.
         """
+        if results and sum(row[6] or 0 for row in results[0]) >= EXPECTED_ARRIVALS:
+            results = self._fetch_poll(NO_LIMIT)
         if not results:
             return
-        arrivals = self.arrivals.read(results[0])
-        if arrivals is None:
+        snapshot, since = results[0][0][:2]
+        if since != self._since:
+            # A server that crashed behind a pooler may have lost claims, which puts their rows back.
             self.forget()
-        for arrival in arrivals or ():
+        self._seen = Snapshot.parse(snapshot)
+        for arrival in (Arrival(*row[2:6]) for row in results[0]):
             if arrival.queue in self._cursors:
                 self._cursors[arrival.queue].move_back([arrival])
         self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
@@ -233,28 +201,30 @@ class Cursors:
 
     def forget(self, queue: str | None = None) -> None:
         """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
-        for name in [queue] if queue is not None else list(self._cursors):
-            self._cursors.pop(name, None)
-            self.arrivals.stop(name)
+        if queue is None:
+            self._cursors.clear()
+        else:
+            self._cursors.pop(queue, None)
+
+    def _fetch_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Rows]:
+        queries = self.build_poll(most)
+        return statements.fetch_all(queries, self.using) if queries else []
 
     def _poll_unless_fresh(self, queue: str) -> None:
         self._forget_other_connection()
         if time.monotonic() - self._polled_at.pop(queue, -POLL_MAX_AGE) >= POLL_MAX_AGE:
-            queries = self.build_poll()
-            self.apply_poll(statements.fetch_all(queries, self.using) if queries else [])
+            self.apply_poll(self._fetch_poll())
             self.expire_poll(queue)
 
     def _full_pass(self, queue: str, by_group: bool) -> QueueCursors | None:
         """Rebuild the cursors by reading the whole queue. See `planner.cursors` for when this is needed."""
-        self.arrivals.start(queue)
-        try:
-            with instrument("claim.full_pass", queue=queue) as facts:
-                found = self._read_whole_queue(queue, by_group)
-                facts["places"] = len(found)
-        except BaseException:
-            # Otherwise polls would keep using the snapshot taken above, even on a new connection.
-            self.forget(queue)
-            raise
+        if not self._cursors:
+            ((snapshot, self._since),) = statements.fetch("select_snapshot", {}, self.using)
+            self._seen = Snapshot.parse(snapshot)
+        self.forget(queue)
+        with instrument("claim.full_pass", queue=queue) as facts:
+            found = self._read_whole_queue(queue, by_group)
+            facts["places"] = len(found)
         if len(found) > MAX_CURSORS:
             self._back_off(queue, BACKOFF_IF_TOO_MANY)
             return None

@@ -86,7 +86,7 @@ def test_a_new_connection_begins_with_a_pass(poll):
 def test_a_server_restart_behind_a_pooler_causes_a_full_pass(poll):
     """It may have lost the commit of a claim, which waits for no disk: the row is back as it was."""
     poll()
-    poll.claimer.cursors.arrivals._since = "an earlier start"
+    poll.claimer.cursors._since = "an earlier start"
     WorkflowStatus.objects.filter(pk=echo.enqueue().id).update(enqueued_xid=3)
     assert len(poll()) == 1
     assert poll.passes == 2
