@@ -34,6 +34,7 @@ from django_durable.registry import (
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.headers import build_follow_up, build_handler_headers
 from django_durable.runs.writes import Change
+from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.enqueues import fingerprint_call
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.replay.history import read_history
@@ -52,8 +53,7 @@ def lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) ->
 
 
 def add_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-    headers = build_handler_headers(declaration.on_failure, context.run.queue)
-    context.commit(Change(context.fence, "update_added_headers", {"headers": json.dumps(headers)}))
+    add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
 
 
 def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclaration, call: Call) -> Change:

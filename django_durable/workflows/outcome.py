@@ -228,7 +228,7 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
 
     If the worker crashes in between, the steps are repeated, just as they would be by the retry.
     """
-    with context.writer.joining() as write, transaction(context.using):
+    with context.joining() as write, transaction(context.using):
         write(Change(context.fence, evidence=Evidence.DELETION))
         reset_failed_steps({context.run.id: origin}, context.using, delay=timedelta(seconds=delay))
 

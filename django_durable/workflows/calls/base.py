@@ -8,6 +8,7 @@ page on the architecture says when to use each.
 
 from __future__ import annotations
 
+import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext, suppress
 from functools import partial
@@ -179,6 +180,10 @@ def build_unrecorded_change(context: WorkflowContext, statement: str, params: Ma
 def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
     """Build a statement that looks for what the run waits for, and changes nothing."""
     return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
+
+
+def add_headers(context: WorkflowContext, headers: Mapping[str, Any]) -> None:
+    context.commit(Change(context.fence, "update_added_headers", {"headers": json.dumps(headers)}))
 
 
 @contextmanager

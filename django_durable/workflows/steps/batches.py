@@ -35,7 +35,7 @@ from django_durable.payloads.model_references import Selection
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Cursor, StepNumber
 from django_durable.runs.writes import Change, Evidence, Write
-from django_durable.workflows.calls.base import outside_body, record_result
+from django_durable.workflows.calls.base import add_headers, outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
 from django_durable.workflows.replay.records import (
@@ -140,8 +140,7 @@ class BatchLoop:
             if pause and cursor.rows and not cursor.is_done:
                 yield from sleep_until(context, recorded.completed_at + pause)
         else:
-            params = {"headers": json.dumps(BATCH_HEADERS)}
-            context.commit(Change(context.fence, "update_added_headers", params))
+            add_headers(context, BATCH_HEADERS)
             cursor = self._query(self.rows.start)
             self.save(cursor, context.commit)
         while not cursor.is_done:

@@ -6,10 +6,8 @@ The wait leaves no checkpoint. A replay reaches the same call again, and finds i
 from __future__ import annotations
 
 import asyncio
-import json
 import math
 import time
-from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from functools import partial
@@ -29,13 +27,13 @@ from django_durable.database.statements import aware
 from django_durable.exceptions import DeadlinePassed, InsideTransaction, Superseded
 from django_durable.models.limit import KeyLimit, RateWaiter
 from django_durable.runs.ownership import still_owned
-from django_durable.runs.writes import Change
+from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.sleep import database_time
 from django_durable.workflows.replay.records import Operation, Pause
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, untimed, workflow_id
-from django_durable.workflows.runtime.threads import in_thread
+from django_durable.workflows.runtime.driver import adrive
 
-LIMIT_HEADERS = json.dumps({FORMAT_HEADER: 3})  # An older worker would make the attempt without waiting.
+LIMIT_HEADERS = {FORMAT_HEADER: 3}  # An older worker would make the attempt without waiting.
 RECHECK = 1.0  # seconds after which a call that isn't suspended notices a changed limit or a cancellation
 
 
@@ -70,7 +68,7 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
                 known.expires = -math.inf  # The request may have moved the other waiters up.
                 return
             if not is_gated:
-                context.commit(Change(context.fence, "update_added_headers", {"headers": LIMIT_HEADERS}))
+                add_headers(context, LIMIT_HEADERS)
                 is_gated = True
             known.dues[request.call] = due
             known.limits.add(limit._replace(now=0.0))
@@ -107,43 +105,27 @@ def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
 
 
 def wait_in_place(key: str, cost: int, step: str) -> Operation:
-    """Wait for a start outside a body, where nothing can be suspended."""
-    ask = _prepare(key, cost, step)
-    while (answer := ask()).due is not None:
+    """Wait for a start outside a body, where nothing can be suspended. Return the key's limit."""
+    request, context = StartRequest(key, cost, step, uuid4().hex, workflow_id()), enclosing_workflow()
+    while (answer := _ask(request, routing.current())).due is not None:
         yield Pause(min(answer.due - answer.limit.now, RECHECK))
+        if context is not None:
+            check_run(context)
+    return answer.limit
 
 
 async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, float]) -> None:
-    """The async version of `wait_in_place`. The timeout of an enclosing async step is paused.
+    """Run `wait_in_place` from async code. The timeout of an enclosing async step is paused.
 
     Only the first call of an event loop asks. Calls that share `unlimited` remember in it, for RECHECK
     seconds, that a key has no limit.
     """
-    ask = _prepare(key, cost, step)
     with untimed():
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):
-            while time.monotonic() >= unlimited.get(key, -math.inf):
-                due, limit = await in_thread(ask)
+            if time.monotonic() >= unlimited.get(key, -math.inf):
+                limit = await adrive(None, wait_in_place(key, cost, step), lambda: None)
                 if not limit.is_limited:
                     unlimited[key] = time.monotonic() + RECHECK
-                if due is None:
-                    return
-                await asyncio.sleep(min(due - limit.now, RECHECK))
-
-
-def _prepare(key: str, cost: int, step: str) -> Callable[[], Answer]:
-    """Return a function that asks for the start of an unrecorded call, unless its run has ended."""
-    request, context = StartRequest(key, cost, step, uuid4().hex, workflow_id()), enclosing_workflow()
-    has_asked = False
-
-    def ask() -> Answer:
-        nonlocal has_asked
-        if has_asked and context is not None:
-            check_run(context)
-        has_asked = True
-        return _ask(request, routing.current())
-
-    return ask
 
 
 def _ask(request: StartRequest, using: str) -> Answer:
@@ -163,7 +145,7 @@ def check_writable(context: WorkflowContext, error: BaseException) -> None:
     Such a server still answers queries. Only a write shows whether the error was the code's own doing.
     """
     if classify_error(error) is ErrorKind.SERVER_FULL:
-        context.commit(Change(context.fence, "update_added_headers", {"headers": "{}"}))
+        add_headers(context, {})
 
 
 def check_run(context: WorkflowContext) -> None:
