@@ -23,12 +23,14 @@ RECV = "durable.recv"
 GET_EVENT = "durable.get_event"
 RESULT = "durable.result"
 WAIT_FIRST = "durable.wait_first"
+WAITS = (RECV, GET_EVENT, RESULT, WAIT_FIRST)
 
 # A wait with a timeout first records when that ends, under the next step number.
-RECV_TIMER = "durable.recv.timer"
-GET_EVENT_TIMER = "durable.get_event.timer"
-RESULT_TIMER = "durable.result.timer"
-WAIT_FIRST_TIMER = "durable.wait_first.timer"
+TIMER_SUFFIX = ".timer"
+RECV_TIMER = RECV + TIMER_SUFFIX
+GET_EVENT_TIMER = GET_EVENT + TIMER_SUFFIX
+RESULT_TIMER = RESULT + TIMER_SUFFIX
+WAIT_FIRST_TIMER = WAIT_FIRST + TIMER_SUFFIX
 TIMERS = (RECV_TIMER, GET_EVENT_TIMER, RESULT_TIMER, WAIT_FIRST_TIMER)
 
 RETRIES = "durable.retries"  # the failed attempts of a step, under its negated number

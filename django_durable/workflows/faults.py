@@ -11,6 +11,7 @@ from subprocess import CalledProcessError
 
 from django.core.exceptions import ObjectDoesNotExist
 
+from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
 from django_durable.database.retry import is_outage, retry_on_outage
 from django_durable.exceptions import (
@@ -121,7 +122,7 @@ def _has_undos(workflow_id: str, using: str) -> bool:
     seen: set[str] = set()  # Ids can be reused, so the parents may form a cycle.
     while workflow_id and workflow_id not in seen:
         seen.add(workflow_id)
-        found = unfinished.filter(pk=workflow_id).values_list("headers__undo", "parent_id")
+        found = unfinished.filter(pk=workflow_id).values_list(f"headers__{UNDO_HEADER}", "parent_id")
         undo, workflow_id = retry_on_outage(found.first, using) or (None, "")
         if undo is not None:
             return True

@@ -12,7 +12,7 @@ from contextlib import nullcontext, suppress
 from functools import cached_property
 from typing import Any
 
-from django_durable.core.header_keys import HANDLER_HEADER, RESTARTS_HEADER, UNDO_HEADER
+from django_durable.core.header_keys import FOLLOW_UPS_HEADER, HANDLER_HEADER, RESTARTS_HEADER, UNDO_HEADER
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryPolicy
 from django_durable.database.retry import retry_on_outage
@@ -96,8 +96,8 @@ def undo_steps(run: Handle) -> None:
     """Undo the steps of a run, the latest first. The rows cannot change, because that run cannot restart."""
     context = required(UNDO_WORKFLOW)
     # The id alone could belong to a new run, if the one that this run follows has been deleted.
-    undos = Undo.objects.using(context.using).order_by("-id")
-    undos = undos.filter(workflow_id=run.id, workflow__headers__follow_ups__contains=context.run.id)
+    undos = Undo.objects.using(context.using).filter(workflow_id=run.id).order_by("-id")
+    undos = undos.filter(workflow__headers__contains={FOLLOW_UPS_HEADER: [context.run.id]})
     found = retry_on_outage(lambda: list(undos), context.using)
     if not found:
         raise Fail(f"Cannot undo the steps of run {run.id!r}: it has been deleted, or this run is a copy.")

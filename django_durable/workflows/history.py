@@ -38,8 +38,10 @@ from django_durable.core.record_names import (
     SEND,
     SET_EVENT,
     SLEEP,
+    TIMER_SUFFIX,
     TIMERS,
     WAIT_FIRST,
+    WAITS,
     WRITE_STREAM,
 )
 from django_durable.core.states import PARKED, Status
@@ -53,7 +55,6 @@ from django_durable.runs.checkpoints import Cursor
 from django_durable.workflows.calls.events import PROGRESS
 from django_durable.workflows.replay import numbering
 
-WAITS = frozenset({RECV, GET_EVENT, RESULT, WAIT_FIRST})
 REQUEUES = frozenset({"retry", "resume", "rewind", "recover"})  # entries of the activity that queue the run
 
 RECORDS_READ = 500  # in each direction from the step that a page shows
@@ -372,7 +373,7 @@ class History:
             self._ready_at.append(end)
 
     def _build_wait(self, record: Record, timer: Record | None) -> RunCall:
-        if timer is not None and timer.name != f"{record.name}.timer":
+        if timer is not None and timer.name != record.name + TIMER_SUFFIX:
             timer = None
         begin = timer.started_at if timer else self._find_begin(record)
         topic, sent_at = (
@@ -396,7 +397,7 @@ class History:
         return call
 
     def _add_unfinished_wait(self, timer: Record) -> None:
-        name = timer.name.removesuffix(".timer")
+        name = timer.name.removesuffix(TIMER_SUFFIX)
         self.calls.append(
             RunCall(number=timer.step - 1, name=name, begin=timer.started_at, until=timer.until)
         )

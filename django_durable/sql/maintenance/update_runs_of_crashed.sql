@@ -5,7 +5,7 @@
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
 --   returns    id, status of each requeued or parked run
 WITH owned AS MATERIALIZED (
-    SELECT w.id, w.seq, w.claim_token, w.claims > %(max_claims)s AS worn_out
+    SELECT w.id, w.seq, w.claim_token, w.claims > %(max_claims)s AS exceeds_crash_limit
     FROM durable_workflow_status AS w
     WHERE w.executor_id = %(executor)s AND w.id <> ALL(%(refused)s::text[])
         AND (w.claims <= %(max_claims)s OR {{can_wake_waiters}})
@@ -34,11 +34,11 @@ WITH owned AS MATERIALIZED (
             )
         )::text
     FROM owned
-    WHERE w.id = owned.id AND owned.worn_out
+    WHERE w.id = owned.id AND owned.exceeds_crash_limit
         AND w.status = 'PENDING' AND w.executor_id = %(executor)s AND w.claim_token = owned.claim_token
     RETURNING w.id, w.status
 ), place AS MATERIALIZED (
-    SELECT owned.id, owned.seq, owned.claim_token FROM owned WHERE NOT owned.worn_out
+    SELECT owned.id, owned.seq, owned.claim_token FROM owned WHERE NOT owned.exceeds_crash_limit
 ), returned AS (
     UPDATE durable_workflow_status AS w
     SET {{enqueued_columns}}, started_at = NULL, expires_at = NULL, claim_seq = NULL, {{unclaimed_columns}},

@@ -28,16 +28,7 @@ from django.utils.crypto import salted_hmac
 from django_durable import compat
 from django_durable.core.header_keys import RESTARTS_HEADER
 from django_durable.core.options import Options
-from django_durable.core.record_names import (
-    DEBOUNCE,
-    ENQUEUE_MANY,
-    ENQUEUES,
-    GET_EVENT,
-    RECV,
-    RESULT,
-    SLEEP,
-    WAIT_FIRST,
-)
+from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY, ENQUEUES, SLEEP, WAITS
 from django_durable.core.run import Run
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
@@ -71,7 +62,6 @@ from django_durable.workflows.runtime.guards import warn_once
 LENGTH = 20  # hex digits
 SALT = "django_durable.fingerprints"
 
-WAITS = (SLEEP, RECV, GET_EVENT, RESULT, WAIT_FIRST)
 OTHER_ARGUMENTS = (
     "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
     "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
@@ -357,7 +347,8 @@ class TaskState:
         self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
         self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
         # A negative step holds the failed attempts of a step, which waits between them.
-        self._has_recorded_wait = any(step < 0 or row.name.startswith(WAITS) for step, row in history.items())
+        waits = (SLEEP, *WAITS)
+        self._has_recorded_wait = any(step < 0 or row.name.startswith(waits) for step, row in history.items())
         self.fingerprints = {step: Fingerprints.loads(row.fingerprints) for step, row in self._rows.items()}
         marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
         self.suspended_after = max(marked, default=0)

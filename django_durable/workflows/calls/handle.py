@@ -12,7 +12,7 @@ from asgiref.sync import sync_to_async
 from django.db.models import Q
 
 from django_durable.core.header_keys import FOLLOWS_HEADER
-from django_durable.core.record_names import STATUS
+from django_durable.core.record_names import STATUS, TIMERS
 from django_durable.core.states import Status
 from django_durable.core.validators import mark_alters_data
 from django_durable.database import routing, statements
@@ -88,7 +88,7 @@ def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
     """Return a run's recorded calls in order, without the timers that belong to them."""
     rows = StepOutput.objects.using(using).filter(workflow_id=workflow_id, step__gt=0)
     calls = (
-        rows.exclude(name__startswith="durable.", name__endswith=".timer")
+        rows.exclude(name__in=TIMERS)
         .annotate(failed=Q(error__isnull=False))
         .order_by("step")
     )

@@ -27,6 +27,7 @@ from types import FrameType
 from typing import Any, NamedTuple
 
 from django_durable import compat
+from django_durable.core.record_names import TIMERS
 from django_durable.exceptions import TooManyBranches, UncountedTask, UnorderedTask
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 
@@ -129,10 +130,8 @@ class NumbersInOrder:
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
         """Find an unfinished wait by its timer, which has the next number and is recorded first."""
         timer = self._recorded.get(branch.build_key(call + 1))
-        has_timer = (
-            timer is not None and timer in self._history and self._history[timer].name.endswith(".timer")
-        )
-        return timer - 1 if timer is not None and has_timer else None
+        recorded = None if timer is None else self._history.get(timer)
+        return recorded.step - 1 if recorded is not None and recorded.name in TIMERS else None
 
 
 class RecordedBranches:

@@ -15,7 +15,7 @@ from django_durable.database import routing
 from django_durable.database.retry import after_attempt
 from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
-from django_durable.registry import StepDeclaration
+from django_durable.registry import KEY, StepDeclaration
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, running_step
 from django_durable.workflows.runtime.driver import perform
@@ -193,7 +193,7 @@ def call_unrecorded(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[s
     Each call gets a new idempotency key, unless the function has a default for that parameter.
     """
     if step.needs_idempotency_key and step.lacks_idempotency_key(args, kwargs):
-        kwargs = {**kwargs, "idempotency_key": str(uuid4())}
+        kwargs = {**kwargs, KEY: str(uuid4())}
     warn_if_thread_of_body()
     call = StepCall(step, args, kwargs)
     return _drive_on_loop(call) if step.is_async else perform(step.name, call.run)

@@ -35,7 +35,7 @@ from django_durable.exceptions import (
 )
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
-from django_durable.registry import StepDeclaration
+from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
@@ -117,7 +117,7 @@ class RecordedStepCall(StepCall):
     ) -> None:
         self.call = args, kwargs
         if step.lacks_idempotency_key(args, kwargs):
-            kwargs = {**kwargs, "idempotency_key": idempotency_key(context.run, number, step.name)}
+            kwargs = {**kwargs, KEY: idempotency_key(context.run, number, step.name)}
         super().__init__(step, args, kwargs)
         self.context = context
         self.number = number
