@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import logging
 import math
+import random
 import socket
 import threading
 import time
@@ -36,6 +37,7 @@ CAUSES: dict[ErrorKind | None, str] = {
 }
 
 BACKOFF = Backoff(0.05, 5.0, jitter=0.5)  # The jitter keeps workers from all reconnecting at once.
+SPREAD = 0.1  # the fraction by which `vary` changes an interval
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -111,6 +113,11 @@ def cut(raw: psycopg.Connection[Any]) -> None:
     """Shut down the socket of a connection, which another thread may be waiting on."""
     with suppress(OSError, psycopg.Error), socket.socket(fileno=socket.dup(raw.fileno())) as duplicate:
         duplicate.shutdown(socket.SHUT_RDWR)
+
+
+def vary(interval: float) -> float:
+    """Return roughly this interval, so that workers don't all do the same work at the same moment."""
+    return interval * random.uniform(1 - SPREAD, 1 + SPREAD)
 
 
 class Job:

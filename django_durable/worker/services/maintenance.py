@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import math
-import random
 import time
 from collections.abc import Callable
 from typing import NamedTuple
@@ -18,9 +17,13 @@ from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, e
 from django_durable.maintenance.versions import move_follow_ups
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
-from django_durable.worker.services.base import Job
+from django_durable.worker.services.base import SPREAD, Job, vary
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.timing import LISTENING_INTERVAL, REREAD_INTERVAL, Cooldown
+
+PRUNE_INTERVAL = 60.0
+SYNC_INTERVAL = 60.0
+RUNS_NAMED = 20  # how many recovered runs a log record names
 
 
 class DueTimes(NamedTuple):
@@ -112,12 +115,6 @@ def _is_past(seconds: float | None) -> bool:
     return seconds is not None and seconds <= 0
 
 
-PRUNE_INTERVAL = 60.0
-SYNC_INTERVAL = 60.0
-RUNS_NAMED = 20  # how many recovered runs a log record names
-SPREAD = 0.1  # jitter, as a fraction of an interval
-
-
 class RecoverCrashedWorkers(Job):
     """Recovers the runs of dead workers, several times per lease."""
 
@@ -139,9 +136,8 @@ class RecoverCrashedWorkers(Job):
                 "parked": done.parked,
             }
             report(Span("recovery", facts))
-        if done.executors or done.runs:  # A run that was parked or had been cancelled may leave its turn.
-            self.on_work()
-        return 0.0 if done.is_cut_short else self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
+            self.on_work()  # Even a run that was parked or had been cancelled may leave its turn.
+        return 0.0 if done.is_cut_short else vary(self.interval)
 
 
 class MoveFollowUps(Job):
@@ -156,7 +152,7 @@ class MoveFollowUps(Job):
 
     def tick(self) -> float:
         if not move_follow_ups(self.using):
-            return self.interval * random.uniform(1 - SPREAD, 1 + SPREAD)
+            return vary(self.interval)
         self.on_work()
         return 0.0
 
@@ -173,7 +169,7 @@ class Prune(Job):
         done = self.pruner.run_once()
         if done.total:
             report(Span("prune", {"runs": dict(done.runs), "starts": done.starts}))
-        return 0.0 if done.is_cut_short else PRUNE_INTERVAL * random.uniform(1 - SPREAD, 1 + SPREAD)
+        return 0.0 if done.is_cut_short else vary(PRUNE_INTERVAL)
 
 
 class SyncSchedules(Job):
@@ -186,4 +182,4 @@ class SyncSchedules(Job):
 
     def tick(self) -> float:
         sync(self.using)
-        return SYNC_INTERVAL * random.uniform(1 - SPREAD, 1 + SPREAD)
+        return vary(SYNC_INTERVAL)

@@ -10,7 +10,6 @@ import linecache
 import logging
 import math
 import os
-import random
 import sysconfig
 import threading
 import time
@@ -35,12 +34,11 @@ from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import Job, JobThread, cut
+from django_durable.worker.services.base import Job, JobThread, cut, vary
 from django_durable.worker.signals import log_stacks
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 
-MINUTE = 60.0
 SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
 SLOT_STUCK = (
     "Run %s %s was cancelled, timed out or taken over %.0f s ago, but its code is still running. "
@@ -67,6 +65,7 @@ REPLAYING = (
     "Use continue_as_new() to keep its history short."
 )
 
+UNSERVED_INTERVAL = 60.0  # seconds
 BLOCKED_STEPS_INTERVAL = 5.0  # seconds
 OLD_WORKERS_INTERVAL = 30.0  # seconds
 
@@ -147,7 +146,7 @@ class ReportUnservedQueues(Job):
         for name in sorted(waiting - self._reported):
             logger.warning(UNSERVED, name, extra={"event": "unserved_queue", "queue": name})
         self._reported = waiting
-        return MINUTE * random.uniform(0.9, 1.1)
+        return vary(UNSERVED_INTERVAL)
 
     def _filter_by_work(self, queues: list[str]) -> set[str]:
         params = {"queues": queues, "version": None, "newest": True, "skipped": None}

@@ -87,11 +87,7 @@ class RecordedStep:
 def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
     """Return a run's recorded calls in order, without the timers that belong to them."""
     rows = StepOutput.objects.using(using).filter(workflow_id=workflow_id, step__gt=0)
-    calls = (
-        rows.exclude(name__in=TIMERS)
-        .annotate(failed=Q(error__isnull=False))
-        .order_by("step")
-    )
+    calls = rows.exclude(name__in=TIMERS).annotate(failed=Q(error__isnull=False)).order_by("step")
     columns = ("step", "name", "key", "attempts", "failed", "child", "started_at", "completed_at")
     return [RecordedStep(using, workflow_id, *row) for row in calls.values_list(*columns)]
 
