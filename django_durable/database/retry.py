@@ -14,7 +14,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TypeVar
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, WeakSet
 
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
@@ -56,6 +56,7 @@ _local = threading.local()
 _waiting: set[object] = set()  # threads and isolated steps that are waiting for a connection
 _disrupted_at: dict[str, float] = {}  # by alias, on the monotonic clock
 _verdicts: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
+_stale: WeakSet[Error] = WeakSet()
 
 
 def is_in_transaction(using: str) -> bool:
@@ -235,6 +236,8 @@ def is_outage(error: BaseException, using: str) -> bool:
     count. Django reconnects when an atomic block loses its connection, so a replaced connection counts as
     lost.
     """
+    if is_stale(error):
+        return True
     # Built-in exceptions don't support weak references.
     if isinstance(error, Error) and error in _verdicts:
         return _verdicts[error]
@@ -254,9 +257,13 @@ def remember_outage(error: BaseException, using: str) -> None:
         _verdicts[error] = is_outage(error, using)
 
 
-def mark_as_outage(error: Error) -> None:
-    """Make `is_outage` true for this error, whichever database it came from."""
-    _verdicts[error] = True
+def mark_as_stale(error: Error) -> None:
+    """Record that this error came from a connection, to any database, that died while the worker kept it."""
+    _stale.add(error)
+
+
+def is_stale(error: BaseException) -> bool:
+    return error in _stale
 
 
 class _ConnectionCount:

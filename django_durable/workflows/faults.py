@@ -13,7 +13,7 @@ from django.core.exceptions import ObjectDoesNotExist
 
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
-from django_durable.database.retry import is_outage, retry_on_outage
+from django_durable.database.retry import is_outage, is_stale, retry_on_outage
 from django_durable.exceptions import (
     ArgumentMismatch,
     ReferenceLost,
@@ -48,6 +48,8 @@ def blame(error: BaseException, run: Run, using: str, stopping: threading.Event 
         return Fault.DEPLOY
     if isinstance(error, WorkerStopping) or is_outage(error, using):
         return Fault.INFRASTRUCTURE
+    if any(map(is_stale, walk_causes(error))):
+        return Fault.INFRASTRUCTURE  # The code would not have seen this error on a new connection.
     if stopping is not None and _was_stopped_with_worker(error, stopping):
         return Fault.INFRASTRUCTURE  # Platforms such as Heroku send TERM to every process.
     return Fault.CODE

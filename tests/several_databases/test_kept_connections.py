@@ -61,3 +61,18 @@ def test_a_task_is_repeated_if_its_connection_died_silently(
     assert ask("second", f"SELECT pg_terminate_backend({first}, 30000)")
     assert get_backend("second", is_atomic, ignores_first_error) != first
     assert len(calls) == 3
+
+
+@task
+def wrap_errors():
+    try:
+        return read_backend.call("second", False)
+    except DatabaseError as error:
+        raise RuntimeError("The import failed.") from error
+
+
+def test_a_task_is_repeated_if_it_wraps_the_error_of_a_dead_connection(get_backend, monkeypatch):
+    monkeypatch.setattr(threads, "_is_ended_by_server", lambda connection: False)
+    first = get_backend("second", False)
+    assert ask("second", f"SELECT pg_terminate_backend({first}, 30000)")
+    assert retrieve(wrap_errors.enqueue().id).result(timeout=60) != first

@@ -35,7 +35,7 @@ from django_durable.database.errors import discard_connection, is_connection_los
 from django_durable.database.retry import (
     is_connection_wanted,
     is_disrupted_since,
-    mark_as_outage,
+    mark_as_stale,
     remember_outage,
     watch_connection,
 )
@@ -457,7 +457,7 @@ def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
     except Error as error:
         if is_first_use and is_connection_lost(error):
             # It died silently while the worker kept it. That is not the run's fault, on any database.
-            mark_as_outage(error)
+            mark_as_stale(error)
             _mine.used.discard(connection.alias)  # If the error is ignored, the next one is an outage too.
             if not connection.in_atomic_block:  # A block discards it, when its rollback fails.
                 discard_connection(connection.alias)
