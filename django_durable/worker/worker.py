@@ -211,8 +211,8 @@ class WorkerThreads:
         self.write_and_claim.request_tick()
 
     def _may_begin(self) -> bool:
-        maintenance = self.job_threads.get("maintenance")
-        return maintenance is None or maintenance.rounds > 0 or time.monotonic() > self._opens_at
+        thread = self.job_threads.get("maintenance")
+        return thread is None or thread.rounds > 0 or time.monotonic() > self._opens_at
 
     def _heartbeat_interrupted(self) -> None:
         self.heartbeat.touch_file()

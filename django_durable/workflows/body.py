@@ -24,15 +24,10 @@ from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.runtime import threads
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
-from django_durable.workflows.runtime.threads import (
-    in_thread,
-    track_temporary_loop,
-    wait_for_threads,
-    wait_uncancellable,
-)
 
 # Hooks through which tests crash a run when its body has ended. They get the body's error, if it raised one,
 # and may set `broken_by`.
@@ -75,29 +70,29 @@ class Body:
                 context.is_over = True
                 # Outside a worker, each async step has its own loop, which has already joined its threads.
                 if context.thread_calls and context.await_on_loop is not None:
-                    context.await_on_loop(context, wait_for_threads(context))
+                    context.await_on_loop(context, threads.wait_for_threads(context))
 
     async def acall(self) -> Any:
         """Call an async body on the running loop and return its result."""
         context, run = self.context, self.context.run
         with self, running_workflow(context), restored(run.headers, run.id):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
-            args, kwargs = self._decode() if is_plain else await in_thread(self._decode_and_fetch)
+            args, kwargs = self._decode() if is_plain else await threads.in_thread(self._decode_and_fetch)
             context.threads.add(threading.get_ident())
-            track_temporary_loop()
+            threads.track_temporary_loop()
             try:
                 with tasks_as_branches(context):
                     body = self._await_body(args, kwargs)
                     return await (body if context.due is None else _await_until(context.due, body, run.id))
             except Exception as error:
                 if self.declaration.may_do_without_steps:
-                    await in_thread(partial(self._choose_retry_delay, error))
+                    await threads.in_thread(partial(self._choose_retry_delay, error))
                 raise
             finally:
                 context.is_over = True
                 await self._cancel_branches()
                 if context.thread_calls:
-                    await wait_for_threads(context)
+                    await threads.wait_for_threads(context)
 
     def get_retry_delay(self, error: BaseException) -> float | None:
         """Return the seconds until the next attempt after this error, or None if there is none."""
@@ -167,7 +162,7 @@ class Body:
         if self.context.numbering.has_tasks and (tasks := self.context.branches.get_callers()):
             for task in tasks:
                 task.cancel()
-            await wait_uncancellable(tasks)
+            await threads.wait_uncancellable(tasks)
 
     async def _await_body(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
         """Await the body. If it raises, close its async generators while they still belong to the run."""

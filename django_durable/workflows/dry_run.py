@@ -14,6 +14,7 @@ from uuid import uuid4
 from django.db import Error, connections, transaction
 from django.db.models import Exists, OuterRef, QuerySet
 
+from django_durable import exceptions
 from django_durable.conf import settings
 from django_durable.core.header_keys import FOLLOWS_HEADER, HANDLER_HEADER, UNDO_HEADER, VERSION_HEADER
 from django_durable.core.record_names import ENQUEUES
@@ -22,15 +23,6 @@ from django_durable.core.states import ACTIVE, Status
 from django_durable.database import clock, statements
 from django_durable.database.errors import is_read_only
 from django_durable.database.statements import aware
-from django_durable.exceptions import (
-    ReferenceLost,
-    StepFailed,
-    UnexpectedStep,
-    UnknownPatch,
-    UnknownUndo,
-    WorkflowCancelled,
-    WorkflowNotFound,
-)
 from django_durable.models import StepOutput, Undo, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
@@ -77,7 +69,7 @@ def _compare_outcomes(row: WorkflowStatus, end: BodyResult) -> str:
     if row.status not in (Status.SUCCESS, Status.ERROR):
         return ""  # The run is still active, or it was ended from outside.
     settled = RunResult(row.id, row.status, row.output, row.error, row.serialization)
-    recorded = settled.failure(WorkflowCancelled)
+    recorded = settled.failure(exceptions.WorkflowCancelled)
     if recorded is None and end.error is None:
         return "" if _has_same_value(end.output, row) else "the replay returned a different value"
     if recorded is not None and end.error is not None:
@@ -94,7 +86,7 @@ def _compare_outcomes(row: WorkflowStatus, end: BodyResult) -> str:
 def _get_type_names(error: BaseException) -> set[str]:
     """Return the error's type name and, for a StepFailed, also that of the original error."""
     own = summary(describe(error)).type
-    return {own, error.path} if isinstance(error, StepFailed) else {own}
+    return {own, error.path} if isinstance(error, exceptions.StepFailed) else {own}
 
 
 def _has_same_value(output: str | None, row: WorkflowStatus) -> bool:
@@ -203,7 +195,7 @@ def replay(workflow_id: str, using: str) -> Replay:
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
     row = runs.first() if statements.is_storable(workflow_id) else None
     if row is None:
-        raise WorkflowNotFound(workflow_id)
+        raise exceptions.WorkflowNotFound(workflow_id)
     declaration = workflows.get(row.name)
     history = read_history(workflow_id, using)
     count = sum(number > 0 for number in history)
@@ -259,7 +251,7 @@ def _find_cause(row: Any, is_known: Callable[[str], bool], using: str) -> str:
         if has_history or row.status == Status.WAITING:
             return replay(row.id, using).cause
         return _check_arguments(row, using) or _check_follow_ups(row, using)
-    except WorkflowNotFound:  # It has been deleted in the meantime.
+    except exceptions.WorkflowNotFound:  # It has been deleted in the meantime.
         return ""
     except Error:
         raise
@@ -291,9 +283,9 @@ def _check_undos(row: WorkflowStatus, using: str) -> str:
     with restored(row.headers, row.id):
         for undo in Undo.objects.using(using).filter(workflow_id=owner).order_by("-id"):
             try:
-                with suppress(ReferenceLost):  # No deploy is to blame for a row that was deleted.
+                with suppress(exceptions.ReferenceLost):  # No deploy is to blame for a row that was deleted.
                     load_undo(undo)
-            except UnknownUndo as error:
+            except exceptions.UnknownUndo as error:
                 return str(error)
     return ""
 
@@ -328,11 +320,11 @@ def _find_write(rejected: RejectedWrites, context: ReplayContext) -> Divergence 
 
 def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResult) -> Divergence | None:
     error = end.error
-    if isinstance(error, UnknownPatch) and error is context.broken_by:
+    if isinstance(error, exceptions.UnknownPatch) and error is context.broken_by:
         return Divergence(f"the history has patch({error.name!r}), but the code does not", str(error))
-    if isinstance(error, UnknownUndo):
+    if isinstance(error, exceptions.UnknownUndo):
         return Divergence(str(error))
-    if isinstance(error, UnexpectedStep) and error is context.broken_by:
+    if isinstance(error, exceptions.UnexpectedStep) and error is context.broken_by:
         instead = f"calls {error.called!r}" if error.called else "skips it"
         return Divergence(f"the history has {error.recorded!r}, but the code {instead}", str(error))
     if context.stopped_at is not None:

@@ -11,19 +11,10 @@ from subprocess import CalledProcessError
 
 from django.core.exceptions import ObjectDoesNotExist
 
+from django_durable import exceptions
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
 from django_durable.database.retry import is_outage, is_stale, retry_on_outage
-from django_durable.exceptions import (
-    ArgumentMismatch,
-    ReferenceLost,
-    StepNotLoaded,
-    UnexpectedStep,
-    UnknownPatch,
-    UnknownUndo,
-    UnknownWorkflow,
-    WorkerStopping,
-)
 from django_durable.payloads import serializer
 
 TERMINATED = (-signal.SIGTERM, 128 + signal.SIGTERM)  # the exit codes of a program and of a shell
@@ -46,7 +37,7 @@ def blame(error: BaseException, run: Run, using: str, stopping: threading.Event 
     """
     if is_deploy_error(error, run):
         return Fault.DEPLOY
-    if isinstance(error, WorkerStopping) or is_outage(error, using):
+    if isinstance(error, exceptions.WorkerStopping) or is_outage(error, using):
         return Fault.INFRASTRUCTURE
     if any(map(is_stale, walk_causes(error))):
         return Fault.INFRASTRUCTURE  # The code would not have seen this error on a new connection.
@@ -57,16 +48,18 @@ def blame(error: BaseException, run: Run, using: str, stopping: threading.Event 
 
 def is_deploy_error(error: BaseException, run: Run) -> bool:
     """The part of `blame()` that needs no connection, and is safe on an event loop."""
-    if isinstance(error, UnknownWorkflow):  # Any other name comes from the run's own code.
+    if isinstance(error, exceptions.UnknownWorkflow):  # Any other name comes from the run's own code.
         return error.name == run.name
-    is_mismatch = isinstance(error, UnexpectedStep | ArgumentMismatch)
-    lacks_code = isinstance(error, UnknownPatch | UnknownUndo | StepNotLoaded)
+    is_mismatch = isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch)
+    lacks_code = isinstance(
+        error, exceptions.UnknownPatch | exceptions.UnknownUndo | exceptions.StepNotLoaded
+    )
     return is_mismatch or lacks_code or serializer.is_unreadable(error)
 
 
 def is_row_missing(error: BaseException) -> bool:
     """Return whether the error comes from a deleted row, which can fail a replay without any deploy."""
-    return any(isinstance(each, ReferenceLost | ObjectDoesNotExist) for each in walk_causes(error))
+    return any(isinstance(each, exceptions.ReferenceLost | ObjectDoesNotExist) for each in walk_causes(error))
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
@@ -75,7 +68,7 @@ def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail
     A mismatch may also come from a body that isn't deterministic, which no deploy would cure. It therefore
     fails the run, unless that could start an undo. With `may_fail`, so does any other error.
     """
-    if may_fail or isinstance(error, UnexpectedStep | ArgumentMismatch):
+    if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
         return _has_undos(run.id, using)
     return True
 

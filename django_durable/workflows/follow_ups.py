@@ -12,6 +12,7 @@ from contextlib import nullcontext, suppress
 from functools import cached_property
 from typing import Any
 
+from django_durable import registry
 from django_durable.core.header_keys import FOLLOW_UPS_HEADER, HANDLER_HEADER, RESTARTS_HEADER, UNDO_HEADER
 from django_durable.core.options import Options
 from django_durable.core.retry import RetryPolicy
@@ -22,15 +23,7 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_references import fetch_eagerly
-from django_durable.registry import (
-    STEP_KEY,
-    STEP_RESULT,
-    Call,
-    StepDeclaration,
-    WorkflowDeclaration,
-    steps,
-    workflows,
-)
+from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.headers import build_follow_up, build_handler_headers
 from django_durable.runs.writes import Change
@@ -105,11 +98,11 @@ def undo_steps(run: Handle) -> None:
     for row in found:
         undo, (args, kwargs) = load_undo(row)
         asked = undo.get_undo_parameters(args, kwargs)
-        if STEP_KEY in asked:
-            asked[STEP_KEY] = undone.get_key(row)
-        if STEP_RESULT in asked:
+        if registry.STEP_KEY in asked:
+            asked[registry.STEP_KEY] = undone.get_key(row)
+        if registry.STEP_RESULT in asked:
             with fetch_eagerly() if undo.is_async else nullcontext():
-                asked[STEP_RESULT] = undone.get_result(row, default=asked[STEP_RESULT])
+                asked[registry.STEP_RESULT] = undone.get_result(row, default=asked[registry.STEP_RESULT])
         context.call_step(context, undo, args, kwargs | asked)
 
 
@@ -171,17 +164,17 @@ class UndoneRun:
 
 def _find_step(path: str) -> StepDeclaration:
     """Return the step with this path, importing its module if necessary. That module may just import it."""
-    if path not in steps:
+    if path not in registry.steps:
         with suppress(ImportError):
             declaration = getattr(find_stored(*path.split(":", 1)), "declaration", None)
             if isinstance(declaration, StepDeclaration):
                 return declaration
-    if path not in steps:
+    if path not in registry.steps:
         raise UnknownUndo(path)
-    return steps[path]
+    return registry.steps[path]
 
 
-workflows.add(
+registry.workflows.add(
     WorkflowDeclaration(
         name=UNDO_WORKFLOW, function=undo_steps, origin=__name__, options=Options(), retries=RetryPolicy()
     )

@@ -16,6 +16,7 @@ from datetime import timedelta
 from functools import partial
 from typing import Any
 
+from django_durable import exceptions
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -30,23 +31,6 @@ from django_durable.core.validators import check_duration
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.diagnostics.starvation import warn_about_starvation
-from django_durable.exceptions import (
-    ArgumentMismatch,
-    Cancel,
-    ContinuedAsNew,
-    DeadlinePassed,
-    Fail,
-    InvalidOption,
-    NotSerializable,
-    PayloadTooLarge,
-    PayloadUnreadable,
-    ReplayFailed,
-    Snooze,
-    Superseded,
-    Suspended,
-    UnknownWorkflow,
-    WorkflowCancelled,
-)
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
 from django_durable.payloads.classes import get_class_path, type_name
@@ -97,12 +81,12 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
     if isinstance(error, ChildrenRejected):
         return None
     try:
-        if isinstance(error, Suspended):
+        if isinstance(error, exceptions.Suspended):
             return _suspend(context, error)
-        if isinstance(error, ContinuedAsNew):
+        if isinstance(error, exceptions.ContinuedAsNew):
             return restart(context, error)
         return _handle_fault(body, error)
-    except Superseded:
+    except exceptions.Superseded:
         return NoLongerOwned()
 
 
@@ -111,7 +95,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     context, run = body.context, body.context.run
     is_in_arguments = error is body.argument_error
     if is_in_arguments and type(error) is TypeError:
-        error = ArgumentMismatch(str(error))
+        error = exceptions.ArgumentMismatch(str(error))
     fault = blame(error, run, context.using, context.stopping)
     if fault is Fault.DEPLOY:
         return _handle_deploy_error(context, error, is_in_arguments=is_in_arguments)
@@ -151,15 +135,15 @@ def _find_mismatch(body: Body, error: BaseException) -> Exception | None:
     origin = context.get_failure_origin(error)
     if origin is not None and is_class_missing(error) and context.history.keys() >= set(origin.steps):
         # No `except` clause could have named its class.
-        return PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
+        return exceptions.PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
     if body.declaration.may_do_without_steps:  # A task needn't be deterministic.
         return None
     is_from_group = any(isinstance(each, BaseExceptionGroup) for each in walk_causes(error))
     row = context.fit.find_later_call(is_from_group=is_from_group)
-    return None if row is None else ReplayFailed(context.run.id, row.step, row.name, error)
+    return None if row is None else exceptions.ReplayFailed(context.run.id, row.step, row.name, error)
 
 
-def _suspend(context: WorkflowContext, suspended: Suspended) -> Outcome | None:
+def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outcome | None:
     """Suspend the run. Return None if its wait turns out to be over."""
     wait = suspended.wait
     mark_suspended(context)
@@ -179,13 +163,13 @@ def _handle_error(error: BaseException, body: Body) -> Outcome:
     try:
         outcome = _classify(error, body, origin)
     except BaseException as fault:  # Inspecting the user's exception raised another one.
-        substitute = InvalidOption(
+        substitute = exceptions.InvalidOption(
             f"the workflow function ended with {type_name(type(error))}, and inspecting that raised "
             f"{type_name(type(fault))}; raise it with plain values"
         ).with_traceback(error.__traceback__)
         return Failed(serializer.encode_error(substitute), substitute)
     # Warn if the execution made durable calls, and all of them were already recorded.
-    if isinstance(error, Snooze) and context.calls and context.numbering.last in context.history:
+    if isinstance(error, exceptions.Snooze) and context.calls and context.numbering.last in context.history:
         warn_once(context.run, "snoozed_after_replay", SNOOZED_AFTER_REPLAY)
     if isinstance(outcome, Deferred) and outcome.failures and origin is not None:
         drop = partial(_drop_steps, context, origin, outcome.seconds)
@@ -196,15 +180,15 @@ def _handle_error(error: BaseException, body: Body) -> Outcome:
 def _classify(error: BaseException, body: Body, origin: FailureOrigin | None) -> Outcome:
     run = body.context.run
     match error:
-        case Superseded():
+        case exceptions.Superseded():
             return NoLongerOwned()
-        case DeadlinePassed():
-            return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, DEADLINE)))
-        case Snooze():
+        case exceptions.DeadlinePassed():
+            return Cancelled(serializer.encode_error(exceptions.WorkflowCancelled(run.id, DEADLINE)))
+        case exceptions.Snooze():
             return _snooze(error.delay)
-        case Cancel():
-            return Cancelled(serializer.encode_error(WorkflowCancelled(run.id, error.reason)))
-        case Fail() | NotSerializable() | PayloadTooLarge():
+        case exceptions.Cancel():
+            return Cancelled(serializer.encode_error(exceptions.WorkflowCancelled(run.id, error.reason)))
+        case exceptions.Fail() | exceptions.NotSerializable() | exceptions.PayloadTooLarge():
             return Failed(_encode(error, origin), error)
     if (delay := body.get_retry_delay(error)) is not None:
         return Deferred(delay, failures=1, forgiven=1, error=_encode(error, origin), cause=error)
@@ -214,7 +198,7 @@ def _classify(error: BaseException, body: Body, origin: FailureOrigin | None) ->
 def _snooze(delay: Any) -> Outcome:
     try:
         seconds = check_duration("the delay of Snooze", delay).total_seconds()
-    except InvalidOption as invalid:
+    except exceptions.InvalidOption as invalid:
         return Failed(serializer.encode_error(invalid), invalid)
     return Deferred(seconds, forgiven=1)
 
@@ -261,7 +245,7 @@ class Deferrals:
         """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
         with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(reason)):
             age = (run.started_at - run.created_at).total_seconds()
-        if isinstance(reason, UnknownWorkflow) and reason.name == run.name:
+        if isinstance(reason, exceptions.UnknownWorkflow) and reason.name == run.name:
             self._count_unknown(run)
         seconds = self.after(max(age / 10, SHORTEST_DEFERRAL), time.monotonic())
         error = serializer.encode_error(reason)

@@ -14,16 +14,7 @@ from typing import Literal
 
 from django.db import Error
 
-from django_durable.core.run import (
-    Cancelled,
-    Completed,
-    Deferred,
-    Failed,
-    Outcome,
-    Parked,
-    Run,
-    Waiting,
-)
+from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
 from django_durable.database.locks import MAX_BLOCKED
 from django_durable.models.executor import STUCK_RUNS
 from django_durable.registry import workflows
@@ -208,7 +199,7 @@ class Slots:
         """
         kinds = self._predict_kinds(queue)
         if all(kinds):
-            # If one claim filled all slots, the loop would be idle during each claim, and the server in between.
+            # If a claim filled all slots, the loop would idle during each claim, and the server in between.
             return min(self.free_async_slots, MAX_BATCH)
         free = self._count_free_slots(written)
         return min(free, self.free_async_slots) if any(kinds) else free

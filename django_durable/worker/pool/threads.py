@@ -30,15 +30,8 @@ from psycopg import IsolationLevel, OperationalError
 from psycopg.pq import TransactionStatus
 
 from django_durable import compat
-from django_durable.database import locks, tenants
+from django_durable.database import locks, retry, tenants
 from django_durable.database.errors import discard_connection, is_connection_lost
-from django_durable.database.retry import (
-    is_connection_wanted,
-    is_disrupted_since,
-    mark_as_stale,
-    remember_outage,
-    watch_connection,
-)
 from django_durable.database.sessions import changes_session
 from django_durable.database.tenants import has_tenants
 from django_durable.exceptions import TransactionLeftOpen
@@ -230,7 +223,7 @@ class ThreadPool(Generic[T]):
         woken.wait()
         # If the worker has lost its own connection, these may be dead too, without a sign on their sockets.
         for connection in _list_open():
-            if is_disrupted_since(idle_since, connection.alias):
+            if retry.is_disrupted_since(idle_since, connection.alias):
                 discard_connection(connection.alias)
 
 
@@ -264,14 +257,14 @@ class SerialExecutor(Executor):
 
     def _run(self, future: Future[Any], function: Callable[[], Any]) -> None:
         refresh_connections()
-        watch_connection(self._using)
+        retry.watch_connection(self._using)
         try:
             result = function()
             for connection in connections.all(initialized_only=True):
                 if connection.in_atomic_block or (connection.connection and not connection.get_autocommit()):
                     raise TransactionLeftOpen(connection.alias)
         except BaseException as error:
-            remember_outage(error, self._using)
+            retry.remember_outage(error, self._using)
             reset_connections()
             future.set_exception(error)
             del future  # Break the reference cycle: the error's traceback holds this frame.
@@ -292,11 +285,11 @@ class ClosingThreads(TrackedThreads):
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         def call_and_close() -> R:
-            watch_connection(self.using)
+            retry.watch_connection(self.using)
             try:
                 return function(*args, **kwargs)
             except Error as error:
-                remember_outage(error, self.using)
+                retry.remember_outage(error, self.using)
                 raise
             finally:
                 connections.close_all()
@@ -343,14 +336,14 @@ def _close_idle(*, expects_run: bool) -> None:
     """Close the connections that an idle thread must not keep."""
     refresh_connections()
     for connection in _list_open():
-        if is_connection_wanted() or (_is_short_lived(connection) and not expects_run):
+        if retry.is_connection_wanted() or (_is_short_lived(connection) and not expects_run):
             connection.close()
 
 
 def lend_connections() -> None:
     """Close the connections that a waiting run can spare, if they belong to a pool or others want one."""
     for connection in list(getattr(_mine, "opened", {}).values()):
-        is_scarce = is_connection_wanted() or getattr(connection, "pool", None)
+        is_scarce = retry.is_connection_wanted() or getattr(connection, "pool", None)
         if is_scarce and _is_spare(connection):
             _close_for_now(connection)
 
@@ -367,7 +360,7 @@ def _close_spare_connections() -> bool:
 
 def _close_for_now(connection: BaseDatabaseWrapper) -> None:
     connection.close()
-    watch_connection(connection.alias)  # The reconnect that follows must not look like an outage.
+    retry.watch_connection(connection.alias)  # The reconnect that follows must not look like an outage.
 
 
 def _is_spare(connection: BaseDatabaseWrapper) -> bool:
@@ -394,7 +387,7 @@ def _undo_changes() -> None:
         compat.clear_query_log(connection)
         if _is_left_changed(connection):
             _abandon(connection)
-        elif is_connection_wanted():
+        elif retry.is_connection_wanted():
             connection.close()
         elif connection.alias in _mine.used:
             connection.close_if_unusable_or_obsolete()
@@ -457,7 +450,7 @@ def _watch_query(execute: Callable[..., Any], sql: Any, params: Any, many: bool,
     except Error as error:
         if is_first_use and is_connection_lost(error):
             # It died silently while the worker kept it. That is not the run's fault, on any database.
-            mark_as_stale(error)
+            retry.mark_as_stale(error)
             _mine.used.discard(connection.alias)  # If the error is ignored, the next one is an outage too.
             if not connection.in_atomic_block:  # A block discards it, when its rollback fails.
                 discard_connection(connection.alias)

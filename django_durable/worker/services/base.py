@@ -19,13 +19,8 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database.errors import (
-    ErrorKind,
-    classify_error,
-    discard_connection,
-    get_sqlstate,
-    is_unavailable,
-)
+from django_durable.database import errors
+from django_durable.database.errors import ErrorKind
 from django_durable.database.retry import is_connection_wanted
 from django_durable.exceptions.messages import first_line
 from django_durable.worker.signals import Wakeup
@@ -55,7 +50,7 @@ class FailureLog:
         if not self.failures:
             self._since = time.monotonic()
         self.failures += 1
-        kind = (type(error), get_sqlstate(error))
+        kind = (type(error), errors.get_sqlstate(error))
         if log and kind not in self._logged:
             self._logged.add(kind)
             extra = {"event": "failure", "duty": self.what, "sqlstate": kind[1]}
@@ -86,7 +81,7 @@ class OutageLog:
         self._lock = threading.Lock()
 
     def began(self, part: object, alias: str, error: BaseException) -> None:
-        message = CAUSES.get(classify_error(error), LOST)
+        message = CAUSES.get(errors.classify_error(error), LOST)
         with self._lock:
             if not self._affected:
                 self._since = time.monotonic()
@@ -285,13 +280,13 @@ class JobThread:
 
     def _handle_error(self, timer: JobTimer, error: BaseException) -> float:
         """Log the error of a job, and return the seconds until its retry."""
-        is_outage = is_unavailable(error)
+        is_outage = errors.is_unavailable(error)
         timer.failure_log.failed(error, log=not is_outage)
         if is_outage:
             self._outages.began(timer, self.using, error)
             self._on_outage()
         if is_outage or isinstance(error, OperationalError | InterfaceError):
-            discard_connection(self.using)
+            errors.discard_connection(self.using)
         return self._backoff.delay(timer.failure_log.failures)
 
     def _finish(self) -> None:
@@ -308,5 +303,5 @@ class JobThread:
         try:
             job.finish()
         except (OperationalError, InterfaceError):
-            discard_connection(self.using)  # The connection may have died while it was idle.
+            errors.discard_connection(self.using)  # The connection may have died while it was idle.
             job.finish()

@@ -19,16 +19,9 @@ from django.db import OperationalError, connections
 from django_durable import compat, sql
 from django_durable.conf import settings
 from django_durable.core.run import Run
-from django_durable.database import statements
+from django_durable.database import notifications, statements
 from django_durable.database.errors import discard_connection
-from django_durable.database.notifications import (
-    ANYTHING,
-    MAX_SILENCE,
-    PER_SECOND,
-    RUNS,
-    Throttle,
-    parse_subjects,
-)
+from django_durable.database.notifications import Throttle
 from django_durable.database.prepared import is_behind_pooler, server_process
 from django_durable.database.retry import is_connection_wanted
 from django_durable.worker.services.base import Job
@@ -66,13 +59,13 @@ class Listener(Job):
         self._last_received = 0.0
         self._has_warned = False
         # This mirrors the senders' throttles. It never has more permits than any of them.
-        self._throttle = Throttle(PER_SECOND)
+        self._throttle = Throttle(notifications.PER_SECOND)
         self._repeat_at = math.inf
 
     @property
     def is_reliable(self) -> bool:
         """Whether notifications arrive, and senders have no reason to drop any."""
-        return self.is_listening and self._throttle.permits >= PER_SECOND / 2
+        return self.is_listening and self._throttle.permits >= notifications.PER_SECOND / 2
 
     def interrupt(self) -> None:
         """Interrupt the wait for notifications."""
@@ -98,7 +91,7 @@ class Listener(Job):
         until_repeat = self._repeat_at - time.monotonic()
         if until_repeat <= 0:
             self._repeat_at = math.inf
-            self.on_notification(ANYTHING)
+            self.on_notification(notifications.ANYTHING)
         elif self._received or self._wait(min(until_repeat, MAX_WAIT)):
             self._pass_on()
         elif time.monotonic() - self._last_received > PROBE_AFTER and not self._probe(self._send):
@@ -113,9 +106,9 @@ class Listener(Job):
             self._raw.add_notify_handler(self._receive)
             self.is_listening = self._probe(self._send_from_elsewhere)
         # A burst may be in progress, or may have just ended.
-        self._throttle.take(PER_SECOND)
-        self._repeat_at = time.monotonic() + MAX_SILENCE
-        self.on_notification(ANYTHING)
+        self._throttle.take(notifications.PER_SECOND)
+        self._repeat_at = time.monotonic() + notifications.MAX_SILENCE
+        self.on_notification(notifications.ANYTHING)
         if self.is_listening:
             return 0.0
         if not self._has_warned:
@@ -187,9 +180,10 @@ class Listener(Job):
         self._last_received = time.monotonic()
         received, self._received = self._received, []
         self._throttle.take(received.count(""))  # Each transaction that notifies sends one empty payload.
-        subjects = parse_subjects(received)
+        subjects = notifications.parse_subjects(received)
         if subjects and not self.is_reliable:
-            subjects, self._repeat_at = {ANYTHING}, self._last_received + MAX_SILENCE
+            subjects = {notifications.ANYTHING}
+            self._repeat_at = self._last_received + notifications.MAX_SILENCE
         for subject in subjects:
             self.on_notification(subject)
 
@@ -258,7 +252,7 @@ class CapacityNotifier(Job):
         params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
         if not any(params.values()):
             return math.inf
-        if not statements.fetch("notify_of_capacity", params | {"notify": RUNS}, self.using):
+        if not statements.fetch("notify_of_capacity", params | {"notify": notifications.RUNS}, self.using):
             self._paused_until = time.monotonic() + IDLE_NOTIFIER_PAUSE
         return math.inf
 

@@ -14,14 +14,9 @@ from typing import Any
 
 from django.db import transaction
 
+from django_durable.core import validators
 from django_durable.core.options import Options
 from django_durable.core.record_names import DEBOUNCE, ENQUEUE, ENQUEUE_MANY
-from django_durable.core.validators import (
-    MAX_BYTES,
-    check_duration,
-    check_identifier,
-    check_optional_duration,
-)
 from django_durable.database import routing, statements
 from django_durable.exceptions import Deduplicated, InvalidOption, OutsideWorkflow
 from django_durable.payloads.row_keys import build_row_keys
@@ -192,14 +187,14 @@ class Debounce:
     """Merges calls with the same `key` until none arrives for `period`, or `max_wait` has passed."""
 
     def __init__(self, key: str, period: timedelta | float, max_wait: timedelta | float | None) -> None:
-        self.key = check_identifier("debounce key", key)
-        self.period = check_duration("period", period, positive=True)
-        self.max_wait = check_optional_duration("max_wait", max_wait)
+        self.key = validators.check_identifier("debounce key", key)
+        self.period = validators.check_duration("period", period, positive=True)
+        self.max_wait = validators.check_optional_duration("max_wait", max_wait)
 
     def deduplication_id(self, name: str) -> str:
         """Build the deduplication id from the workflow name and the key; hash it if it is too long."""
         own = json.dumps([name, self.key], ensure_ascii=False)
-        return own if len(own.encode()) <= MAX_BYTES else sha256(own.encode()).hexdigest()
+        return own if len(own.encode()) <= validators.MAX_BYTES else sha256(own.encode()).hexdigest()
 
 
 def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Call) -> Operation:

@@ -42,13 +42,8 @@ from django_durable.runs.enqueue import build_children
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
 from django_durable.signals import workflow_enqueued
-from django_durable.workflows.calls.base import (
-    ToWrite,
-    build_checkpoint,
-    outside_body,
-    recording_errors,
-    transact,
-)
+from django_durable.workflows.calls import base
+from django_durable.workflows.calls.base import ToWrite
 from django_durable.workflows.replay.records import Operation, at_once, replayed
 from django_durable.workflows.runtime.context import (
     WorkflowContext,
@@ -168,7 +163,7 @@ class Enqueue(NamedTuple):
 
     def build_checkpoint(self, context: WorkflowContext, number: int, ids: list[str]) -> Checkpoint:
         child = None if self.step_name == ENQUEUE_MANY else ids[0]
-        return build_checkpoint(context, number, self.step_name, self.get_value(ids), child)
+        return base.build_checkpoint(context, number, self.step_name, self.get_value(ids), child)
 
 
 def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
@@ -219,7 +214,7 @@ def _enqueue_in_workflow(
         return _replay(context, enqueue, recorded, Fingerprints.loads(recorded.fingerprints).keys, keys)
     to_write = partial(_add_fingerprints, Fingerprints(keys))
     start = partial(_start_children, context, enqueue, number, to_write)
-    return recording_errors(context, number, enqueue.step_name, start, to_write)
+    return base.recording_errors(context, number, enqueue.step_name, start, to_write)
 
 
 def _start_children(
@@ -233,7 +228,7 @@ def _start_children(
     may_batch = context.batches_children and 0 < len(calls) <= ROWS_PER_STATEMENT
     if may_batch and options is not None and options.id is None and options.deduplication_id is None:
         parent, is_many = (run.id, number), enqueue.step_name == ENQUEUE_MANY
-        with outside_body(context):
+        with base.outside_body(context):
             runs = build_children(
                 enqueue.name, options, calls, parent, restarts=run.restarts, is_many=is_many
             )
@@ -260,7 +255,7 @@ def _submit(context: WorkflowContext, children: Children) -> bool:
         context.batches_children = False
         return False
     first, ids = children.runs[0], [run["id"] for run in children.runs]
-    with outside_body(context):
+    with base.outside_body(context):
         workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=first["name"], queue=first["queue"])
     return True
 
@@ -278,7 +273,7 @@ def _insert_alone(
     # These calls lock the run that they change first.
     takes_over = enqueue.options is not None and enqueue.options.follows_or_replaces
     own_row_first = enqueue.step_name != DEBOUNCE and not takes_over
-    return enqueue.get_value(transact(context, insert, record, own_row_first=own_row_first))
+    return enqueue.get_value(base.transact(context, insert, record, own_row_first=own_row_first))
 
 
 def _enqueue_in_task(
@@ -309,7 +304,7 @@ def _enqueue_in_task(
     if recorded is not None:
         to_write = partial(_build_replacement, Fingerprints(keys, earlier=state.runs_at(number)))
     insert = partial(_insert_alone, context, enqueue, number, insert_missing, to_write)
-    return recording_errors(context, number, enqueue.step_name, insert, to_write)
+    return base.recording_errors(context, number, enqueue.step_name, insert, to_write)
 
 
 def _replay(

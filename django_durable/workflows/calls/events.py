@@ -19,23 +19,11 @@ from django_durable.exceptions import DeadlinePassed, Superseded, WorkflowNotFou
 from django_durable.models import Event
 from django_durable.payloads import serializer
 from django_durable.runs.ownership import still_owned
-from django_durable.workflows.calls.base import (
-    RunAddress,
-    build_change,
-    build_poll,
-    build_unrecorded_change,
-    find_database,
-    record_call,
-    record_result,
-)
+from django_durable.workflows.calls import base
+from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Raised, at_once, replayed
-from django_durable.workflows.runtime.context import (
-    WorkflowContext,
-    current,
-    enclosing_workflow,
-    required,
-)
+from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.driver import is_on_loop
 
 PROGRESS = "progress"  # the key of the event
@@ -57,16 +45,16 @@ def set_event(key: str, value: Any) -> DurableCall:
     params = _build_params(context, key, value)
 
     def write(number: int) -> None:
-        change = build_change(context, number, SET_EVENT, "insert_event", params)
+        change = base.build_change(context, number, SET_EVENT, "insert_event", params)
         context.commit(change._replace(topic=f"event {context.run.id} {key}"))
 
-    return context.on_loop_if_recorded(record_call(context, SET_EVENT, write))
+    return context.on_loop_if_recorded(base.record_call(context, SET_EVENT, write))
 
 
 def set_from_step(key: str, value: Any) -> None:
     """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
     context = enclosing_workflow() or required("set_event()")
-    change = build_unrecorded_change(context, "insert_event", _build_params(context, key, value))
+    change = base.build_unrecorded_change(context, "insert_event", _build_params(context, key, value))
     with context.joining() as write:
         write(change._replace(topic=f"event {context.run.id} {key}"))
 
@@ -96,7 +84,7 @@ def _get_outside(run: RunAddress, key: str, seconds: float) -> Operation:
 
     def poll(_: Wait | None) -> Any:
         nonlocal is_in_transaction
-        using = find_database(*run)
+        using = base.find_database(*run)
         is_in_transaction = connections[using].in_atomic_block
         return _decode(statements.fetch("select_event", {"workflow": run.id, "key": key}, using), Wait())
 
@@ -121,7 +109,7 @@ def _get(
 
     def poll(suspension: Wait | None) -> Any:
         rows = context.commit(
-            build_poll(context, "select_event", {"workflow": publisher, "key": key}), suspension
+            base.build_poll(context, "select_event", {"workflow": publisher, "key": key}), suspension
         )
         if ends_with_run and not rows:
             raise WorkflowNotFound(publisher)
@@ -130,13 +118,13 @@ def _get(
     if seconds is not None:
         # The timer is recorded only if the run has to wait.
         if timer_number not in context.history and (found := poll(None)) is not wait:
-            return record_result(context, number, GET_EVENT, found)
+            return base.record_result(context, number, GET_EVENT, found)
         until = start_timer(context, timer_number, GET_EVENT_TIMER, seconds)
     try:
         found = yield from wait_for(context, poll, until, wait)
     except WorkflowNotFound as missing:
         found = Raised(missing)
-    return record_result(context, number, GET_EVENT, None if found is TIMED_OUT else found)
+    return base.record_result(context, number, GET_EVENT, None if found is TIMED_OUT else found)
 
 
 def _decode(rows: Rows, default: Any) -> Any:

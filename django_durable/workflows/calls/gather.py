@@ -10,40 +10,19 @@ from typing import Any
 from django.db import connections
 from django.utils import timezone
 
+from django_durable import exceptions
 from django_durable.core.record_names import RESULT, WAIT_FIRST, WAIT_FIRST_TIMER
 from django_durable.core.run import Wait
 from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
-from django_durable.exceptions import (
-    InvalidIdentifier,
-    InvalidOption,
-    PayloadTooLarge,
-    UnexpectedStep,
-    WaitInTransaction,
-    WorkflowNotFound,
-)
 from django_durable.exceptions.messages import quoted
 from django_durable.registry import several
 from django_durable.runs.tasks import AnyTaskResult, find_task
-from django_durable.workflows.calls.base import (
-    RunAddress,
-    by_database,
-    find_databases,
-    record_result,
-)
+from django_durable.workflows.calls import results
+from django_durable.workflows.calls.base import RunAddress, by_database, find_databases, record_result
 from django_durable.workflows.calls.handle import Handle, get_addresses, get_run_id
-from django_durable.workflows.calls.results import (
-    RunResult,
-    check_found,
-    check_not_own_run,
-    find_runs_behind,
-    poll_results,
-    poll_statuses,
-    read_results,
-    record_results,
-    result_checkpoint,
-)
+from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
@@ -55,7 +34,7 @@ HINT = f"gather() takes {HANDLES}"
 def gather(runs: Sequence[str | Handle | AnyTaskResult], *, return_exceptions: bool) -> Operation:
     """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
     context, ids = current(), _ids("gather()", runs)
-    check_not_own_run(enclosing_workflow(), ids, "gather()")
+    results.check_not_own_run(enclosing_workflow(), ids, "gather()")
     if context is None:
         return _gather_outside(get_addresses(runs), return_exceptions)
     context.check_no_transaction("gather()")
@@ -67,7 +46,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
     for run in runs:
         if isinstance(run, AnyTaskResult):
             if (context := current()) is not None and find_task(context.run.name) is not None:
-                raise InvalidOption(
+                raise exceptions.InvalidOption(
                     f"A task can't wait for other tasks with {call}, because it would enqueue them again "
                     "when it continues. Enqueue them from a workflow."
                 )
@@ -75,7 +54,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
             is_collection = isinstance(run, list | tuple | set | dict)
             hint = f"put a * before the {type(run).__name__}" if is_collection else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
-            raise InvalidIdentifier("run id", fault)
+            raise exceptions.InvalidIdentifier("run id", fault)
     return [get_run_id(run) for run in runs]
 
 
@@ -88,33 +67,36 @@ def _gather(
         return _all([replayed(row) for row in failed], return_exceptions)
     if all(recorded):
         return _all([replayed(row) for row in recorded if row is not None], return_exceptions, context)
-    behind = find_runs_behind(context, ids)
+    behind = results.find_runs_behind(context, ids)
     awaited = [run for run in ids if run not in behind]
 
     def poll(_: Wait | None) -> dict[str, RunResult] | Wait:
-        found = poll_results(context, awaited)
+        found = results.poll_results(context, awaited)
         if not return_exceptions:
-            check_found(awaited, found, HINT)
+            results.check_found(awaited, found, HINT)
         left = [run for run in ids if run in found and not found[run].has_ended]
         # Wait only for the last unfinished run. It will probably end last, which saves wake-ups.
         return Wait(runs=(left[-1],)) if left else found
 
     try:
         found = yield from wait_for(context, poll, None)
-    except WorkflowNotFound as missing:
+    except exceptions.WorkflowNotFound as missing:
         number = numbers[ids.index(missing.workflow_id)]
-        return record_results(
-            context, [result_checkpoint(context, number, Raised(missing), missing.workflow_id)]
+        return results.record_results(
+            context, [results.result_checkpoint(context, number, Raised(missing), missing.workflow_id)]
         )[0]
-    except PayloadTooLarge as error:
+    except exceptions.PayloadTooLarge as error:
         found = dict.fromkeys(ids, Raised(error))
     checkpoints = [
-        result_checkpoint(
-            context, number, found.get(run) or Raised(behind.get(run) or WorkflowNotFound(run, HINT)), run
+        results.result_checkpoint(
+            context,
+            number,
+            found.get(run) or Raised(behind.get(run) or exceptions.WorkflowNotFound(run, HINT)),
+            run,
         )
         for number, run in zip(numbers, ids, strict=True)
     ]
-    return _all(record_results(context, checkpoints), return_exceptions, context)
+    return _all(results.record_results(context, checkpoints), return_exceptions, context)
 
 
 def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContext | None = None) -> Any:
@@ -134,10 +116,10 @@ def wait_first(
     ids, seconds = _ids("wait_first()", runs), check_timeout("wait_first()", timeout)
     topics = tuple(dict.fromkeys(check_identifier("topic", each) for each in several("topics", topics)))
     if not (ids or topics) or len(set(ids)) < len(ids):
-        raise InvalidOption("wait_first() needs one or more runs or topics, and no run twice")
+        raise exceptions.InvalidOption("wait_first() needs one or more runs or topics, and no run twice")
     context = required("wait_first() with topics") if topics else current()
     if len(ids) == 1 and not topics and seconds is None:
-        check_not_own_run(enclosing_workflow(), ids, "wait_first()")
+        results.check_not_own_run(enclosing_workflow(), ids, "wait_first()")
     if context is None:
         return _wait_first_outside(get_addresses(runs), seconds)
     context.check_no_transaction("wait_first()")
@@ -163,17 +145,17 @@ def _wait_first(
         winner = replayed(recorded)
         possible = [*ids, *({"topic": topic} for topic in topics), *([None] if timer else [])]
         if not isinstance(winner, Raised) and winner not in possible:
-            context.broken_by = UnexpectedStep(
+            context.broken_by = exceptions.UnexpectedStep(
                 context.run.id, number, f"{WAIT_FIRST} of {winner or 'a timeout'}", WAIT_FIRST
             )
             raise context.broken_by
         return winner
-    if not (topics or timer) and len(behind := find_runs_behind(context, ids)) == len(ids):
+    if not (topics or timer) and len(behind := results.find_runs_behind(context, ids)) == len(ids):
         return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
     until = None if timer is None else start_timer(context, timer[0], WAIT_FIRST_TIMER, timer[1])
 
     def poll(_: Wait | None) -> str | dict[str, str] | Wait:
-        found = poll_statuses(context, ids) if ids else {}
+        found = results.poll_statuses(context, ids) if ids else {}
         ended = _find_first(ids, found)
         if topics and (topic := _find_oldest_topic(context, topics, ended)):
             return {"topic": topic}
@@ -182,7 +164,7 @@ def _wait_first(
 
     try:
         first = yield from wait_for(context, poll, until)
-    except WorkflowNotFound as missing:
+    except exceptions.WorkflowNotFound as missing:
         first = Raised(missing)
     return record_result(context, number, WAIT_FIRST, None if first is TIMED_OUT else first)
 
@@ -200,18 +182,20 @@ def _find_oldest_topic(context: WorkflowContext, topics: Sequence[str], ended: s
 
 
 def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:
-    check_found(ids, found)
+    results.check_found(ids, found)
     return next((run.id for run in found.values() if run.has_ended), None)
 
 
 def _wait_first_outside(runs: Sequence[RunAddress], seconds: float | None) -> Operation:
-    behind = find_runs_behind(enclosing_workflow(), [run.id for run in runs])
+    behind = results.find_runs_behind(enclosing_workflow(), [run.id for run in runs])
     if seconds is None and len(behind) == len(runs):
         raise behind[runs[0].id]
     groups = by_database(runs)
 
     def poll(_: Wait | None) -> Handle | Wait:
-        firsts = {using: _find_first(ids, read_results(ids, using, most=0)) for using, ids in groups.items()}
+        firsts = {
+            using: _find_first(ids, results.read_results(ids, using, most=0)) for using, ids in groups.items()
+        }
         ended = [Handle(first, using) for using, first in firsts.items() if first is not None]
         if len(ended) > 1:
             ended.sort(key=lambda run: run.record.completed_at or timezone.now())
@@ -223,25 +207,27 @@ def _wait_first_outside(runs: Sequence[RunAddress], seconds: float | None) -> Op
 
 def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Operation:
     located = [RunAddress(run.id, using) for run, using in zip(runs, find_databases(runs), strict=True)]
-    behind = find_runs_behind(enclosing_workflow(), [run.id for run in runs])
+    behind = results.find_runs_behind(enclosing_workflow(), [run.id for run in runs])
     groups = by_database([run for run in located if run.id not in behind])
 
     def poll(_: Wait | None) -> list[RunResult | None] | Wait:
-        found = {using: read_results(ids, using) for using, ids in groups.items()}
+        found = {using: results.read_results(ids, using) for using, ids in groups.items()}
         for using, ids in () if return_exceptions else groups.items():
-            check_found(ids, found[using], HINT)
-        results = [found.get(run.using or "", {}).get(run.id) for run in located]
-        return results if all(run is None or run.has_ended for run in results) else _keep_waiting(groups)
+            results.check_found(ids, found[using], HINT)
+        ordered = [found.get(run.using or "", {}).get(run.id) for run in located]
+        return ordered if all(run is None or run.has_ended for run in ordered) else _keep_waiting(groups)
 
-    results = yield from wait_for(None, poll, None)
+    ended = yield from wait_for(None, poll, None)
     values = [
-        Raised(behind.get(run.id) or WorkflowNotFound(run.id, HINT)) if result is None else result.outcome()
-        for run, result in zip(located, results, strict=True)
+        Raised(behind.get(run.id) or exceptions.WorkflowNotFound(run.id, HINT))
+        if result is None
+        else result.outcome()
+        for run, result in zip(located, ended, strict=True)
     ]
     return _all(values, return_exceptions)
 
 
 def _keep_waiting(databases: Collection[str]) -> Wait:
     if any(connections[using].in_atomic_block for using in databases):
-        raise WaitInTransaction("waiting for runs that have not ended")
+        raise exceptions.WaitInTransaction("waiting for runs that have not ended")
     return Wait()

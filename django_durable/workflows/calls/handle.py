@@ -16,10 +16,7 @@ from django_durable.core.record_names import STATUS, TIMERS
 from django_durable.core.states import Status
 from django_durable.core.validators import mark_alters_data
 from django_durable.database import routing, statements
-from django_durable.exceptions import (
-    InvalidIdentifier,
-    WorkflowNotFound,
-)
+from django_durable.exceptions import InvalidIdentifier, WorkflowNotFound
 from django_durable.exceptions.messages import quoted
 from django_durable.models.history import StepOutput
 from django_durable.models.workflow import WorkflowStatus
@@ -31,15 +28,9 @@ from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, find, observe
 from django_durable.workflows.calls.sleep import check_timeout
+from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_step
-from django_durable.workflows.replay.records import (
-    DurableCall,
-    Operation,
-    Raised,
-    at_once,
-    converted,
-    replayed,
-)
+from django_durable.workflows.replay.records import DurableCall, Operation, Raised
 from django_durable.workflows.runtime.context import check_outside_workflow, current
 from django_durable.workflows.runtime.driver import perform, twin
 
@@ -75,10 +66,10 @@ class RecordedStep:
 
     def value(self) -> Any:
         """Load the call's result, and return its value or raise its error."""
-        return perform("value()", lambda: at_once(self._read))
+        return perform("value()", lambda: records.at_once(self._read))
 
     def _read(self) -> Any:
-        found = replayed(read_step(self.workflow_id, self.number, self.using))
+        found = records.replayed(read_step(self.workflow_id, self.number, self.using))
         return Raised(found.error) if isinstance(found, Raised) else found
 
     avalue = twin(value)
@@ -167,7 +158,7 @@ class Handle(Generic[R]):
 
     def arguments(self) -> dict[str, Any]:
         """Return the run's arguments by parameter name, including defaults. This is not a recorded step."""
-        return perform("arguments()", lambda: at_once(self._read_arguments))
+        return perform("arguments()", lambda: records.at_once(self._read_arguments))
 
     def _read_arguments(self) -> dict[str, Any]:
         run = self.record
@@ -221,12 +212,12 @@ class Handle(Generic[R]):
     def steps(self) -> list[RecordedStep]:
         """Return the durable calls that the run has recorded, in the order in which it made them."""
         check_outside_workflow("steps()")
-        return perform("steps()", lambda: at_once(lambda: read_steps(self.record.id, self.using)))
+        return perform("steps()", lambda: records.at_once(lambda: read_steps(self.record.id, self.using)))
 
     def follow_ups(self) -> list[Handle]:
         """Return the runs that were enqueued because this one ended badly: its undo and failure handlers."""
         check_outside_workflow("follow_ups()")
-        return perform("follow_ups()", lambda: at_once(self._read_follow_ups))
+        return perform("follow_ups()", lambda: records.at_once(self._read_follow_ups))
 
     def _read_follow_ups(self) -> list[Handle]:
         return [Handle(run.pk, self.using) for run in commands.list_follow_ups(self.record)]
@@ -264,7 +255,7 @@ class Handle(Generic[R]):
 
     def seen(self) -> Operation:
         """Check that the run exists, and return this handle. Inside a body the check is recorded."""
-        return converted(self._observation(), lambda status: self)
+        return records.converted(self._observation(), lambda status: self)
 
     def _do(self, verb: str, act: Callable[[list[str]], list[str]]) -> Any:
         return calls.as_step(verb, lambda: act([self.id]))
@@ -275,7 +266,7 @@ class Handle(Generic[R]):
     def _observation(self) -> Operation:
         context = current()
         if context is None:
-            return at_once(self._status)
+            return records.at_once(self._status)
         return observe(context, STATUS, self._status)
 
     @property

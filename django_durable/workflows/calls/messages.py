@@ -21,24 +21,12 @@ from django_durable.exceptions import WorkflowNotFound
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.waits import wake_waiters
-from django_durable.workflows.calls.base import (
-    RunAddress,
-    build_change,
-    by_database,
-    guarded,
-    record_call,
-    record_result,
-)
+from django_durable.workflows.calls import base
+from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.replay import records
 from django_durable.workflows.replay.history import read_topics
-from django_durable.workflows.replay.records import (
-    DurableCall,
-    NonBlocking,
-    Operation,
-    at_once,
-    is_light,
-    replayed,
-)
+from django_durable.workflows.replay.records import DurableCall, NonBlocking, Operation
 from django_durable.workflows.runtime.context import WorkflowContext, current, required
 
 TOPICS_CACHE_SECONDS = 0.1  # seconds for which the branches of a body share one read of the topics
@@ -66,17 +54,17 @@ def send(
     }
     context = current()
     if context is None:
-        return at_once(lambda: guarded(lambda: _deliver(runs, row), own_row_first=False))
+        return records.at_once(lambda: base.guarded(lambda: _deliver(runs, row), own_row_first=False))
 
     def write(number: int) -> None:
-        change = build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
+        change = base.build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
         wakes = f"message {row['topic']}" if ids else None
         receivers = context.commit(change._replace(topic=wakes, receivers=ids, queue=context.run.queue))
         _warn_about_ended(receivers, row["topic"])
         if not context.is_async:
             context.sent_at_call = context.calls
 
-    return context.on_loop_if_recorded(record_call(context, SEND, write))
+    return context.on_loop_if_recorded(base.record_call(context, SEND, write))
 
 
 def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
@@ -85,7 +73,7 @@ def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
     Nothing is committed until all receivers are found. Databases and ids are sorted to prevent deadlocks.
     """
     with ExitStack() as transactions:
-        for using, given in sorted(by_database(runs).items()):
+        for using, given in sorted(base.by_database(runs).items()):
             transactions.enter_context(transaction(using))
             ids = sorted(set(given))
             receivers = statements.fetch("lock_receivers", {"ids": ids}, using)
@@ -110,7 +98,8 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
     numbers = context.take_number(), context.take_number()
     receiving = _recv(context, numbers, topic or "", seconds)
     recorded = context.history.get(numbers[0])
-    is_known = seconds is None and _is_empty(context, topic or "") if recorded is None else is_light(recorded)
+    is_empty = seconds is None and _is_empty(context, topic or "")
+    is_known = is_empty if recorded is None else records.is_light(recorded)
     return NonBlocking(receiving) if is_known else receiving
 
 
@@ -125,7 +114,7 @@ def _recv(
     number, timer_number = numbers
     recorded = context.find(number, RECV)
     if recorded is not None:
-        return replayed(recorded)
+        return records.replayed(recorded)
     wait, until = Wait(mailboxes=(topic,)), None
     poll = partial(_poll, context, number, wait)
     if seconds is None and _is_empty(context, topic):
@@ -136,7 +125,7 @@ def _recv(
             return found
         until = start_timer(context, timer_number, RECV_TIMER, seconds)
     found = yield from wait_for(context, poll, until, wait)
-    return record_result(context, number, RECV, None) if found is TIMED_OUT else found
+    return base.record_result(context, number, RECV, None) if found is TIMED_OUT else found
 
 
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
@@ -147,7 +136,7 @@ def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: 
         context.topics_until = time.monotonic() + TOPICS_CACHE_SECONDS
     if _is_empty(context, topic):
         return wait
-    change = build_change(context, number, RECV, "update_message_received", {"topic": topic})
+    change = base.build_change(context, number, RECV, "update_message_received", {"topic": topic})
     change, rows = change._replace(is_poll=True), []
     if suspension is not None and context.sent_at_call == context.calls - 2:  # recv() takes two numbers.
         # The run is waiting for a reply. If that comes at once, keeping the slot is cheaper than a replay.

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from django.db import connections
 
+from django_durable import exceptions
 from django_durable.conf import settings
 from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.record_names import RESULT, RESULT_TIMER
@@ -21,18 +22,6 @@ from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import batch_slices, text_array
 from django_durable.diagnostics.waiting import why_waiting
-from django_durable.exceptions import (
-    ChildCancelled,
-    InvalidOption,
-    PayloadTooLarge,
-    ResultTimeout,
-    StepFailed,
-    WaitInTransaction,
-    WorkflowCancelled,
-    WorkflowFailed,
-    WorkflowNotFound,
-    WorkflowParked,
-)
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.models.queue import Turn
 from django_durable.payloads import serializer
@@ -72,22 +61,22 @@ class RunResult(NamedTuple):
 
     def outcome(self) -> Any:
         """Return the body's value, or the run's error as `Raised`, for a caller outside of workflows."""
-        error = self.failure(WorkflowCancelled)
+        error = self.failure(exceptions.WorkflowCancelled)
         if error is not None:
             show_traceback(error, f"run {self.id}")
             return Raised(error)
         return None if self.output is None else serializer.decode(self.output, self.serialization)
 
-    def failure(self, cancelled: type[WorkflowCancelled]) -> BaseException | None:
+    def failure(self, cancelled: type[exceptions.WorkflowCancelled]) -> BaseException | None:
         if self.status == Status.SUCCESS:
             return None
         if self.status == PARKED:
-            return WorkflowParked(self.id)
+            return exceptions.WorkflowParked(self.id)
         if self.status == Status.CANCELLED:
             return cancelled(self.id, getattr(restore(self.error), "reason", "") if self.error else "")
         rebuilt = serializer.decode_error(self.error or "")
-        if isinstance(rebuilt, StepFailed):
-            return WorkflowFailed(self.id, rebuilt.path, rebuilt.message, rebuilt.traceback)
+        if isinstance(rebuilt, exceptions.StepFailed):
+            return exceptions.WorkflowFailed(self.id, rebuilt.path, rebuilt.message, rebuilt.traceback)
         return rebuilt
 
 
@@ -110,7 +99,7 @@ def poll_results(
         most = MAX_PAYLOADS * settings().max_payload if len(ids) > 1 else math.inf
         found = retry_on_outage(lambda: read_results(ids, context.using, most), context.using)
         if (size := _count_final_bytes(found)) > most:
-            raise PayloadTooLarge("the results of gather()", size, int(most))
+            raise exceptions.PayloadTooLarge("the results of gather()", size, int(most))
     return found
 
 
@@ -134,19 +123,21 @@ def _build_params(ids: Sequence[str], most: float) -> dict[str, Any]:
 def check_found(ids: Sequence[str], found: Collection[str], hint: str = "") -> None:
     for workflow_id in ids:
         if workflow_id not in found:
-            raise WorkflowNotFound(workflow_id, hint)
+            raise exceptions.WorkflowNotFound(workflow_id, hint)
 
 
 def check_not_own_run(context: WorkflowContext | None, ids: Sequence[str], call: str) -> None:
     """Raise InvalidOption if a run's code waits for that run, because that wait would never end."""
     if context is not None and context.run.id in ids:
-        raise InvalidOption(
+        raise exceptions.InvalidOption(
             f"Run {context.run.id!r} cannot wait for its own result with {call}. "
             "Wait for another run, or give the child another id."
         )
 
 
-def find_runs_behind(context: WorkflowContext | None, ids: Sequence[str]) -> dict[str, InvalidOption]:
+def find_runs_behind(
+    context: WorkflowContext | None, ids: Sequence[str]
+) -> dict[str, exceptions.InvalidOption]:
     """Find the runs that wait for their turn behind the caller's run. Return an error for each, by id."""
     if context is None:
         return {}
@@ -161,7 +152,7 @@ def find_runs_behind(context: WorkflowContext | None, ids: Sequence[str]) -> dic
         key__in=own_key, state="waiting", workflow_id__in=list(filter(statements.is_storable, ids))
     )
     behind = retry_on_outage(lambda: list(places.values_list("workflow_id", flat=True)), context.using)
-    return {run: InvalidOption(BEHIND % run) for run in behind}
+    return {run: exceptions.InvalidOption(BEHIND % run) for run in behind}
 
 
 def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
@@ -193,7 +184,7 @@ def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: fl
         if found[workflow_id].has_ended:
             return found[workflow_id]
         if connections[using()].in_atomic_block:
-            raise WaitInTransaction("result() of a run that has not ended")
+            raise exceptions.WaitInTransaction("result() of a run that has not ended")
         if time.monotonic() > explain_at:
             explain_at = math.inf
             _explain_wait(workflow_id, using())
@@ -201,7 +192,7 @@ def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: fl
 
     run = yield from wait_for(None, poll, None if seconds is None else time.monotonic() + seconds)
     if run is TIMED_OUT:
-        raise ResultTimeout(workflow_id, seconds or 0)
+        raise exceptions.ResultTimeout(workflow_id, seconds or 0)
     return run.outcome()
 
 
@@ -240,10 +231,10 @@ def await_result(
         if behind := find_runs_behind(context, [workflow_id]):
             raise behind[workflow_id]
         found = yield from wait_for(context, poll, until, wait)
-    except (WorkflowNotFound, InvalidOption) as error:
+    except (exceptions.WorkflowNotFound, exceptions.InvalidOption) as error:
         found = Raised(error)
     if found is TIMED_OUT:
-        found = Raised(ResultTimeout(workflow_id, seconds or 0))
+        found = Raised(exceptions.ResultTimeout(workflow_id, seconds or 0))
     return record_results(context, [result_checkpoint(context, number, found, workflow_id)])[0]
 
 
@@ -255,7 +246,7 @@ def result_checkpoint(
     error = (
         add_database_hint(found.error, context.using)
         if isinstance(found, Raised)
-        else found.failure(ChildCancelled)
+        else found.failure(exceptions.ChildCancelled)
     )
     check_awaited_error(error, workflow_id, run, context.using)
     output, tag = (

@@ -13,13 +13,8 @@ from django_durable.database.statements import Rows
 from django_durable.exceptions import InsideWorkflow, InvalidOption, StreamClosed, WorkflowNotFound
 from django_durable.exceptions.messages import quoted
 from django_durable.payloads import serializer
-from django_durable.workflows.calls.base import (
-    RunAddress,
-    build_change,
-    build_unrecorded_change,
-    find_database,
-    record_call,
-)
+from django_durable.workflows.calls import base
+from django_durable.workflows.calls.base import RunAddress
 from django_durable.workflows.calls.sleep import POLL_BACKOFF, wait_for
 from django_durable.workflows.replay.records import DurableCall, Operation, Pause, at_once
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
@@ -57,15 +52,15 @@ def _append(context: WorkflowContext, name: str, key: str, text: str | None) -> 
             raise StreamClosed(context.run.id, key)
 
     def write(number: int) -> None:
-        check(context.commit(build_change(context, number, name, "insert_stream_value", params)))
+        check(context.commit(base.build_change(context, number, name, "insert_stream_value", params)))
 
     def write_from_step() -> None:
         with context.joining() as join:
-            check(join(build_unrecorded_change(context, "insert_stream_value", params)))
+            check(join(base.build_unrecorded_change(context, "insert_stream_value", params)))
 
     if current() is None:
         return at_once(write_from_step)
-    return context.on_loop_if_recorded(record_call(context, name, write))
+    return context.on_loop_if_recorded(base.record_call(context, name, write))
 
 
 def read_stream(run: RunAddress, key: str, position: int) -> Iterator[Any]:
@@ -106,7 +101,7 @@ def _wait_for_page(last: StreamPage, key: str) -> Operation:
 
 def read_page(run: RunAddress, key: str, position: int) -> StreamPage:
     """Read the next values and the run's status in one query, so that no final value is missed."""
-    using = find_database(*run)
+    using = base.find_database(*run)
     run = RunAddress(run.id, using)
     params = {"workflow": run.id, "key": key, "position": position, "batch": BATCH}
     rows = statements.fetch("select_stream", params, using)

@@ -22,19 +22,10 @@ from django.db import connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
-from django_durable import compat
+from django_durable import compat, exceptions
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.core.run import Fence, Run, Wait, Waiting
 from django_durable.database.retry import UserCodeRetryState
-from django_durable.exceptions import (
-    AnotherThread,
-    DeadlinePassed,
-    GivenUp,
-    InsideTransaction,
-    InsideWorkflow,
-    OutsideWorkflow,
-    Suspended,
-)
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import (
     Checkpoint,
@@ -160,7 +151,7 @@ def step_context() -> StepContext:
     """Return the current step. Raise OutsideWorkflow if no step is running."""
     step = step_here.get()
     if step is None:
-        raise OutsideWorkflow("step_context()", "a running step")
+        raise exceptions.OutsideWorkflow("step_context()", "a running step")
     return step
 
 
@@ -296,7 +287,7 @@ class WorkflowContext:
         if self._connection is None and current_task() is None:
             self._connection = connections[self.using]
         if self._connection is not None and compat.get_atomic_depth(self._connection) > self.atomic_depth:
-            raise InsideTransaction(
+            raise exceptions.InsideTransaction(
                 call, "a rollback would undo its record. Move the whole atomic() block into a step"
             )
 
@@ -314,11 +305,11 @@ class WorkflowContext:
         A call whose only effect is a write needn't wait for them.
         """
         if threading.get_ident() not in self.threads:
-            raise AnotherThread(self.run.id)
+            raise exceptions.AnotherThread(self.run.id)
         if self.in_flight is not None and (waits or self.in_flight.is_done or not self.calls % MAX_UNWRITTEN):
             self.await_writes()
         if self.broken_by is None and self.is_due:
-            self.broken_by = DeadlinePassed(self.run.id)
+            self.broken_by = exceptions.DeadlinePassed(self.run.id)
         if self.broken_by is not None:
             self.refusals += 1
             slow_down(self.run, self.refusals, self.broken_by)
@@ -380,7 +371,7 @@ class WorkflowContext:
         )
         self.writer.submit(ending, receipt)
         if ending.wait():
-            self.broken_by = Suspended(suspension, is_written=True)
+            self.broken_by = exceptions.Suspended(suspension, is_written=True)
             raise self.broken_by
         return receipt.wait()
 
@@ -448,7 +439,7 @@ class WorkflowContext:
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
         if number in self.given_up:
-            raise GivenUp(f"call {number} of run {self.run.id!r} was given up")
+            raise exceptions.GivenUp(f"call {number} of run {self.run.id!r} was given up")
 
     def was_given_up(self, number: int) -> bool:
         """Return whether an earlier execution recorded this call as cancelled."""
@@ -499,14 +490,14 @@ def required(call: str) -> WorkflowContext:
         instead = f"step {step.name!r} calls it: do that between two steps instead" if step else ""
         if step is not None and step.is_task:
             instead = f"task {step.name!r} is isolated. Declare it with isolated=False, and isolate its steps"
-        raise OutsideWorkflow(call, instead=instead)
+        raise exceptions.OutsideWorkflow(call, instead=instead)
     return context
 
 
 def check_outside_workflow(call: str) -> None:
     """Raise InsideWorkflow in a body, for calls whose result could differ in a replay."""
     if current() is not None:
-        raise InsideWorkflow(call)
+        raise exceptions.InsideWorkflow(call)
 
 
 def workflow_id() -> str | None:

@@ -14,16 +14,9 @@ from typing import Any, ParamSpec, TypeVar, cast
 from asgiref.sync import async_to_sync, markcoroutinefunction, sync_to_async
 from django.core.exceptions import SynchronousOnlyOperation
 
+from django_durable import exceptions
 from django_durable.core.run import Wait
 from django_durable.database import tenants
-from django_durable.exceptions import (
-    AsyncBodyNeeded,
-    AwaitNeeded,
-    DeadlinePassed,
-    Superseded,
-    Suspended,
-    WorkerStopping,
-)
 from django_durable.runs.writes import ChildrenRejected
 from django_durable.workflows.faults import is_deploy_error
 from django_durable.workflows.replay.branches import UNRECORDED, cancelled_when
@@ -40,22 +33,22 @@ from django_durable.workflows.replay.records import (
     Raised,
     replayed,
 )
+from django_durable.workflows.runtime import tasks
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
-from django_durable.workflows.runtime.tasks import (
-    AsyncCall,
-    discard_result,
-    give_up,
-    give_up_again,
-    suspend_or_linger,
-    suspend_soon,
-)
+from django_durable.workflows.runtime.tasks import AsyncCall
 from django_durable.workflows.runtime.threads import on_thread, wait_for_commit
 
 P = ParamSpec("P")
 R = TypeVar("R")
 
-LOST = (Superseded, Suspended, DeadlinePassed, ChildrenRejected, WorkerStopping)
+LOST = (
+    exceptions.Superseded,
+    exceptions.Suspended,
+    exceptions.DeadlinePassed,
+    ChildrenRejected,
+    exceptions.WorkerStopping,
+)
 
 wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=False)
 
@@ -91,7 +84,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     is_awaited = is_async or wants_coroutine.get()
     if context is not None and context.is_async:
         if not is_awaited:
-            raise AwaitNeeded(call, instead or f"a{call}")
+            raise exceptions.AwaitNeeded(call, instead or f"a{call}")
         return expect_await(context, call, _begin_async(context, call, begin))
     if is_awaited and (not is_async or (context is not None and is_on_loop())):
         coroutine = _adrive_freely(begin, context)
@@ -103,7 +96,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
         # In these cases the error comes from other code, such as a step's function, and not from this call.
         if context is not None or is_plain_step or not is_on_loop():
             raise
-        raise AwaitNeeded(call, instead or f"a{call}") from None
+        raise exceptions.AwaitNeeded(call, instead or f"a{call}") from None
 
 
 def _begin_with_hooks(call: str, begin: Callable[[], DurableCall]) -> Operation:
@@ -167,7 +160,7 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
 def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
     """Run a call from sync code, and return its value or raise its error."""
     if isinstance(begun, OnLoop):
-        raise AsyncBodyNeeded
+        raise exceptions.AsyncBodyNeeded
     try:
         if isinstance(begun, FromRecord):
             result = replayed(begun.recorded)
@@ -187,7 +180,7 @@ def _wait(context: WorkflowContext | None, request: Any) -> Any:
         case Pause(seconds):
             time.sleep(seconds)
         case Wait():
-            raise Suspended(request)
+            raise exceptions.Suspended(request)
         case AwaitAttempt(begin):
             body = tenants.bind_awaitable(begin())
             if context is None or context.await_on_loop is None:
@@ -234,7 +227,7 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
             result = await _adrive_or_give_up(context, begun, call)
     except EndOfHistory:
         while True:  # Wait for the other branches to reach the end of their history.
-            await suspend_or_linger(context, Wait())
+            await tasks.suspend_or_linger(context, Wait())
     except BaseException as error:
         record_loss(error, context)
         branches.check_end()
@@ -244,15 +237,15 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
     finally:
         branches.running -= 1
         if branches.waits:
-            suspend_soon(context)
+            tasks.suspend_soon(context)
 
 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     try:
-        index, on_cancel = call.order, partial(discard_result, context, call)
+        index, on_cancel = call.order, partial(tasks.discard_result, context, call)
         if context.history and context.was_given_up(call.number):
             with context.deliveries.replaying(index):
-                await give_up_again(context, call)
+                await tasks.give_up_again(context, call)
             index = UNRECORDED
         if index != UNRECORDED:
             with context.deliveries.replaying(index):
@@ -266,7 +259,7 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
             await context.deliveries.wait_for_earlier()
         return result
     except asyncio.CancelledError as cancel:
-        await give_up(context, call, cancel)
+        await tasks.give_up(context, call, cancel)
         raise
 
 
@@ -317,9 +310,9 @@ async def _await(context: WorkflowContext | None, request: Any, on_cancel: Calla
         if request.seconds:  # Skip sleep(0), which would let later branches reach the thread first.
             await asyncio.sleep(request.seconds)
     elif context is None:  # Only bodies yield Wait, so this must be a sync body.
-        raise AsyncBodyNeeded
+        raise exceptions.AsyncBodyNeeded
     else:
-        await suspend_or_linger(context, request)
+        await tasks.suspend_or_linger(context, request)
     return None
 
 

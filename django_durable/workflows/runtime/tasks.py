@@ -28,13 +28,7 @@ from django_durable import compat
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.core.run import Wait
 from django_durable.database import tenants
-from django_durable.exceptions import (
-    DeadlinePassed,
-    GivenUp,
-    Superseded,
-    Suspended,
-    WorkerStopping,
-)
+from django_durable.exceptions import DeadlinePassed, GivenUp, Superseded, Suspended, WorkerStopping
 from django_durable.payloads import serializer
 from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.writes import Change
@@ -46,12 +40,8 @@ from django_durable.workflows.replay.branches import (
     Branches,
 )
 from django_durable.workflows.replay.numbering import TaskScope, scope_here
+from django_durable.workflows.runtime import guards
 from django_durable.workflows.runtime.context import WorkflowContext, current
-from django_durable.workflows.runtime.guards import (
-    find_project_line,
-    warn_about_lost_timers,
-    warn_about_unawaited_calls,
-)
 from django_durable.workflows.runtime.threads import on_thread_uncancellable
 
 Work = Coroutine[Any, Any, Any] | Generator[Any, None, Any]
@@ -135,8 +125,9 @@ class CountingTaskFactory:
         if scope is None or run is None:
             return self._create_task(loop, work, **options)
         own = scope.numbering.start_task(scope, compat.get_coroutine_name(work))
-        if not find_project_line([work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []):
-            own.line = find_project_line(compat.walk_stack(inspect.currentframe()))
+        frames = [work.cr_frame] if inspect.iscoroutine(work) and work.cr_frame else []
+        if not guards.find_project_line(frames):
+            own.line = guards.find_project_line(compat.walk_stack(inspect.currentframe()))
         context = copy_context() if options.get("context") is None else options["context"]
         # If tasks share a context, all but the first get a copy.
         options["context"] = context if context.get(scope_here) is scope else context.copy()
@@ -253,8 +244,8 @@ def _suspend_unless_on_thread(context: WorkflowContext) -> None:
         return
     if context.history:
         context.fit.check_branches()
-    warn_about_lost_timers(context)
-    warn_about_unawaited_calls(context, has_ended=False)
+    guards.warn_about_lost_timers(context)
+    guards.warn_about_unawaited_calls(context, has_ended=False)
     branches.left_for = branches.joined()
     context.broken_by = context.broken_by or Suspended(branches.left_for)
     branches.leaves.set()

@@ -38,14 +38,8 @@ from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import add_headers, outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
-from django_durable.workflows.replay.records import (
-    Operation,
-    Pause,
-    Raised,
-    at_once,
-    idempotency_key,
-    replayed,
-)
+from django_durable.workflows.replay import records
+from django_durable.workflows.replay.records import Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
 from django_durable.workflows.steps.attempts import Result
 from django_durable.workflows.steps.call import RecordedStepCall
@@ -112,7 +106,7 @@ def in_batches(
         context.numbering.noted.clear()
     number, recorded = context.begin_call(bound.step.name, "in_batches()")
     if recorded is not None:
-        return at_once(lambda: replayed(recorded))
+        return records.at_once(lambda: records.replayed(recorded))
     return BatchLoop(context, cursor_number, number, rows, bound).run(size, seconds, pause_while)
 
 
@@ -218,7 +212,10 @@ class BatchCall(RecordedStepCall):
         if step.lacks_idempotency_key((*args, None), kwargs):
             # After a crash, the batch at this position may have other rows, so the key depends on the rows.
             digest = sha256(json.dumps(keys, default=str).encode()).hexdigest()[:16]
-            kwargs = {**kwargs, KEY: f"{idempotency_key(loop.context.run, loop.number, step.name)}-{digest}"}
+            kwargs = {
+                **kwargs,
+                KEY: f"{records.idempotency_key(loop.context.run, loop.number, step.name)}-{digest}",
+            }
         batch = filter_by_keys(loop.rows.queryset, keys)
         super().__init__(loop.context, loop.number, step, (*args, batch), kwargs)
         # Each attempt gets a copy, because the one before may have cached and changed instances.

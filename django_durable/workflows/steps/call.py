@@ -14,25 +14,13 @@ from typing import Any
 
 from django.db.transaction import atomic
 
+from django_durable import exceptions
 from django_durable.claims.rates import StartRequest
 from django_durable.conf import settings
 from django_durable.core.record_names import RETRIES
 from django_durable.core.run import Wait, from_microseconds
-from django_durable.database.retry import (
-    UserCodeRetryState,
-    remember_outage,
-    retry_on_outage,
-    wait_for_database,
-)
-from django_durable.exceptions import (
-    ControlFlow,
-    Fail,
-    InvalidOption,
-    NotSerializable,
-    PayloadTooLarge,
-    Snooze,
-    WorkerStopping,
-)
+from django_durable.database import retry
+from django_durable.database.retry import UserCodeRetryState
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
 from django_durable.registry import KEY, StepDeclaration
@@ -175,13 +163,13 @@ class RecordedStepCall(StepCall):
     def recover(self, error: BaseException) -> Operation:
         """Wait out a snooze, an outage or a conflict of an atomic step. None of them counts as an attempt."""
         context = self.context
-        if isinstance(error, Snooze):
+        if isinstance(error, exceptions.Snooze):
             yield from self._snooze(error)
             return True
         fault = blame(error, context.run, context.using, context.stopping)
         is_stopping = context.stopping is not None and context.stopping.is_set()
         if fault is Fault.DEPLOY or (fault is Fault.INFRASTRUCTURE and is_stopping):
-            ending = error if fault is Fault.DEPLOY else WorkerStopping()
+            ending = error if fault is Fault.DEPLOY else exceptions.WorkerStopping()
             record_loss(ending, context)
             raise ending
         retries = self._retries
@@ -214,14 +202,15 @@ class RecordedStepCall(StepCall):
                 context.check_result_wanted(self.number)
                 output = self.write_result(write, value)
         except BaseException as error:
-            if output is None or (isinstance(error, ControlFlow) and not isinstance(error, Snooze)):
+            is_ending = isinstance(error, exceptions.ControlFlow) and not isinstance(error, exceptions.Snooze)
+            if output is None or is_ending:
                 raise
-            remember_outage(error, context.using)  # The lookup may replace the connection.
+            retry.remember_outage(error, context.using)  # The lookup may replace the connection.
             if not self.has_committed(output):
                 raise
             logger.exception(FAILED_AFTER_COMMIT, self.step.title, context.run.id, error)
             if blame(error, context.run, context.using) is Fault.INFRASTRUCTURE:
-                wait_for_database(context.using)
+                retry.wait_for_database(context.using)
         return value, output
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
@@ -245,12 +234,12 @@ class RecordedStepCall(StepCall):
         self._recorded_errors = (*self._recorded_errors, describe(self.errors[-1]))[-KEPT_ERRORS:]
         return self._wait(seconds, is_short=seconds <= settings().suspend_after)
 
-    def _snooze(self, snooze: Snooze) -> Operation:
+    def _snooze(self, snooze: exceptions.Snooze) -> Operation:
         """Wait as for a retry. Short snoozes add up, or a step that polls would never give its slot back."""
         try:
             seconds = to_seconds("the delay of Snooze", snooze.delay)
-        except InvalidOption as invalid:
-            raise Fail(invalid) from invalid
+        except exceptions.InvalidOption as invalid:
+            raise exceptions.Fail(invalid) from invalid
         self._snoozed += seconds
         self._retries.outages = 0
         return self._wait(seconds, is_short=seconds > 0 and self._snoozed <= settings().suspend_after)
@@ -306,7 +295,7 @@ class RecordedStepCall(StepCall):
         if error is None:
             try:
                 output = self.encode(value)
-            except (NotSerializable, PayloadTooLarge) as unstorable:
+            except (exceptions.NotSerializable, exceptions.PayloadTooLarge) as unstorable:
                 error = unstorable
             else:
                 try:
@@ -363,13 +352,13 @@ class AtomicStepCall(RecordedStepCall):
         try:
             value, output = self.call_atomically()
         except CommittedBefore:  # An earlier attempt committed, although its response was lost.
-            return replayed(retry_on_outage(lambda: read_step(run.id, self.number, using), using))
+            return replayed(retry.retry_on_outage(lambda: read_step(run.id, self.number, using), using))
         return as_replayed(value, output, run.serialization)
 
     def encode(self, value: Any) -> str:
         try:
             return super().encode(value)
-        except (NotSerializable, PayloadTooLarge) as error:
+        except (exceptions.NotSerializable, exceptions.PayloadTooLarge) as error:
             self._unstorable = error
             raise
 

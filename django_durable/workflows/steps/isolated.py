@@ -22,16 +22,9 @@ from weakref import WeakKeyDictionary
 from asgiref.sync import sync_to_async
 from django.db import connections
 
+from django_durable import exceptions
 from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
-from django_durable.exceptions import (
-    InvalidOption,
-    StepNotLoaded,
-    StepOutOfMemory,
-    StepProcessDied,
-    StepTimeout,
-    WorkerStopping,
-)
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.registry import Limits, StepDeclaration
@@ -83,7 +76,7 @@ async def call_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: di
 async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the target in a child process, as the current step. Return its value or raise its error."""
     if not fork_server.is_supported():
-        raise InvalidOption(
+        raise exceptions.InvalidOption(
             f"{target.title} is isolated, which requires a POSIX system such as Linux or macOS. "
             "Run the worker there, or remove isolated=True."
         )
@@ -92,16 +85,16 @@ async def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[st
         ending = await _repeat_if_interrupted(target, pickled)
     result = ending.result
     if ending.interruption == NO_FORK_SERVER:
-        raise StepNotLoaded(target.name, NO_FORK_SERVER, target.kind)
+        raise exceptions.StepNotLoaded(target.name, NO_FORK_SERVER, target.kind)
     if result is None:
-        died = StepProcessDied(target.name, ending.exit_code, target.kind)
+        died = exceptions.StepProcessDied(target.name, ending.exit_code, target.kind)
         if ending.interruption:
             died.add_note(f"The {target.kind} {ending.interruption}.")
         raise died
     if result.is_out_of_memory:
         if target.limits.max_memory is None:
             raise MemoryError(f"{target.title} ran out of memory")
-        raise StepOutOfMemory(target.name, target.limits.max_memory, target.kind)
+        raise exceptions.StepOutOfMemory(target.name, target.limits.max_memory, target.kind)
     if result.raised is not None:
         exception_class, arguments, attributes = result.raised
         exception = exception_class.__new__(exception_class, *arguments)
@@ -138,7 +131,7 @@ async def _repeat_if_interrupted(target: Target, pickled: bytes) -> ProcessEndin
         with requesting_connection():
             await asyncio.sleep(pause)
         if context is not None and context.stopping is not None and context.stopping.is_set():
-            record_loss(stopping := WorkerStopping(), context)
+            record_loss(stopping := exceptions.WorkerStopping(), context)
             raise stopping
 
 
@@ -178,7 +171,7 @@ async def _run_process(target: Target, pickled: bytes) -> ProcessEnding:
         if process.waits_for_threads() and ended.code:
             logger.warning(LATE_THREADS, target.title, extra={"event": "threads_killed"})
     elif is_late:
-        raise StepTimeout(target.name, target.limits.timeout or 0, target.kind)
+        raise exceptions.StepTimeout(target.name, target.limits.timeout or 0, target.kind)
     elif ended.is_out_of_memory:
         result = IsolatedResult(is_out_of_memory=True)
     if result is not None and result.is_outage:
@@ -206,7 +199,7 @@ def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) 
     try:
         return pickle.dumps(call)
     except Exception as error:
-        raise InvalidOption(
+        raise exceptions.InvalidOption(
             f"{target.title} is isolated, so its arguments must be picklable: {error}"
         ) from None
 
