@@ -10,7 +10,7 @@ from typing import Any
 from django_durable import control
 from django_durable.core.durations import in_words
 from django_durable.core.header_keys import FOLLOWS_HEADER, OCCURRENCE_HEADER
-from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES
+from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, WAITS
 from django_durable.core.states import LABELS, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
@@ -39,7 +39,6 @@ from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
 from django_durable.workflows.history import (
     LAST_STEP,
-    WAITS,
     History,
     RunCall,
     describe_call,

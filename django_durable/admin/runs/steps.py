@@ -24,6 +24,7 @@ from django_durable.core.record_names import (
     RETRIES,
     SLEEP,
     WAIT_FIRST,
+    WAITS,
 )
 from django_durable.core.states import PARKED, Status
 from django_durable.database.statements import ClockTimestamp
@@ -35,7 +36,6 @@ from django_durable.models.history import StepOutput
 from django_durable.payloads.errors import Failure
 from django_durable.workflows.history import (
     TITLES,
-    WAITS,
     History,
     Record,
     RunCall,
