@@ -2,7 +2,7 @@
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", each poll asks the server whether the horizon is
-old and the table has many dead rows. A queue also gets cursors if a claim had to list many of its groups,
+old and the table has many dead rows. A queue also gets cursors if its claims keep listing many groups,
 because they save the next claims that work. The setting can also force or forbid cursors.
 
 To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
@@ -93,6 +93,7 @@ class Cursors:
         self._cursors: dict[str, QueueCursors] = {}
         self._due: dict[str, float] = {}
         self._needed_until: dict[str, float] = {}
+        self._last_listing: dict[str, int] = {}
         self._off_until: dict[str, float] = {}
         self._connection: object = None
         # The time of the last poll, for each queue whose next claim may reuse it.
@@ -138,9 +139,13 @@ class Cursors:
             self.forget(queue)
 
     def record_listing(self, queue: str, groups: int) -> None:
-        """Turn cursors on if a claim from the front had to list many groups."""
-        if groups >= MANY_GROUPS:
+        """Turn cursors on if two claims in a row had to list many groups.
+
+        A fair queue lists its groups once per round, which costs less than keeping a cursor for each.
+        """
+        if min(groups, self._last_listing.get(queue, 0)) >= MANY_GROUPS:
             self._needed_until[queue] = time.monotonic() + KEEP_FOR
+        self._last_listing[queue] = groups
 
     def may_have_runs(self, queue: str) -> bool:
         """Return whether the queue has cursors that may lead to runs, or needs a full pass."""
