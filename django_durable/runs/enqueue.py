@@ -435,7 +435,7 @@ def _insert(
 def _choose_subject(params: dict[str, Any]) -> str:
     """Return what workers have to read because of these new runs."""
     has_time = any(params[name] is not None for name in ("run_at", "expires_at", "expires_in", "deadline"))
-    if not has_time and params["delay"] not in (None, _in_seconds(0)):
+    if not has_time and params["delay"] is not None and params["delay"] != _in_seconds(0):
         return TIMERS
     is_scheduled = isinstance(params.get("starts"), list)
     if has_time or is_scheduled or f'"{TURN_HEADER}":' in params["headers"]:

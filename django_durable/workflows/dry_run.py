@@ -202,15 +202,8 @@ def replay(workflow_id: str, using: str) -> Replay:
     if row.status in ACTIVE and (cause := _check_arguments(row, using)):
         return Replay(workflow_id, row.name, count, 0, cause, cause=cause)
     with _read_only(using) as rejected:
-        context = ReplayContext(
-            _build_run(row),
-            history,
-            NoWriter(using),
-            using,
-            call_step,
-            atomic_depth=depth(using),
-            is_async=declaration.is_async,
-        )
+        context = ReplayContext(_build_run(row), history, NoWriter(using), using, call_step)
+        context.atomic_depth, context.is_async = depth(using), declaration.is_async
         body = Body(context, declaration)
         end = _call_body(body)
     if body.argument_error is not None:

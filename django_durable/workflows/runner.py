@@ -15,7 +15,6 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from functools import partial
 from typing import Any
-from weakref import WeakValueDictionary
 
 from asgiref.sync import async_to_sync
 
@@ -161,7 +160,7 @@ class Runner:
         self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
-        self._endings: WeakValueDictionary[str, Future[None]] = WeakValueDictionary()
+        self._endings: dict[str, Future[None]] = {}
 
     def run(self, run: Run) -> Outcome:
         """Execute a run without a completion callback."""
@@ -222,7 +221,7 @@ class Runner:
         if declaration.is_async:
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
-        context, open_blocks = None, depth(self.using)
+        context, open_blocks = None, 0 if self.in_worker else depth(self.using)
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
             context.await_on_loop, context.atomic_depth = self._await_on_loop, open_blocks
@@ -284,13 +283,13 @@ class Runner:
     def _create_context(
         self, execution: Execution, history: Checkpoints, previous: WorkflowContext | None
     ) -> WorkflowContext:
-        context = WorkflowContext(execution.run, history, self.writer, self.using, call_step, execution.due)
+        context = WorkflowContext(execution.run, history, self.writer, self.using, call_step)
         if previous is not None:
             self.writer.resume(execution.fence)
             context.lost_connections = previous.lost_connections
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
-        context.stopping, context.in_worker = self.stopping, self.in_worker
+        context.due, context.stopping, context.in_worker = execution.due, self.stopping, self.in_worker
         context.endings = self._endings if execution.has_spare_slot else None
         execution.context = context
         return context

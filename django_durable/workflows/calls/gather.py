@@ -44,17 +44,18 @@ def gather(runs: Sequence[str | Handle | AnyTaskResult], *, return_exceptions: b
 
 def _ids(call: str, runs: Sequence[Any]) -> list[str]:
     for run in runs:
-        if isinstance(run, AnyTaskResult):
-            if (context := current()) is not None and find_task(context.run.name) is not None:
-                raise exceptions.InvalidOption(
-                    f"A task can't wait for other tasks with {call}, because it would enqueue them again "
-                    "when it continues. Enqueue them from a workflow."
-                )
-        elif not isinstance(run, str | Handle):
+        if isinstance(run, str | Handle):
+            continue
+        if not isinstance(run, AnyTaskResult):
             is_collection = isinstance(run, list | tuple | set | dict)
             hint = f"put a * before the {type(run).__name__}" if is_collection else f"{call} takes {HANDLES}"
             fault = f"must be a string or a handle, got {quoted(run)}: {hint}"
             raise exceptions.InvalidIdentifier("run id", fault)
+        if (context := current()) is not None and find_task(context.run.name) is not None:
+            raise exceptions.InvalidOption(
+                f"A task can't wait for other tasks with {call}, because it would enqueue them again "
+                "when it continues. Enqueue them from a workflow."
+            )
     return [get_run_id(run) for run in runs]
 
 

@@ -14,7 +14,6 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterator, MutableMap
 from concurrent.futures import Future, wait
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass, field
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
@@ -172,7 +171,6 @@ def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
         time.sleep(REFUSED_FOR)
 
 
-@dataclass(eq=False)
 class WorkflowContext:
     """The state of one execution of a run. Parts that only durable calls need are created lazily.
 
@@ -188,11 +186,7 @@ class WorkflowContext:
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
 
-    run: Run
-    history: dict[int, StoredCheckpoint]
-    writer: Writer
-    using: str
-    call_step: StepCaller
+    # Most executions never change these defaults, so they are class attributes.
     due: float | None = None  # the deadline on the monotonic clock
     atomic_depth: int = 0
     # False in tests, `start()` and isolated processes, where no other thread writes, polls or continues runs.
@@ -211,19 +205,33 @@ class WorkflowContext:
     sent_at_call: int | None = None  # the value of `calls` after the last send() of a sync body
     refusals: int = 0
     was_told_to_stop: bool = False  # whether cancelled() has returned True
-    given_up: dict[int, int] = field(default_factory=dict)  # step number -> `calls` when it was cancelled
-    running_steps: dict[int, tuple[str, float]] = field(default_factory=dict)  # number -> name and start
-    thread_calls: set[Future[Any]] = field(default_factory=set)  # unfinished calls that it gave to threads
-    unawaited: list[AwaitableCall] = field(default_factory=list)  # It may include calls that have begun.
-    began: float = field(default_factory=time.monotonic)
     is_over: bool = False  # whether the body has returned or raised
     reported_at: float = -math.inf  # monotonic time of the last progress report
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
-    threads: set[int] = field(default_factory=lambda: {threading.get_ident()})
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
     stopping: threading.Event | None = None  # is set once the worker shuts down
     batches_children: bool = True  # False once a batch has rejected children of this run
     may_be_followed: bool = False  # whether it has followed or replaced a deduplication id, perhaps its own
+
+    def __init__(
+        self,
+        run: Run,
+        history: dict[int, StoredCheckpoint],
+        writer: Writer,
+        using: str,
+        call_step: StepCaller,
+    ) -> None:
+        self.run = run
+        self.history = history
+        self.writer = writer
+        self.using = using
+        self.call_step = call_step
+        self.began = time.monotonic()
+        self.threads = {threading.get_ident()}
+        self.given_up: dict[int, int] = {}  # step number -> `calls` when it was cancelled
+        self.running_steps: dict[int, tuple[str, float]] = {}  # number -> name and start
+        self.thread_calls: set[Future[Any]] = set()  # unfinished calls that it gave to threads
+        self.unawaited: list[AwaitableCall] = []  # It may include calls that have begun.
 
     @cached_property
     def lost_connections(self) -> UserCodeRetryState:
@@ -399,8 +407,11 @@ class WorkflowContext:
         """
         if self.endings is not None and self.in_flight is not None and type(self.in_flight.write) is Children:
             ended = self.endings[child] = Future()
-            self.await_writes()
-            wait([ended], self.patience)
+            try:
+                self.await_writes()
+                wait([ended], self.patience)
+            finally:
+                self.endings.pop(child, None)
 
     def await_commit(self, receipt: Receipt) -> None:
         """Wait for the commit of a submitted write. A failure ends the execution."""

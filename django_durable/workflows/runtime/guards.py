@@ -168,9 +168,14 @@ def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
 def find_project_line(frames: Iterable[FrameType]) -> str:
     """Return the file and line of the first frame that belongs to the project, or an empty string."""
     for frame in frames:
-        if compat.get_module_name(frame).partition(".")[0] not in NOT_THE_PROJECT:
+        if _is_in_project(frame.f_globals.get("__name__")):
             return f"{frame.f_code.co_filename}:{frame.f_lineno}"
     return ""
+
+
+@lru_cache(maxsize=1024)
+def _is_in_project(module: str | None) -> bool:
+    return str(module).partition(".")[0] not in NOT_THE_PROJECT
 
 
 def _find_awaiting_line(task: asyncio.Task[Any]) -> str:

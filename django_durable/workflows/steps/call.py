@@ -34,7 +34,6 @@ from django_durable.workflows.replay.records import (
     Commit,
     DurableCall,
     FromRecord,
-    NonBlocking,
     OnLoop,
     Operation,
     Pause,
@@ -53,6 +52,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
+from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 from django_durable.workflows.steps.limits import check_run, check_writable, wait_in_body
 
@@ -130,12 +130,16 @@ class RecordedStepCall(StepCall):
         context = self.context
         self.restart_clock()
         value, error = await self.attempt_async()
-        rest = self.execute((value, error))
         # Only a worker's writer takes a checkpoint without blocking.
-        is_quick = (
+        if not (
             error is None and context.in_worker and serializer.is_plain(value, context.run.serialization)
-        )
-        return await adrive(context, NonBlocking(rest) if is_quick else rest, on_cancel)
+        ):
+            return await adrive(context, self.execute((value, error)), on_cancel)
+        result = self.finish(value, None)
+        if self.receipt is not None:
+            await wait_for_commit(self.receipt, on_cancel)
+            context.await_commit(self.receipt)
+        return result
 
     def _store_undo(self) -> None:
         """Store the undo just before the first attempt, because a crash can lose the record of an effect.

@@ -260,7 +260,8 @@ def _call_in_context(call: IsolatedCall, started: float) -> Any:
     step_here.set(call.step._replace(due=due))
     with ExitStack() as stack:
         if run is not None:
-            context = WorkflowContext(run, {}, Writer(using), using, _call_no_step, is_isolated=True)
+            context = WorkflowContext(run, {}, Writer(using), using, _call_no_step)
+            context.is_isolated = True
             stack.enter_context(routing.DatabaseScope(using))
             stack.enter_context(running_workflow(context))
             stack.enter_context(restored(run.headers, run.id))
