@@ -21,7 +21,7 @@ from django_durable.exceptions import (
     WorkflowCancelled,
     WorkflowNotFound,
 )
-from django_durable.models import Limit, Queue
+from django_durable.models import Queue
 from django_durable.testing import drain
 from django_durable.workflows.calls import results
 
@@ -50,7 +50,7 @@ def test_a_workflow_function_that_is_called_outside_of_a_body_names_enqueue_and_
 def test_a_wait_inside_a_step_says_where_it_belongs():
     run = labels.enqueue()
     drain()
-    with pytest.raises(OutsideWorkflow, match=r"step 'label'.* body"):
+    with pytest.raises(OutsideWorkflow, match=r"step 'label'.* between two steps"):
         run.result()
 
 
@@ -80,7 +80,6 @@ def test_the_error_for_an_option_among_the_arguments_suggests_using():
         (lambda: workflow(priorty=3), "priority"),
         (lambda: pack.using(countdown=3), "delay"),
         (lambda: control.list_workflows(state="ERROR"), "status"),
-        (lambda: Limit.objects.set("k", concurrency=3), "max_running"),
         (lambda: Queue.objects.set("q", max_running=3), "concurrency"),
     ],
 )
