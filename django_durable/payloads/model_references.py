@@ -7,11 +7,13 @@ cannot run that query. For such code, the row is fetched when the payload is dec
 
 from __future__ import annotations
 
+import pickle
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
+from io import BytesIO
 from typing import TYPE_CHECKING, Any, NoReturn
 
 from django.apps import apps
@@ -52,14 +54,21 @@ def may_hold(text: str | None) -> bool:
 
 
 @contextmanager
-def fetch_eagerly() -> Iterator[None]:
-    """Fetch, at the end of the block, the rows of all references that were decoded in it."""
+def collect_look_ups() -> Iterator[list[LookUp]]:
+    """Collect a function for each reference that is decoded in the block. Calling it fetches the row."""
     waiting: list[LookUp] = []
     token = _pending.set(waiting)
     try:
-        yield
+        yield waiting
     finally:
         _pending.reset(token)
+
+
+@contextmanager
+def fetch_eagerly() -> Iterator[None]:
+    """Fetch, at the end of the block, the rows of all references that were decoded in it."""
+    with collect_look_ups() as waiting:
+        yield
     for look_up in waiting:
         look_up()
 
@@ -89,6 +98,20 @@ def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
     """Return the label, primary key and database of a `Reference` that has not been used yet."""
     is_unfetched = type(value) is Reference and value.__dict__.get("_wrapped", empty) is empty
     return value.__dict__["_reference"] if is_unfetched else None
+
+
+class ReferencePickler(pickle.Pickler):
+    """Pickles an unfetched instance as a reference, where `pickle.dumps()` would fetch its row."""
+
+    @classmethod
+    def dumps(cls, value: object) -> bytes:
+        file = BytesIO()
+        cls(file).dump(value)
+        return file.getvalue()
+
+    def reducer_override(self, value: Any) -> Any:
+        reference = get_unfetched(value)
+        return NotImplemented if reference is None else (_load_reference, (list(reference),))
 
 
 def register() -> None:

@@ -11,7 +11,7 @@ from django.utils import translation
 
 from django_durable import retrieve
 from tests.lifecycle.workers import until
-from tests.testapp.models import Ledger, Probe
+from tests.testapp.models import Customer, Ledger, Probe
 from tests.workflows.test_isolated_steps import is_running
 
 pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
@@ -68,6 +68,9 @@ def test_a_task_has_its_context_and_ends_as_it_would_in_the_worker(start, jobs):
         described = jobs.describe.enqueue()
     plain, isolated = jobs.get_pid.enqueue(), jobs.get_pid.using(isolated=True).enqueue()
     ended = {how: jobs.end.enqueue(how) for how in ("fail", "unstorable", "exit", "sleep", "snooze")}
+    kept, deleted = Customer.objects.create(), Customer.objects.create()
+    readers = [(each.enqueue(kept), each.enqueue(deleted)) for each in (jobs.read_key, jobs.aread_key)]
+    deleted.delete()
     worker = start("--slots", "2", DURABLE_LEASE="30")
 
     pid, *context = wait_for(described).return_value
@@ -78,6 +81,8 @@ def test_a_task_has_its_context_and_ends_as_it_would_in_the_worker(start, jobs):
     assert get_errors(ended["exit"]) == ["StepProcessDied"] * 2
     assert get_errors(ended["sleep"]) == ["OutsideWorkflow"] * 2
     assert "isolated=False" in ended["sleep"].errors[0].traceback
+    for found, lost in readers:
+        assert (wait_for(found).return_value, get_errors(lost)) == (str(kept.pk), ["ReferenceLost"])
     until(lambda: retrieve(ended["snooze"].id).status == "DELAYED")
     assert retrieve(ended["snooze"].id).record.attempt == 0
     signals = Probe.objects.filter(run_id="signals", pid=pid).order_by("id")

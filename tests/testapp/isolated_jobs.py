@@ -150,3 +150,13 @@ def convert(path):
     Probe.note(workflow_id(), f"{os.getppid()} {program.pid}")
     if program.wait():
         raise OSError("the program failed")
+
+
+@task(isolated=True)
+def read_key(row):
+    return str(row.pk)
+
+
+@task(isolated=True)
+async def aread_key(row):
+    return str(row.pk)

@@ -35,6 +35,7 @@ from django_durable import (
 from django_durable.core.retry import Backoff
 from django_durable.exceptions import (
     InvalidOption,
+    ReferenceLost,
     SoftTimeout,
     StepOutOfMemory,
     StepProcessDied,
@@ -45,6 +46,7 @@ from django_durable.testing import shift
 from django_durable.workflows.steps import isolated
 from tests.lifecycle.workers import until
 from tests.still_clock import StillClock
+from tests.testapp.models import Customer
 
 
 @pytest.fixture
@@ -193,6 +195,31 @@ def test_it_knows_its_run_and_reports_progress(run):
     handle = run(body)
     assert handle.result() == [handle.id, looks_around.name, 1, False]
     assert get_event(handle.id, "progress") == "half"
+
+
+@step(isolated=True)
+def read_keys(rows):
+    return [row.pk for row in rows]
+
+
+@pytest.mark.django_db(transaction=True)
+def test_a_row_that_the_body_has_not_used_is_fetched_by_the_step(drain):
+    @workflow
+    def body(customer):
+        return read_keys([customer])
+
+    @workflow
+    async def async_body(customer):
+        return await read_keys.acall([customer])
+
+    kept, deleted = Customer.objects.create(), Customer.objects.create()
+    runs = [(each.enqueue(kept), each.enqueue(deleted)) for each in (body, async_body)]
+    deleted.delete()
+    drain()
+    for found, lost in runs:
+        assert found.result() == [kept.pk]
+        with pytest.raises(ReferenceLost):
+            lost.result()
 
 
 def test_invalid_isolation_options_and_arguments_that_cannot_be_pickled_are_refused():

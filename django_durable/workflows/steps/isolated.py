@@ -27,6 +27,7 @@ from django_durable.database import tenants
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
+from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import Limits, StepDeclaration
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_eager, record_loss
@@ -197,7 +198,7 @@ def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) 
         capture_trace(),
     )
     try:
-        return pickle.dumps(call)
+        return ReferencePickler.dumps(call)
     except Exception as error:
         raise exceptions.InvalidOption(
             f"{target.title} is isolated, so its arguments must be picklable: {error}"

@@ -36,6 +36,7 @@ from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, S
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
+from django_durable.payloads.model_references import LookUp, collect_look_ups
 from django_durable.registry import Limits
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.faults import Fault, blame
@@ -189,13 +190,14 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     with channel.makefile("rb") as request:
         directory, sys.path[:], pickled = pickle.load(request)
     os.chdir(directory)
-    call: IsolatedCall = pickle.loads(pickled)
+    with collect_look_ups() as look_ups:
+        call: IsolatedCall = pickle.loads(pickled)
     _prepare(call)
     forward_logs(logs, call.log_levels)
     channel.sendall(os.getpid().to_bytes(NUMBER_SIZE))
     started = time.monotonic()
     process_started.send_robust(None, isolated=True)
-    result = _execute(call, started)
+    result = _execute(call, look_ups, started)
     channel.sendall(len(result).to_bytes(NUMBER_SIZE))
     channel.sendall(result)
     process_stopping.send_robust(None, isolated=True)
@@ -226,10 +228,10 @@ def _prepare(call: IsolatedCall) -> None:
         numpy_random.seed()  # Python does this for its own `random` after a fork.
 
 
-def _execute(call: IsolatedCall, started: float) -> bytes:
+def _execute(call: IsolatedCall, look_ups: list[LookUp], started: float) -> bytes:
     """Make the call, and pickle its value or its error. A value that can't be pickled counts as an error."""
     try:
-        return pickle.dumps(IsolatedResult(_call_in_context(call, started)))
+        return pickle.dumps(IsolatedResult(_call_in_context(call, look_ups, started)))
     except MemoryError:
         return OUT_OF_MEMORY
     except BaseException as error:
@@ -249,7 +251,7 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
     return result._replace(is_outage=True, is_database_away=not is_reachable(call.using))
 
 
-def _call_in_context(call: IsolatedCall, started: float) -> Any:
+def _call_in_context(call: IsolatedCall, look_ups: list[LookUp], started: float) -> Any:
     """Call the code in the context of its step and run, as the worker would."""
     from django_durable.runs.headers import restored
     from django_durable.runs.writer import Writer
@@ -268,8 +270,12 @@ def _call_in_context(call: IsolatedCall, started: float) -> Any:
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)
         continue_trace(call.trace)
+        function = target.bind(call.args, call.kwargs)
+        if iscoroutinefunction(function):  # Async code can't fetch a row on first use.
+            for look_up in look_ups:
+                look_up()
         with convert_soft_timeout(target.kind, target.name, target.limits.soft_timeout):
-            return _call_with_soft_timeout(target, target.bind(call.args, call.kwargs), started)
+            return _call_with_soft_timeout(target, function, started)
 
 
 def _call_no_step(*call: Any) -> NoReturn:
