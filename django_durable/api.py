@@ -22,6 +22,7 @@ from django_durable.core.record_names import build_record_name
 from django_durable.core.validators import check_identifier
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
+from django_durable.registry import workflows
 from django_durable.workflows.replay.numbering import calls_under
 from django_durable.workflows.replay.records import Operation, at_once, converted
 from django_durable.workflows.runtime.context import current, enclosing_workflow, step_context, workflow_id
@@ -379,8 +380,8 @@ else:
 def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **kwargs: Any) -> Handle:
     """Enqueue a workflow by name, for example one whose code lives in another service.
 
-    The name does not have to be registered in this process. If the workflow has a parameter called `options`,
-    pass it positionally.
+    The name does not have to be registered in this process. If it is, the decorator's `about` and `keep`
+    apply, but its other options don't. Pass a parameter called `options` positionally.
     """
     from django_durable.workflows.calls import children
 
@@ -390,7 +391,10 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
             f"enqueue_by_name() expected an Options object for `options`, got {quoted(options)}. "
             "If the workflow has a parameter named `options`, pass it positionally."
         )
-    return children.enqueue(checked, options or Options(), (args, kwargs), title="enqueue_by_name()")
+    options = options or Options()
+    if checked in workflows:  # This doesn't import a task, whose module the caller may want to avoid.
+        options = workflows.get(checked).add_about_and_keep(options, args, kwargs)
+    return children.enqueue(checked, options, (args, kwargs), title="enqueue_by_name()")
 
 
 def retrieve(workflow_id: AnyRun) -> Handle:

@@ -396,6 +396,14 @@ class WorkflowDeclaration:
         about = (*find_row_keys(self.about, arguments), *build_row_keys(options.about))
         return options.changed(**fill_templates(self.find_templates(options), arguments), about=about or None)
 
+    def add_about_and_keep(
+        self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]
+    ) -> Options:
+        """Return the options of a call by name, which takes only `about` and `keep` from the decorator."""
+        own = find_row_keys(self.about, self.arguments(args, kwargs)) if self.about else ()
+        about = (*own, *build_row_keys(options.about))
+        return options.changed(about=about or None, keep=options.keep or self.options.keep)
+
     def depends_on_arguments(self, options: Options) -> bool:
         return bool(self.about or self.find_templates(options))
 

@@ -7,8 +7,10 @@ starts with its place, as in "@archive/shop.order:7" or "acme/shop.order:7".
 from __future__ import annotations
 
 import re
+from base64 import b64encode
 from collections.abc import Iterable
-from datetime import UTC, datetime
+from datetime import UTC, datetime, time, timedelta
+from decimal import Decimal
 from typing import Any
 
 from django.apps import apps
@@ -16,6 +18,7 @@ from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.db import DEFAULT_DB_ALIAS, connections, router
 from django.db.models import DecimalField, Field, ForeignKey, Func, Model, OuterRef, TextField
+from django.utils.duration import duration_microseconds
 from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
@@ -25,8 +28,13 @@ KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)"
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
 # The types whose cast to text differs from `_format_value()`.
 TEMPLATES = {
+    "BinaryField": "replace(encode(%(expressions)s, 'base64'), chr(10), '')",
+    "BooleanField": "initcap((%(expressions)s)::text)",
     "DateTimeField": """to_char(%(expressions)s AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.US"+00:00"')""",
+    "DurationField": "round(extract(epoch FROM %(expressions)s), 6)::text",
+    "FloatField": "(%(expressions)s)::text::numeric::text",
     "GenericIPAddressField": "host(%(expressions)s)",
+    "TimeField": "to_char(%(expressions)s, 'HH24:MI:SS.US')",
 }
 
 Rows = Model | str | Iterable[Model | str] | None
@@ -87,7 +95,7 @@ def _build_key(row: Any, name: str) -> RowKey:
         raise invalid(name, EXPECTED, row)
     try:
         return RowKey(prefix + _normalize(model, pk))
-    except ValidationError:
+    except (ValidationError, ValueError):  # A binary field raises ValueError for invalid Base64.
         raise invalid(name, EXPECTED, f"{prefix}{pk}") from None
 
 
@@ -109,6 +117,14 @@ def _format_value(field: Field[Any, Any], value: Any) -> str:
     if isinstance(value, datetime):
         instant = value if is_aware(value) else make_aware(value, get_default_timezone())
         return instant.astimezone(UTC).isoformat(timespec="microseconds")
+    if isinstance(value, time):
+        return value.isoformat(timespec="microseconds")
+    if isinstance(value, timedelta):
+        return f"{Decimal(duration_microseconds(value)).scaleb(-6):f}"
+    if isinstance(value, float):
+        return f"{Decimal(str(value or 0)).normalize():f}"  # -0.0 equals 0.
+    if isinstance(value, bytes | bytearray | memoryview):
+        return b64encode(value).decode()
     return str(value)
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
 from functools import partial
 from io import StringIO
 from uuid import uuid4
@@ -14,9 +15,22 @@ from django.db import connection, connections, models, transaction
 from django.db.models.signals import pre_delete
 from django.test.utils import CaptureQueriesContext, isolate_apps
 
-from django_durable import Runs, Status, continue_as_new, control, recv, schedules, send, step, workflow
+from django_durable import (
+    Options,
+    Runs,
+    Status,
+    continue_as_new,
+    control,
+    enqueue_by_name,
+    recv,
+    schedules,
+    send,
+    step,
+    workflow,
+)
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
+from django_durable.runs.headers import read_keep
 from django_durable.tasks import task
 from tests.sent import texts
 from tests.testapp.models import Customer, Order, RushOrder
@@ -188,6 +202,17 @@ def test_tasks_are_about_rows_too(order, customer, drain, settings, monkeypatch)
     assert [run.status for run in order.runs] == [Status.SUCCESS] * 3
 
 
+def test_enqueue_by_name_applies_about_and_keep_if_it_has_the_code(order, customer):
+    @workflow(about="order", keep=3600)
+    def fulfil(order):
+        pass
+
+    plain = enqueue_by_name(fulfil.name, order)
+    changed = enqueue_by_name(fulfil.name, order=order, options=Options(about=customer, keep=60))
+    assert [read_keep(run.record.headers).seconds for run in (plain, changed)] == [3600, 60]
+    assert (ids(order.runs), ids(customer.runs)) == ({plain.id, changed.id}, {changed.id})
+
+
 def test_the_runs_of_a_schedule_are_about_its_arguments(fulfil, order):
     schedules.set("daily", fulfil, every=86_400, args=[order])
     run = schedules.run_now("daily")
@@ -237,8 +262,14 @@ def test_a_composite_key_names_a_row(fulfil):
         (models.DateTimeField, "2030-01-01T12:00Z", "2030-01-01T14:00+02:00"),
         (models.DateField, "2030-01-01", "2030-1-1"),
         (models.GenericIPAddressField, "2001:db8::1", "2001:0DB8:0::1"),
+        (models.FloatField, 1e15, "1000000000000000.0"),
+        (models.FloatField, 1.5e-7, "0.00000015"),
+        (models.TimeField, "09:30:00.5", "9:30:00.500"),
+        (models.DurationField, timedelta(days=-2, microseconds=5), "-172799.999995"),
+        (models.BooleanField, True, "1"),
+        (models.BinaryField, b"\xff" * 60, "/" * 80),
     ],
-    ids=["decimal", "datetime", "date", "address"],
+    ids=["decimal", "datetime", "date", "address", "large", "small", "time", "duration", "boolean", "binary"],
 )
 @isolate_apps("tests.testapp")
 def test_other_types_of_keys_name_a_row(fulfil, field, value, spelling):
