@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, fields
-from datetime import timedelta
 from functools import lru_cache, partial
 from typing import Any
 
@@ -12,6 +11,7 @@ from django.conf import settings as django_settings
 from django.core.exceptions import ImproperlyConfigured
 from django.core.signals import setting_changed
 
+from django_durable.core.durations import in_seconds
 from django_durable.core.states import FINAL, LABELS, Status
 from django_durable.core.validators import check_identifier, is_number
 from django_durable.exceptions import InvalidIdentifier
@@ -41,21 +41,25 @@ def _is_list_of_names(value: object) -> bool:
     return isinstance(value, list | tuple) and all(map(_is_name, value))
 
 
+def _duration_rule(least: float) -> tuple[str, Callable[[Any], bool]]:
+    return f"a timedelta or a number of seconds, at least {least:g}s", partial(_is_seconds, least=least)
+
+
 # What each setting must be, and a function that checks it.
 RULES: dict[str, tuple[str, Callable[[Any], bool]]] = {
     "database": ("a database alias or None", lambda value: value is None or _is_name(value)),
     "extra_databases": ("a list of database aliases", _is_list_of_names),
     "listen_database": ("a database alias or None", lambda value: value is None or _is_name(value)),
     "queues": ("a dict of queue names and their limits", lambda value: isinstance(value, Mapping)),
-    "lease": ("a number of seconds, at least 1", partial(_is_seconds, least=1)),
-    "suspend_after": ("a number of seconds, at least 0", partial(_is_seconds, least=0)),
-    "poll_interval": ("a number of seconds, at least 0.01", partial(_is_seconds, least=0.01)),
+    "lease": _duration_rule(1),
+    "suspend_after": _duration_rule(0),
+    "poll_interval": _duration_rule(0.01),
     "notify": ("True or False", lambda value: isinstance(value, bool)),
     "cursors": ("'auto', 'always' or 'never'", lambda value: value in ("auto", "always", "never")),
     "tail": ("'snapshot' or 'sequence'", lambda value: value in ("snapshot", "sequence")),
-    "full_discovery_interval": ("a number of seconds, at least 0", partial(_is_seconds, least=0)),
+    "full_discovery_interval": _duration_rule(0),
     "max_recovery_attempts": ("a positive integer", _is_count),
-    "retention": ("a dict of final statuses and seconds", lambda value: isinstance(value, Mapping)),
+    "retention": ("a dict of final statuses and durations", lambda value: isinstance(value, Mapping)),
     "max_payload": (
         f"a positive integer, at most {LARGEST_PAYLOAD}",
         lambda value: _is_count(value) and value <= LARGEST_PAYLOAD,
@@ -132,7 +136,7 @@ def settings() -> Settings:
         if key not in KEYS:
             hint = suggestion(str(key).upper(), sorted(KEYS), "keys")
             raise ImproperlyConfigured(f"DURABLE has no key {key!r}{hint}")
-    values = {KEYS[key]: _in_seconds(value) if key in DURATIONS else value for key, value in given.items()}
+    values = {KEYS[key]: in_seconds(value) if key in DURATIONS else value for key, value in given.items()}
     if isinstance(retention := values.get("retention"), Mapping):
         values["retention"] = _parse_retention(retention)
     return Settings(**values)
@@ -145,12 +149,8 @@ def _parse_retention(given: Mapping[Any, object]) -> dict[str, Any]:
         status = FINAL_STATUSES_BY_NAME.get(str(name).lower(), name)
         if status in periods:
             raise ImproperlyConfigured(f"DURABLE['RETENTION'] has two keys for the status {status}.")
-        periods[status] = _in_seconds(period)
+        periods[status] = in_seconds(period)
     return periods
-
-
-def _in_seconds(value: object) -> Any:
-    return value.total_seconds() if isinstance(value, timedelta) else value
 
 
 def is_eager_configured() -> bool:

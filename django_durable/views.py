@@ -133,7 +133,7 @@ class GuardedView(View):
 class HealthView(GuardedView):
     """Returns 200 if the queues are healthy and 503 otherwise. Only authorized requests see the problems."""
 
-    max_age: timedelta | None = None  # how long a run may stay queued
+    max_age: timedelta | float | None = None  # how long a run may stay queued
     app_version: str | None = None  # the version that all workers must have
 
     def get(self, request: HttpRequest) -> JsonResponse:

@@ -25,6 +25,12 @@ def test_durations_may_be_timedeltas(settings):
     assert (durable().lease, durable().retention) == (60, {"SUCCESS": 86_400})
 
 
+def test_the_error_for_a_duration_mentions_timedeltas(settings):
+    settings.DURABLE = {"LEASE": "1m"}
+    with pytest.raises(ImproperlyConfigured, match="a timedelta or a number of seconds"):
+        durable()
+
+
 def test_a_project_without_the_setting_gets_the_defaults(settings):
     del settings.DURABLE
     assert durable() == Settings()

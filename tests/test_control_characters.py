@@ -129,3 +129,12 @@ def test_the_admin_links_to_a_run_whose_id_is_a_dot_segment(admin_client, run_id
     (cancel,) = set(re.findall(r'href="([^"]*/cancel/[^"]*)"', page.text))
     admin_client.post(urljoin(f"http://testserver{runs}", cancel))
     assert WorkflowStatus.objects.get().status == "CANCELLED"
+
+
+@pytest.mark.django_db
+def test_sql_and_python_give_the_same_reason_for_an_invisible_id():
+    reason = "must contain a visible character"
+    with pytest.raises(InvalidIdentifier, match=reason):
+        check_identifier("id", "\u200b")
+    with pytest.raises(DataError, match=reason), connection.cursor() as cursor:
+        cursor.execute("SELECT durable_enqueue('shop.mail', id => %s)", ["\u200b"])

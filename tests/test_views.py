@@ -19,6 +19,7 @@ from django.test import AsyncRequestFactory, RequestFactory
 from django.urls import path
 
 from django_durable import control, set_event, sleep, workflow
+from django_durable.exceptions import InvalidOption
 from django_durable.health import problems
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.testing import adrain, drain, shift
@@ -133,6 +134,18 @@ def test_the_health_view_lists_problems_only_for_a_request_with_the_token(load):
     ExecutorFactory()
     load.enqueue(0)
     assert (view(request).status_code, json.loads(view(request).content)) == (200, {"healthy": True})
+
+
+def test_max_age_may_be_a_number_of_seconds(load):
+    ExecutorFactory()
+    load.enqueue(0)
+    request = RequestFactory().get("/")
+    assert HealthView.as_view(max_age=60)(request).status_code == 200
+    WorkflowStatus.objects.update(updated_at=Now() - timedelta(minutes=2))
+    assert HealthView.as_view(max_age=60)(request).status_code == 503
+    assert problems(max_age=600) == []
+    with pytest.raises(InvalidOption, match="max_age must be a timedelta"):
+        problems(max_age="1m")
 
 
 def test_a_run_that_waits_too_long_or_without_a_worker_is_not_healthy(load):

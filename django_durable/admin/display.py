@@ -25,11 +25,11 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
 from django_durable.core.durations import in_words, looks_like_duration, read
-from django_durable.core.states import FINAL, PARKED, Status
+from django_durable.core.states import FINAL, PARKED, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, Reason, format_time, has_timed_out
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Tally
+from django_durable.diagnostics.stats import Tally
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus

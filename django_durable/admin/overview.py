@@ -35,8 +35,8 @@ from django_durable.admin.display import (
 )
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
-from django_durable.admin.runs.filters import IN_FLIGHT, SPANS, STATUS_NAMES, ChosenRuns
-from django_durable.core.states import Status
+from django_durable.admin.runs.filters import SPANS, STATUS_NAMES, ChosenRuns
+from django_durable.core.states import IN_FLIGHT, Status
 from django_durable.database import routing, statements
 from django_durable.diagnostics.reasons import Cause, Reason, format_error_type
 from django_durable.diagnostics.stats import (

@@ -5,6 +5,7 @@ from __future__ import annotations
 import re
 from datetime import timedelta
 from fractions import Fraction
+from typing import Any
 
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
@@ -69,3 +70,8 @@ def in_words(duration: timedelta) -> str:
     if left or not parts:
         parts.append(f"{left.total_seconds():.6f}".rstrip("0").rstrip(".") + " s")
     return " ".join(parts)
+
+
+def in_seconds(value: object) -> Any:
+    """Convert a timedelta to seconds. Return any other value unchanged."""
+    return value.total_seconds() if isinstance(value, timedelta) else value

@@ -6,6 +6,8 @@ status.
 
 from __future__ import annotations
 
+import re
+from collections.abc import Mapping
 from enum import StrEnum
 
 
@@ -31,6 +33,28 @@ LABELS = {
     Status.ERROR: "Failed",
     Status.CANCELLED: "Cancelled",
     Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED: "Quarantined",
+}
+
+# Labels that say more than a status. They are not stored, but derived from several columns.
+RETRYING = "retrying"
+TIMED_OUT = "timed_out"
+WITHOUT_CODE = "no_code"
+UNDO_FAILED = "undo_failed"
+APPROVAL = "approval"
+IN_FLIGHT = "in_flight"
+
+# The names that users type for statuses and labels.
+STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
+    "retrying": RETRYING,
+    "timed-out": TIMED_OUT,
+    "undo-failed": UNDO_FAILED,
+}
+# The admin shows a few more.
+ADMIN_STATUSES = STATUSES | {
+    "missing-code": WITHOUT_CODE,
+    "unsuccessful-undos": UNDO_FAILED,
+    "waiting-for-approval": APPROVAL,
+    "counts-toward-limits": IN_FLIGHT,
 }
 
 PARKED = Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED
@@ -73,6 +97,11 @@ IN_PLACE: dict[str, frozenset[Status]] = {
 SOURCES = {verb: statuses for verb, (statuses, _result) in TRANSITIONS.items()} | IN_PLACE
 # The admin does not resume a queued run, because that would only cost the run its position in the queue.
 SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
+
+
+def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
+    """Return the status or label for a name such as "failed" or "Timed out", or None if it is unknown."""
+    return names.get(re.sub(r"[ _]", "-", name.strip().lower()))
 
 
 def sources(verb: str) -> list[str]:

@@ -14,7 +14,7 @@ from enum import Enum
 from string import Formatter
 from typing import Any, Literal, TypeGuard, overload
 
-from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.durations import LONGEST_DURATION, in_seconds
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted
 
@@ -72,7 +72,7 @@ def check_duration(
     name: str, value: object, *, positive: bool = False, maximum: timedelta = LONGEST_DURATION
 ) -> timedelta:
     """Convert a timedelta or a number of seconds to a timedelta."""
-    seconds = value.total_seconds() if isinstance(value, timedelta) else value
+    seconds = in_seconds(value)
     if not is_number(seconds):
         raise invalid(name, "a timedelta or a finite number of seconds", value)
     if 0 <= seconds <= maximum.total_seconds():

@@ -12,7 +12,7 @@ from django.db.models.fields.json import KT
 from django.db.models.functions import Coalesce
 
 from django_durable import sql
-from django_durable.core.states import FINAL, Status
+from django_durable.core.states import FINAL, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers, Reason
 from django_durable.diagnostics.waiting import reasons_in_brief
@@ -29,11 +29,6 @@ MAX_EXPLAINED = 25  # the maximum number of queues whose first run is explained
 HOUR = timedelta(hours=1)
 
 # Labels select some of the runs of one or more statuses.
-RETRYING = "retrying"
-TIMED_OUT = "timed_out"
-WITHOUT_CODE = "no_code"
-UNDO_FAILED = "undo_failed"
-APPROVAL = "approval"
 # The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
 # use a small partial index. The failure statuses have their own index.
 INDEX_HINTS = {

@@ -7,12 +7,13 @@ from datetime import timedelta
 from django.db import DatabaseError, InterfaceError
 from django.utils import translation
 
+from django_durable.core.validators import check_optional_duration
 from django_durable.database import routing
 from django_durable.health.survey import Problem, Severity, Survey
 
 
 def problems(
-    max_age: timedelta | None = None, app_version: str | None = None, *, deep: bool = False
+    max_age: timedelta | float | None = None, app_version: str | None = None, *, deep: bool = False
 ) -> list[str]:
     """Return the problems that stop work, such as no live worker, an unserved queue or a missing trigger.
 
@@ -22,6 +23,8 @@ def problems(
 
     If there are several databases, check them all and name the database in each problem.
     """
+    if not isinstance(max_age, timedelta):
+        max_age = check_optional_duration("max_age", max_age)
     with translation.override(None):  # Programs read these messages.
         return [
             f"database {using!r}: {problem}" if routing.has_several() else problem

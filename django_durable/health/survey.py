@@ -21,17 +21,14 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.core.durations import in_words
-from django_durable.core.states import PARKED, Status
+from django_durable.core.states import APPROVAL, PARKED, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import statements
 from django_durable.database.statements import aware
 from django_durable.diagnostics.invariants import unrecovered_runs, violations
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason
 from django_durable.diagnostics.stats import (
-    APPROVAL,
     MAX_EXPLAINED,
     MAX_QUEUES,
-    UNDO_FAILED,
-    WITHOUT_CODE,
     QueueAtWork,
     Tally,
     count_approvals_and_lost_workers,

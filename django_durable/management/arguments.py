@@ -18,7 +18,7 @@ from django.utils.dateparse import parse_datetime, parse_time
 
 from django_durable.core.durations import LARGEST_FIRST, looks_like_duration, read
 from django_durable.core.options import Options
-from django_durable.core.states import Status, sources
+from django_durable.core.states import STATUSES, Status, find_status, sources
 from django_durable.database.statements import aware, is_storable
 from django_durable.diagnostics.reasons import format_error_type
 from django_durable.exceptions import InvalidOption
@@ -30,7 +30,7 @@ from django_durable.runs.commands import check_step, preview
 from django_durable.runs.refusals import Refusal
 from django_durable.workflows.calls.base import by_database
 from django_durable.workflows.calls.handle import get_addresses
-from django_durable.workflows.filters import STATUSES, Filters, build_queryset
+from django_durable.workflows.filters import Filters, build_queryset
 
 BATCH = 500  # runs in one transaction
 OTHER_STATUS_NAMES = {status.lower().replace("_", "-"): status for status in Status} | {
@@ -117,10 +117,9 @@ def parse_statuses(text: str) -> list[str]:
     """Parse one or more statuses or labels, separated by commas."""
     known, found = STATUSES | OTHER_STATUS_NAMES, []
     for name in text.split(","):
-        key = re.sub(r"[ _]", "-", name.strip().lower())
-        if key not in known:
+        if (status := find_status(name, known)) is None:
             raise ArgumentTypeError(f"unknown status {quoted(name)}; choose from {', '.join(STATUSES)}")
-        found.append(known[key])
+        found.append(status)
     return found
 
 

@@ -1,3 +1,4 @@
+import django.core.validators
 import django.db.models.functions.comparison
 import django_durable.models.fields
 from django.db import migrations, models
@@ -11,9 +12,51 @@ class Migration(OnlineMigration):
     ]
 
     operations = [
+        RunStatements("0033_check_identifier", "0019_check_identifier"),
         RunStatements("0033_comments", "0033_comments_reverse"),
         migrations.SeparateDatabaseAndState(
             state_operations=[
+                migrations.AlterField(
+                    model_name="limit",
+                    name="max_running",
+                    field=models.IntegerField(
+                        blank=True,
+                        help_text="The maximum number of concurrent runs across all queues.",
+                        null=True,
+                        validators=[django.core.validators.MinValueValidator(1)],
+                        verbose_name="concurrency",
+                    ),
+                ),
+                migrations.AlterField(
+                    model_name="limit",
+                    name="max_starts",
+                    field=models.IntegerField(
+                        blank=True,
+                        help_text="The maximum number of runs that can start in one rate period.",
+                        null=True,
+                        validators=[django.core.validators.MinValueValidator(1)],
+                        verbose_name="rate limit",
+                    ),
+                ),
+                migrations.AlterField(
+                    model_name="limit",
+                    name="window",
+                    field=models.DurationField(
+                        blank=True,
+                        help_text="For example, 90s, 15m or 1h30m.",
+                        null=True,
+                        verbose_name="rate period",
+                    ),
+                ),
+                migrations.AlterField(
+                    model_name="queue",
+                    name="fair",
+                    field=models.BooleanField(
+                        default=False,
+                        help_text="Share the queue evenly among partition keys or limit keys, so that no key holds up the others.",
+                        verbose_name="fair",
+                    ),
+                ),
                 migrations.AlterField(
                     model_name="stepoutput",
                     name="key",

@@ -13,8 +13,8 @@ from django.db.models import Q
 from django.db.models.functions import Coalesce
 
 from django_durable import compat
-from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.validators import check_boolean, check_duration, check_integer, check_number
+from django_durable.core.durations import LONGEST_DURATION, in_seconds
+from django_durable.core.validators import check_boolean, check_duration, check_integer, invalid, is_number
 from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidLimit, InvalidOption
@@ -158,9 +158,14 @@ def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
         return check_duration(name, value)
     if isinstance(field, models.BooleanField):
         return check_boolean(name, value)
-    if isinstance(field, models.FloatField):
+    if isinstance(field, models.FloatField):  # a duration that is stored in seconds
         bounds = {type(each): cast(Any, each).limit_value for each in field.validators}
-        return check_number(name, value, bounds[MinValueValidator], bounds[MaxValueValidator])
+        least, most, seconds = bounds[MinValueValidator], bounds[MaxValueValidator], in_seconds(value)
+        if not is_number(seconds) or not least <= seconds <= most:
+            raise invalid(
+                name, f"a timedelta or a number of seconds, from {least:g} to {most:g} seconds", value
+            )
+        return seconds
     return check_integer(name, value)
 
 

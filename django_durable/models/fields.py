@@ -9,6 +9,8 @@ from typing import TYPE_CHECKING, Any
 from django.db import models
 
 from django_durable import sql
+from django_durable.core.states import ADMIN_STATUSES, LABELS, find_status
+from django_durable.exceptions import InvalidOption
 
 if TYPE_CHECKING:
     IntegerColumn = models.Field[int | None, int | None]
@@ -53,6 +55,26 @@ class TextsField(TextsColumn):
             return json.loads(value)  # type: ignore[no-any-return]
         except ValueError:  # Fixtures of 0.2.0 and 0.3.0 have the repr() of the list.
             return ast.literal_eval(value)  # type: ignore[no-any-return]
+
+
+class StatusField(TextColumn):
+    """The status of a run. Lookups also accept the names that the admin shows, such as "failed"."""
+
+    def get_prep_value(self, value: Any) -> Any:
+        value = super().get_prep_value(value)
+        if value is None or value in LABELS:
+            return value
+        status = find_status(value, ADMIN_STATUSES) or value
+        if status not in LABELS and status in ADMIN_STATUSES.values():
+            raise InvalidOption(
+                f"{value!r} is not a stored status, so a queryset can't filter by it. "
+                "Use control.list_workflows(status=...) or the admin's list of runs"
+            )
+        return status
+
+    def deconstruct(self) -> Any:
+        name, _path, args, kwargs = super().deconstruct()
+        return name, "django.db.models.TextField", args, kwargs  # Migrations need only the column.
 
 
 class ElementsIndex(models.Index):

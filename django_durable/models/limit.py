@@ -342,21 +342,21 @@ class Limit(Settable):
 
     key = KeyField(_("key"), primary_key=True, validators=[validate_key])
     max_running = models.IntegerField(
-        _("max running"),
+        _("concurrency"),
         null=True,
         blank=True,
         validators=[MinValueValidator(1)],
         help_text=_("The maximum number of concurrent runs across all queues."),
     )
     max_starts = models.IntegerField(
-        _("max starts"),
+        _("rate limit"),
         null=True,
         blank=True,
         validators=[MinValueValidator(1)],
-        help_text=_("The maximum number of runs that can start in one window."),
+        help_text=_("The maximum number of runs that can start in one rate period."),
     )
     window = models.DurationField(
-        _("window"), null=True, blank=True, help_text=_("For example, 90s, 15m or 1h30m.")
+        _("rate period"), null=True, blank=True, help_text=_("For example, 90s, 15m or 1h30m.")
     )
     pattern = models.BooleanField(
         _("pattern"),

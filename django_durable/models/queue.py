@@ -123,7 +123,7 @@ class Queue(Settable):
         _("fair"),
         default=False,
         help_text=_(
-            "Take turns between partition keys or limit keys, so that one key cannot hold up the others."
+            "Share the queue evenly among partition keys or limit keys, so that no key holds up the others."
         ),
     )
     paused_at = models.DateTimeField(null=True, blank=True, editable=False)

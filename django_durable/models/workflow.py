@@ -29,6 +29,7 @@ from django_durable.models.fields import (
     ErrorCause,
     Joined,
     KeyField,
+    StatusField,
     TextsField,
     UniqueIndex,
     Xid8Field,
@@ -432,7 +433,7 @@ class WorkflowStatus(models.Model):
 
     id = KeyField(primary_key=True)
     name = models.TextField(db_comment="Registered name of the workflow function")
-    status = models.TextField(choices=[(status.value, LABELS[status]) for status in Status])
+    status = StatusField(choices=[(status.value, LABELS[status]) for status in Status])
     queue = models.TextField(_("queue"))
     priority = models.SmallIntegerField(_("priority"), default=0, db_comment="Higher first")
     rank = models.GeneratedField(

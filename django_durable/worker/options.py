@@ -6,7 +6,6 @@ import os
 from argparse import SUPPRESS, ArgumentError, ArgumentParser, ArgumentTypeError, BooleanOptionalAction
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import asdict, dataclass, fields, replace
-from datetime import timedelta
 from functools import partial
 from importlib.util import find_spec
 from pathlib import Path
@@ -15,7 +14,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.conf import settings
-from django_durable.core.durations import read
+from django_durable.core.durations import in_seconds, read
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
@@ -223,7 +222,7 @@ def _format_arguments(values: Mapping[str, Any]) -> list[str]:
     """Turn the values of options into command-line arguments."""
     arguments = []
     for name, given in values.items():
-        value = given.total_seconds() if isinstance(given, timedelta) else given
+        value = in_seconds(given)
         if OPTIONS.get(name) is FLAG or name == "reload":
             arguments += [_get_flag(name)] if value else []
         elif isinstance(value, Iterable) and not isinstance(value, str):

@@ -411,8 +411,9 @@ class Worker:
             names += f" except {', '.join(options.exclude)}"
         extra = {"event": "start", "queues": names, "slots": options.slots, "connections": needed, "pid": pid}
         worker = f"{options.worker_id}:{pid}" if options.worker_id else pid
-        message = "Started worker %s with %d slots and up to %d connections to database %r. Queues: %s"
-        logger.info(message, worker, options.slots, needed, options.using, names, extra=extra)
+        message = "Started worker %s with %s and up to %d connections to database %r. Queues: %s"
+        slots = "1 slot" if options.slots == 1 else f"{options.slots} slots"
+        logger.info(message, worker, slots, needed, options.using, names, extra=extra)
         lease = settings().lease
         if options.poll_interval >= lease > settings().poll_interval:  # A system check covers the setting.
             logger.warning(RARE_POLLS, options.poll_interval, lease, extra={"event": "seldom"})

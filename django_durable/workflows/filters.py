@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Collection, Mapping
 from contextlib import suppress
 from dataclasses import dataclass, fields
@@ -16,10 +15,10 @@ from django.db.models.functions import TruncDay, TruncHour
 
 from django_durable.core.header_keys import BOUNCES_HEADER
 from django_durable.core.options import Options
-from django_durable.core.states import LABELS, Status
+from django_durable.core.states import STATUSES, Status, find_status
 from django_durable.core.validators import check_aware_datetime, check_boolean, check_integer, invalid
 from django_durable.database import statements
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, UNDO_FAILED, has_status
+from django_durable.diagnostics.stats import has_status
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.models.about import is_about
@@ -38,12 +37,6 @@ GROUPS = (
     *("status", "queue", "name", "app_version", "partition_key", "limit_key", "priority", "executor_id"),
     *TIME_GROUPS,
 )
-# The names that the admin and the commands use for statuses, and for the labels that say more.
-STATUSES: dict[str, str] = {label.lower(): status for status, label in LABELS.items()} | {
-    "retrying": RETRYING,
-    "timed-out": TIMED_OUT,
-    "undo-failed": UNDO_FAILED,
-}
 
 Counts = dict[Any, int]
 LARGEST_NUMBER = 10**18  # the largest offset or limit; well within PostgreSQL's range
@@ -126,7 +119,7 @@ def parse_status(name: str) -> str:
     """Return the status or label that has this value or name, such as "ERROR", "failed" or "Timed out"."""
     if name in set(Status):
         return name
-    if (status := STATUSES.get(re.sub(r"[ _]", "-", name.strip().lower()))) is None:
+    if (status := find_status(name)) is None:
         raise InvalidOption(
             f"unknown status {quoted(name)}; choose from {', '.join(STATUSES)}, or pass a Status"
         )

@@ -15,6 +15,7 @@ from django.db import connection
 from django.db.models.functions import Now
 from django.test.utils import CaptureQueriesContext
 from django.urls import reverse
+from django.utils import translation
 
 from django_durable import Status, control
 from django_durable.models import Limit, Queue, RateStart
@@ -345,3 +346,16 @@ class TestRunsLeftWithoutAWorker:
         self.waiting(queue, "1")
         ExecutorFactory.create(app_version=None, queues=[queue.name])
         assert self.told(admin_client, queue) == []
+
+
+@pytest.mark.parametrize(
+    ("language", "labels"),
+    [
+        ("en", ["Concurrency", "Rate limit", "Rate period"]),
+        ("de", ["Parallelität", "Ratenlimit", "Zeitraum"]),
+    ],
+)
+def test_the_form_of_a_limit_uses_the_words_of_a_queue(admin_client, language, labels):
+    with translation.override(language):
+        form = admin_client.get("/admin/durable/limit/add/").context["adminform"].form
+        assert [form[name].label for name in ("max_running", "max_starts", "window")] == labels

@@ -10,7 +10,7 @@ from django.db import IntegrityError, transaction
 
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.sync import sync_queues
+from django_durable.models.sync import declared_queues, sync_queues
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo
 from tests.worker_jobs import claim_ready, execute_claimed
@@ -146,6 +146,11 @@ class TestTheLimitOfAKey:
 
 
 class TestTheLimitsOfAQueue:
+    def test_the_polling_interval_may_be_a_timedelta(self, settings):
+        assert Queue.objects.set("mail", polling_interval=MINUTE).polling_interval == 60
+        settings.DURABLE = {"QUEUES": {"reports": {"polling_interval": MINUTE}}}
+        assert [queue.polling_interval for queue in declared_queues()] == [60]
+
     def test_the_limits_of_a_queue_can_be_set_edited_and_cleared(self):
         Queue.objects.set("mail", concurrency=5, fair=True)
         queue = Queue.objects.set("mail", rate_limit=10, rate_period=60, polling_interval=2)

@@ -9,7 +9,7 @@ import subprocess
 import sys
 from argparse import ArgumentParser
 from contextlib import ExitStack
-from datetime import UTC, datetime
+from datetime import UTC, datetime, timedelta
 from io import StringIO
 from pathlib import Path
 
@@ -387,3 +387,13 @@ def test_a_system_that_cannot_measure_memory_refuses_a_limit(monkeypatch, capsys
     with pytest.raises(SystemExit):
         parse("--max-memory=100")
     assert "--max-tasks instead" in capsys.readouterr().err
+
+
+@pytest.mark.django_db(transaction=True)
+def test_call_command_accepts_timedeltas_and_logs_a_single_slot(capsys):
+    run = run_in(Status.ENQUEUED)
+    durations = {"shutdown_timeout": timedelta(seconds=5), "poll_interval": timedelta(seconds=0.05)}
+    call_command("run_queues", burst=True, slots=1, format="text", verbosity=1, **durations)
+    run.refresh_from_db()
+    assert run.status == Status.SUCCESS
+    assert "with 1 slot and" in "".join(capsys.readouterr())

@@ -16,7 +16,7 @@ from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
 from django.db.models import F, OuterRef, QuerySet, Subquery
 from django.db.models.functions import Left
-from django.http import HttpRequest, HttpResponse
+from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.functional import cached_property
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
@@ -53,7 +53,15 @@ from django_durable.admin.runs.filters import (
     is_sorted_by_end,
     may_search_payloads,
 )
-from django_durable.core.states import PARKED, SOURCES, Status
+from django_durable.core.states import (
+    ADMIN_STATUSES,
+    PARKED,
+    RETRYING,
+    SOURCES,
+    TIMED_OUT,
+    Status,
+    find_status,
+)
 from django_durable.database import routing, statements
 from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
@@ -62,7 +70,7 @@ from django_durable.diagnostics.reasons import (
     describe_crashes,
     format_error_type,
 )
-from django_durable.diagnostics.stats import RETRYING, TIMED_OUT, Tally, count_statuses, list_failure_causes
+from django_durable.diagnostics.stats import Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
@@ -466,7 +474,15 @@ class RunListAdmin(ReadOnlyAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Add links to the commands that can be applied to all matching runs."""
+        """Add links to the commands that can be applied to all matching runs.
+
+        A name such as `?status=failed` redirects to the value that the filters, tabs and commands use.
+        """
+        given = request.GET.get("status", "")
+        if (status := find_status(given, ADMIN_STATUSES) or given) != given:
+            query = request.GET.copy()
+            query["status"] = status
+            return HttpResponseRedirect(f"?{query.urlencode()}")
         response = super().changelist_view(request, extra_context)
         context = getattr(response, "context_data", None) or {}
         if "cl" in context and context["cl"].chosen.filters:

@@ -23,20 +23,22 @@ from django.utils.translation import gettext_lazy
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
 from django_durable.core.options import EARLIEST, LATEST, Options
-from django_durable.core.states import ACTIVE, PARKED, Status
-from django_durable.database import statements
-from django_durable.database.statements import LAST_LETTER
-from django_durable.diagnostics.payloads import Payload, list_parameters
-from django_durable.diagnostics.reasons import format_error_type, format_time
-from django_durable.diagnostics.stats import (
+from django_durable.core.states import (
+    ACTIVE,
     APPROVAL,
+    IN_FLIGHT,
+    PARKED,
     RETRYING,
     TIMED_OUT,
     UNDO_FAILED,
     WITHOUT_CODE,
-    IsRetryingStep,
-    has_status,
+    Status,
 )
+from django_durable.database import statements
+from django_durable.database.statements import LAST_LETTER
+from django_durable.diagnostics.payloads import Payload, list_parameters
+from django_durable.diagnostics.reasons import format_error_type, format_time
+from django_durable.diagnostics.stats import IsRetryingStep, has_status
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Event, Message, Queue, WorkflowStatus
 from django_durable.models.about import is_about
@@ -59,7 +61,6 @@ JSON_SCALAR = r"""("([^"\\]|\\.)*"|[^,"[{]+)"""
 
 KEYS = {"id", "tool", "arguments"}
 
-IN_FLIGHT = "in_flight"
 STATUS_NAMES: dict[str, Any] = {
     **{status.value: word for status, word in WORDS.items()},
     **LABELS,

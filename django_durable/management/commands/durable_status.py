@@ -12,6 +12,7 @@ from django.core.management.base import CommandParser
 from django.db.models import Count
 from django.utils.text import capfirst
 
+from django_durable.core.states import STATUSES
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, format_error_type
 from django_durable.diagnostics.stats import Tally, queues_at_work, recent_failures
@@ -23,7 +24,6 @@ from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
-from django_durable.workflows.filters import STATUSES
 
 MAX_FAILURES = 10
 MAX_WORKERS = 20  # Only the newest workers are shown.

@@ -23,6 +23,7 @@ from django.db import (
 
 from django_durable import logs
 from django_durable.checks import REMEDY, get_driver_problem
+from django_durable.core.durations import in_seconds
 from django_durable.database import routing
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.sessions import close_idle_connections
@@ -91,6 +92,7 @@ class Command(BaseCommand):
 
     def handle(self, *args: Any, **options: Any) -> None:
         _require_driver()
+        options = {name: in_seconds(value) for name, value in options.items()}  # for call_command()
         undo = logs.configure(options["verbosity"], options["format"])
         self.requests.install()
         _set_connection_timeouts()

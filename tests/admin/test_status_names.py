@@ -1,0 +1,46 @@
+"""The names that the admin shows for statuses work in querysets and in the admin's URLs."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import Status
+from django_durable.admin.runs.filters import STATUS_NAMES
+from django_durable.exceptions import InvalidOption
+from django_durable.models import WorkflowStatus
+from tests.admin.runs import run_in
+
+pytestmark = pytest.mark.django_db
+
+LIST = "/admin/durable/workflowstatus/"
+
+
+def test_a_queryset_accepts_the_names_of_statuses():
+    failed, succeeded, queued = map(run_in, (Status.ERROR, Status.SUCCESS, Status.ENQUEUED))
+    runs = WorkflowStatus.objects
+    assert list(runs.filter(status="failed")) == list(runs.filter(status="ERROR")) == [failed]
+    assert set(runs.filter(status__in=["Queued", Status.SUCCESS])) == {queued, succeeded}
+    assert set(runs.exclude(status="succeeded")) == {failed, queued}
+    assert not runs.filter(status="unknown")
+
+
+@pytest.mark.parametrize("label", sorted(STATUS_NAMES.keys() - set(Status)))
+def test_a_queryset_refuses_a_label_that_is_not_a_stored_status(label):
+    for name in (label, str(STATUS_NAMES[label])):
+        with pytest.raises(InvalidOption, match="not a stored status"):
+            WorkflowStatus.objects.filter(status__in=["failed", name])
+
+
+def test_the_list_accepts_every_name_that_it_shows(admin_client):
+    for value, name in STATUS_NAMES.items():
+        response = admin_client.get(LIST, {"status": str(name).lower()}, follow=True)
+        assert response.context["cl"].chosen.filters == {"status": value}
+
+
+def test_the_list_keeps_its_other_filters_with_a_name(admin_client):
+    failed = run_in(Status.ERROR, partition_key="acme")
+    run_in(Status.ERROR)
+    run_in(Status.SUCCESS, partition_key="acme")
+    response = admin_client.get(LIST, {"status": "failed", "q": "partition:acme"}, follow=True)
+    assert list(response.context["cl"].result_list) == [failed]
+    assert "Retry" in dict(response.context["durable_commands"])
