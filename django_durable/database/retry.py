@@ -263,7 +263,7 @@ def mark_as_stale(error: Error) -> None:
 
 
 def is_stale(error: BaseException) -> bool:
-    return error in _stale
+    return isinstance(error, Error) and error in _stale  # Other exceptions may not be hashable.
 
 
 class _ConnectionCount:

@@ -6,6 +6,7 @@ import asyncio
 import subprocess
 import threading
 from contextlib import suppress
+from dataclasses import dataclass
 from enum import Enum
 from types import SimpleNamespace
 
@@ -513,3 +514,24 @@ class TestDeploy:
         Message.objects.update(payload='{"$": 1}')
         drain()
         assert run.result() == "ignored"
+
+
+@dataclass
+class Declined(Exception):
+    """A dataclass compares by value, so it can't be hashed."""
+
+    code: int
+
+
+def test_an_unhashable_error_uses_an_attempt_like_any_other():
+    errors = [Declined(51)]
+
+    @step(max_attempts=2, interval=0)
+    def charge():
+        if errors:
+            raise errors.pop()
+        return "charged"
+
+    run = workflow(name="faults.unhashable")(lambda: charge()).enqueue()
+    drain()
+    assert run.result() == "charged"
