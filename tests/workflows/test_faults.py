@@ -517,14 +517,14 @@ class TestDeploy:
 
 
 @dataclass
-class Declined(Exception):
+class Unhashable(Exception):
     """A dataclass compares by value, so it can't be hashed."""
 
     code: int
 
 
 def test_an_unhashable_error_uses_an_attempt_like_any_other():
-    errors = [Declined(51)]
+    errors = [Unhashable(51)]
 
     @step(max_attempts=2, interval=0)
     def charge():
