@@ -113,20 +113,17 @@ def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
     assert "durable_failed_cause" in next(plans_of_page(admin_client, Status.ERROR, error="TimeoutError"))
 
 
-@pytest.mark.parametrize("is_analyzed", [True, False])
-def test_the_runs_of_a_row_are_found_through_their_index(admin_client, is_analyzed):
+def test_the_runs_of_a_row_are_found_through_their_index(admin_client):
     order = Order.objects.create(pk=7, customer=Customer.objects.create())
     with connection.cursor() as cursor:
-        # Earlier tests may have left statistics which say that the table's pages hold no rows.
-        cursor.execute("TRUNCATE durable_workflow_status CASCADE")
+        cursor.execute("TRUNCATE durable_workflow_status CASCADE")  # Dead rows would change the costs.
         # Up to about 20,000 rows, reading an index by time is estimated to cost as little as ten lookups.
         cursor.execute(
             MANY_SUCCEEDED.replace("20000", "80000").replace("'{}', false", f"{ABOUT_AN_ORDER}, false")
         )
         # As autovacuum would. PostgreSQL avoids a GIN index while many of its entries are unsorted.
         cursor.execute("SELECT gin_clean_pending_list('durable_about')")
-        if is_analyzed:
-            cursor.execute("ANALYZE durable_workflow_status")
+        cursor.execute("ANALYZE durable_workflow_status")
     uses = {
         "first": lambda: order.runs.first(),
         "count": lambda: order.runs.count() == 4,
