@@ -8,10 +8,10 @@ import threading
 from importlib import import_module
 
 import pytest
+from django.apps import apps
 
 from django_durable.worker.signals import StopRequests
 from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, watch_other_modules
-from tests.testapp import workflows as known
 
 CHILD = """
 import sys
@@ -63,14 +63,15 @@ def test_a_worker_that_cannot_start_is_started_again_after_a_code_change(tmp_pat
 
 def test_changed_and_new_files_of_the_projects_apps_are_noticed(tmp_path, monkeypatch):
     monkeypatch.setattr("django_durable.worker.supervisor.INTERVAL", 0)
+    monkeypatch.setattr(apps.get_app_config("testapp"), "path", str(tmp_path))
+    changed, new = tmp_path / "workflows.py", tmp_path / "tasks.py"
+    changed.touch()
     changes = CodeChanges()
     assert changes.next() is None
-    stat = os.stat(known.__file__)
-    try:
-        os.utime(known.__file__, (stat.st_atime, stat.st_mtime + 5))
-        assert str(changes.next()) == known.__file__
-    finally:
-        os.utime(known.__file__, ns=(stat.st_atime_ns, stat.st_mtime_ns))
+    os.utime(changed, (0, 0))
+    assert changes.next() == changed
+    new.touch()
+    assert changes.next() == new
 
 
 @pytest.mark.parametrize("name", ["prices.py", "billing/rates/euro.py"])
