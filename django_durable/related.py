@@ -71,9 +71,11 @@ class Runs:
             bound = Runs(on_delete=self.on_delete)
             bound.model = owner
             return bound
+        from django_durable.runs.querysets import RowRuns
         from django_durable.workflows.filters import Filters, build_queryset
 
-        return build_queryset(Filters(about=instance), routing.current()).order_by("-created_at", "-id")
+        runs = build_queryset(Filters(about=instance), routing.current())
+        return RowRuns(runs.model, runs.query, runs.db).order_by("-created_at", "-id")
 
     def exists(self, **filters: Any) -> IsNull:
         """Return a condition for the rows that have a run which matches the filters of `list_workflows()`."""

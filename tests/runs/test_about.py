@@ -28,7 +28,7 @@ from django_durable import (
     step,
     workflow,
 )
-from django_durable.exceptions import InvalidOption
+from django_durable.exceptions import InvalidOption, TransitionRefused
 from django_durable.models import WorkflowStatus
 from django_durable.runs.headers import read_keep
 from django_durable.tasks import task
@@ -67,6 +67,26 @@ def create_table(name, **fields):
     with connection.schema_editor() as editor:
         editor.create_model(model)
     return model
+
+
+def test_the_runs_of_a_row_can_be_passed_to_commands(fulfil, order):
+    first, second = fulfil.enqueue(order), fulfil.enqueue(order)
+    assert control.cancel(order.runs.first()) == [second.id]
+    assert control.cancel(order.runs.active()) == [first.id]
+    assert set(control.resume(control.list_workflows(about=order))) == {first.id, second.id}
+
+
+@pytest.mark.parametrize(
+    "delete", [lambda runs: runs.delete(), lambda runs: async_to_sync(runs.all().adelete)()]
+)
+def test_deleting_the_runs_of_a_row_spares_unfinished_ones(fulfil, order, delete):
+    waiting, cancelled = fulfil.enqueue(order), fulfil.enqueue(order)
+    cancelled.cancel()
+    assert delete(order.runs) == (1, {"durable.WorkflowStatus": 1})
+    assert ids(order.runs) == {waiting.id}
+    assert delete(order.runs.filter(status="cancelled")) == (0, {})
+    with pytest.raises(TransitionRefused):
+        delete(order.runs)
 
 
 def test_a_row_has_the_runs_that_name_it(fulfil, order, customer):

@@ -84,10 +84,10 @@ def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
 
 
 def get_run_id(run: AnyRun) -> str:
-    """Return the id of a run given as a string, a handle or a task's result, or raise InvalidIdentifier."""
+    """Return the id of a run given as a string, a handle, a row or a task's result."""
     if isinstance(run, str):
         return run
-    if not isinstance(run, Handle | AnyTaskResult):
+    if not isinstance(run, AnyRun):
         raise InvalidIdentifier("run id", f"must be a string or a handle, got {quoted(run)}")
     return run.id
 
@@ -109,7 +109,7 @@ def get_addresses(runs: AnyRun | Iterable[AnyRun]) -> list[RunAddress]:
 
 def to_list(kind: str, given: Any) -> list[Any]:
     """Turn one item or an iterable into a list, or raise InvalidIdentifier. A string is one item."""
-    if isinstance(given, str | Handle | AnyTaskResult):
+    if isinstance(given, AnyRun):
         return [given]
     if not isinstance(given, Iterable) or isinstance(given, bytes | bytearray):
         raise InvalidIdentifier(kind, f"must be a string or a list of strings, got {quoted(given)}")
@@ -283,7 +283,7 @@ class Handle(Generic[R]):
         return status
 
 
-AnyRun = str | Handle | AnyTaskResult
+AnyRun = str | Handle | WorkflowStatus | AnyTaskResult
 
 mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork", "delete")
 
