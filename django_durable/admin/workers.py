@@ -10,7 +10,7 @@ from django.db.models.functions import Cast, Concat
 from django.http import HttpRequest, HttpResponse
 from django.utils.html import format_html
 from django.utils.safestring import SafeString
-from django.utils.translation import gettext
+from django.utils.translation import gettext, ngettext
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
@@ -88,8 +88,10 @@ class ExecutorAdmin(ReadOnlyAdmin):
         link = format_html('<a href="{}">{}</a>', address, executor.runs_now)
         if executor.slots is None:
             return link
-        slots = gettext("of %(slots)s slots") % {"slots": executor.slots}
-        more = gettext("and %(slots)s async slots") % {"slots": f"{executor.async_slots:,}"}
+        slots = ngettext("of %(slots)s slot", "of %(slots)s slots", executor.slots)
+        more = ngettext("and %(slots)s async slot", "and %(slots)s async slots", executor.async_slots)
+        slots %= {"slots": executor.slots}
+        more %= {"slots": f"{executor.async_slots:,}"}
         return format_html('{} {}<span class="durable-below">{}</span>', link, slots, more)
 
     @admin.display(description=_("process"))

@@ -34,6 +34,13 @@ def test_the_list_shows_capacity_and_missed_heartbeats_and_finds_a_worker_by_its
     assert "No heartbeat" in response.text
 
 
+def test_a_single_slot_is_in_the_singular(admin_client):
+    ExecutorFactory.create(slots=1, async_slots=1)
+    page = admin_client.get("/admin/durable/executor/").text
+    assert "of 1 slot<" in page
+    assert "and 1 async slot<" in page
+
+
 def test_a_lost_worker_stays_listed_after_its_runs_were_recovered(admin_client, capsys):
     worker = ExecutorFactory.create(hostname="crashed", lost=True)
     run_in(Status.PENDING, worker=worker)
