@@ -10,6 +10,7 @@ from pathlib import Path
 from typing import Any
 
 import django
+import hypothesis
 import psycopg
 import pytest
 from django.db import connection
@@ -18,9 +19,19 @@ from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from tests.crashes import DieOnce
 from tests.shares import Shares, is_short
+from tests.sizes import IS_THOROUGH
 from tests.stages import select_stage
 
 MAX_PROCESSES = 4
+
+# Property tests draw the same examples each time, unless THOROUGH is set. A busy machine doesn't fail them.
+hypothesis.settings.register_profile(
+    "suite",
+    derandomize=not IS_THOROUGH,
+    deadline=None,
+    suppress_health_check=[hypothesis.HealthCheck.too_slow],
+)
+hypothesis.settings.load_profile("suite")
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -159,7 +159,7 @@ def test_an_error_does_not_repeat_a_long_name_in_full():
     assert len(refusal("\x00" * 10**6)) < 300
 
 
-@settings(max_examples=500, deadline=None)
+@settings(max_examples=500)
 @given(st.text(alphabet=st.characters(), max_size=300))
 def test_every_text_is_kept_whole_or_refused(text):
     try:

@@ -113,7 +113,7 @@ def test_notes_of_another_kind_are_left_alone():
     assert vars(error)["__notes__"] == "not a list"
 
 
-@settings(max_examples=500, deadline=None)
+@settings(max_examples=500)
 @given(
     attempt=st.integers(-10, 10**6),
     interval=st.floats(0, 3600),

@@ -471,7 +471,7 @@ def test_text_that_is_no_record_is_its_own_message():
     assert str(restore("disk full")) == "unknown: disk full"
 
 
-@settings(max_examples=size(100, thorough=300), deadline=None)
+@settings(max_examples=size(100, thorough=300))
 @example(message=stored.Kind.CARD, note="")
 @given(message=st.one_of(stored.values, stored.texts), note=stored.texts)
 def test_every_error_with_storable_arguments_comes_back(message, note):

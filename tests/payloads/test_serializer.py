@@ -16,7 +16,7 @@ from pathlib import Path
 
 import pytest
 from django.http import HttpRequest, HttpResponse, QueryDict
-from hypothesis import HealthCheck, example, given, settings
+from hypothesis import example, given, settings
 
 from django_durable.exceptions import NotSerializable, PayloadTooLarge, PayloadUnreadable
 from django_durable.payloads import serializer
@@ -26,9 +26,7 @@ from tests.payloads import stored
 from tests.payloads.stored import same
 from tests.sizes import size
 
-slow = settings(
-    max_examples=size(150, thorough=400), deadline=None, suppress_health_check=[HealthCheck.too_slow]
-)
+slow = settings(max_examples=size(150, thorough=400))
 
 
 @pytest.fixture
@@ -76,7 +74,7 @@ def test_known_edge_case_values_come_back_unchanged(value):
     assert same(decode(write(value), "json"), value)
 
 
-@settings(max_examples=100, deadline=None)
+@settings(max_examples=100)
 @given(stored.values, stored.values)
 @example({"$": 1}, {"$": 2})
 def test_a_call_comes_back_as_its_arguments(first, second):
