@@ -8,8 +8,10 @@ from copy import deepcopy
 
 import psycopg
 import pytest
+from django.apps import apps
 from django.core.management import call_command
 from django.db import connections
+from django.test import override_settings
 
 from django_durable.testing import drain
 from tests.meta.tree import ROOT
@@ -58,23 +60,22 @@ for call in [*calls, lambda: call_command("run_queues")]:
 """
 
 
-@pytest.fixture
-def unmigrated(django_db_setup, django_db_blocker, settings):
+@pytest.fixture(scope="module")
+def unmigrated(django_db_setup, django_db_blocker):
     """Create another database as `pytest --nomigrations` does, and return its alias."""
     default = connections["default"]
     name = f"{default.settings_dict['NAME']}_unmigrated"
-    settings.MIGRATION_MODULES = dict.fromkeys(app.rpartition(".")[2] for app in settings.INSTALLED_APPS)
-    settings.MIGRATION_MODULES["durable"] = None
-    settings.DURABLE = {"DATABASE": "unmigrated"}
+    no_migrations = dict.fromkeys(app.label for app in apps.get_app_configs())
     connections.settings["unmigrated"] = {**deepcopy(default.settings_dict), "NAME": name}
-    with (
-        django_db_blocker.unblock(),
-        psycopg.connect(**default.get_connection_params(), autocommit=True) as db,
-    ):
+    with psycopg.connect(**default.get_connection_params(), autocommit=True) as db:
         db.execute(f'CREATE DATABASE "{name}"')
         try:
-            for _ in range(2):  # The second time stands for --reuse-db.
-                call_command("migrate", database="unmigrated", run_syncdb=True, verbosity=0)
+            with (
+                django_db_blocker.unblock(),
+                override_settings(MIGRATION_MODULES=no_migrations, DURABLE={"DATABASE": "unmigrated"}),
+            ):
+                for _ in range(2):  # The second time stands for --reuse-db.
+                    call_command("migrate", database="unmigrated", run_syncdb=True, verbosity=0)
             yield "unmigrated"
         finally:
             connections["unmigrated"].close()
@@ -88,7 +89,9 @@ def read_objects(using):
         return set(cursor.fetchall())
 
 
-def test_a_database_without_migrations_has_the_same_objects_and_executes_runs(unmigrated):
+@pytest.mark.django_db(databases=["default", "unmigrated"])
+def test_a_database_without_migrations_has_the_same_objects_and_executes_runs(unmigrated, settings):
+    settings.DURABLE = {"DATABASE": unmigrated}
     assert read_objects(unmigrated) == read_objects("default")
     run = echo.enqueue(1)
     drain()
