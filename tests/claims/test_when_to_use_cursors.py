@@ -105,6 +105,19 @@ def test_a_claim_that_lists_many_groups_to_get_past_blocked_runs_turns_cursors_o
     assert claimer.cursors.is_used_for("default") == (groups == 50)
 
 
+def test_a_fair_queue_that_lists_its_groups_once_per_round_needs_no_cursors(claimer, monkeypatch):
+    monkeypatch.setattr(cursors, "MANY_GROUPS", 10)
+    Queue.objects.set("default", fair=True)
+    for number in range(200):
+        echo.using(partition_key=f"p{number % 20}").enqueue(0)
+
+    for _ in range(15):
+        runs = claimer.claim("default", 4).runs
+        assert len(runs) == 4
+        assert not claimer.cursors.is_used_for("default")
+        WorkflowStatus.objects.filter(id__in=[run.id for run in runs]).delete()
+
+
 def test_a_server_that_hides_its_horizon_is_read_from_the_front(claimer, monkeypatch, caplog):
     in_sql("select_vacuum_lag", "pg_replication_slots", "missing")(monkeypatch)
     with old_horizon():

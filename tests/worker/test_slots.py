@@ -399,6 +399,16 @@ def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
     assert house.pool.active.totals == {"claimed": 2, "released": 1, "succeeded": 1}
 
 
+def test_one_claim_fills_only_some_of_the_async_slots(house):
+    @workflow(name="test.pool.async")
+    async def flow(): ...
+
+    flow.enqueue()
+    house.pool.start(claim(1))
+    house.await_idle()
+    assert house.pool.sync_slots < house.pool.capacity("default") < house.pool.free_async_slots
+
+
 def test_outcomes_that_cannot_be_written_hold_back_further_claims():
     """Else a worker would claim without end while the database takes nothing."""
     writer = ResultWriter("default")
