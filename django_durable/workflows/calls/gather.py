@@ -17,11 +17,12 @@ from django_durable.core.validators import check_identifier
 from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions.messages import quoted
+from django_durable.models.workflow import WorkflowStatus
 from django_durable.registry import several
 from django_durable.runs.tasks import AnyTaskResult, find_task
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, by_database, find_databases, record_result
-from django_durable.workflows.calls.handle import Handle, get_addresses, get_run_id
+from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses, get_run_id
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
@@ -31,7 +32,7 @@ HANDLES = "handles or ids of runs, not their results"
 HINT = f"gather() takes {HANDLES}"
 
 
-def gather(runs: Sequence[str | Handle | AnyTaskResult], *, return_exceptions: bool) -> Operation:
+def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
     """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
     context, ids = current(), _ids("gather()", runs)
     results.check_not_own_run(enclosing_workflow(), ids, "gather()")
@@ -44,7 +45,7 @@ def gather(runs: Sequence[str | Handle | AnyTaskResult], *, return_exceptions: b
 
 def _ids(call: str, runs: Sequence[Any]) -> list[str]:
     for run in runs:
-        if isinstance(run, str | Handle):
+        if isinstance(run, str | Handle | WorkflowStatus):
             continue
         if not isinstance(run, AnyTaskResult):
             is_collection = isinstance(run, list | tuple | set | dict)
@@ -110,9 +111,7 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
     return [value.error if isinstance(value, Raised) else value for value in values]
 
 
-def wait_first(
-    runs: Sequence[str | Handle | AnyTaskResult], topics: Iterable[str], timeout: timedelta | float | None
-) -> Operation:
+def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta | float | None) -> Operation:
     """Return the handle of a run, the topic of a message, or None for the timeout. A body records it."""
     ids, seconds = _ids("wait_first()", runs), check_timeout("wait_first()", timeout)
     topics = tuple(dict.fromkeys(check_identifier("topic", each) for each in several("topics", topics)))
