@@ -281,6 +281,22 @@ def test_terminating_a_task_without_a_time_limit_warns_that_it_runs_on(app, capl
     assert "Give it a time_limit" in caplog.text
 
 
+def test_task_revoked_says_whether_the_task_was_running(app):
+    @app.task(name="interrupted", bind=True, shared=False)
+    def interrupted(self):
+        app.control.revoke(self.request.id, terminate=True)
+
+    seen = {}
+    signals.task_revoked.connect(
+        receiver := lambda request, terminated, **_: seen.update({request.id: terminated})
+    )
+    queued, running = echo.delay(1), interrupted.delay()
+    queued.revoke(terminate=True)
+    drain()
+    signals.task_revoked.disconnect(receiver)
+    assert seen == {queued.id: False, running.id: True}
+
+
 def test_a_cancel_from_the_admin_reaches_the_result():
     result = echo.delay(1)
     control.cancel(result.id)

@@ -18,6 +18,7 @@ from django_durable.exceptions import TransitionRefused
 
 PREFIX = "revoked-"
 REASON = "revoked"
+TERMINATED = "terminated"  # the reason if the task was running
 UNFINISHED = (Status.DELAYED, Status.ENQUEUED, Status.WAITING, Status.PENDING)
 RUNS_ON = (
     "The task %s %s is cancelled, but only a task with a time limit has a process that can be terminated. "
@@ -51,7 +52,10 @@ def _cancel_runs(task_id: str, alias: str, *, terminate: bool) -> bool:
         runs += control.list_workflows(attributes={"task_id": task_id}, status=UNFINISHED)
         running = [run for run in runs if run.status == Status.PENDING]
         with suppress(TransitionRefused):  # The run has just ended.
-            control.cancel([run.id for run in runs if terminate or run not in running], reason=REASON)
+            control.cancel([run for run in runs if run not in running], reason=REASON)
+        if terminate and running:
+            with suppress(TransitionRefused):
+                control.cancel(running, reason=TERMINATED)
     for run in running:
         if terminate and not any(get_time_limits(current_app.tasks.get(run.name))):
             logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})

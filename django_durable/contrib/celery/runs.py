@@ -142,7 +142,7 @@ def _configure_step(hard: float | None, soft: float | None, key: str | None) -> 
 def _report_ending(run: Handle) -> None:
     error = _read_error(run)
     if isinstance(error, WorkflowCancelled):
-        _report_revoked(_read_last_message(run), is_expired=error.reason == attempts.EXPIRED)
+        _report_revoked(_read_last_message(run), error.reason)
     elif isinstance(error, StepTimeout | StepProcessDied | WorkflowParked | Fail):
         message = _read_last_message(run)
         kind = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
@@ -175,13 +175,14 @@ def _read_last_message(run: Handle) -> Message:
     return Message(**run.arguments())
 
 
-def _report_revoked(message: Message, *, is_expired: bool) -> None:
+def _report_revoked(message: Message, reason: str) -> None:
     task, request = current_app.tasks.get(message.name), Context(_build_request(message))
     is_stored = task is None or not message.headers.get("ignore_result") or task.store_errors_even_if_ignored
-    reason = attempts.EXPIRED if is_expired else revocations.REASON
+    expired, terminated = reason == attempts.EXPIRED, reason == revocations.TERMINATED
+    reason = reason if expired or terminated else revocations.REASON
     (task or current_app).backend.mark_as_revoked(message.id, reason, request, is_stored)
     revocations.forget(message.id)
-    signals.task_revoked.send(task, request=request, terminated=False, signum=None, expired=is_expired)
+    signals.task_revoked.send(task, request=request, terminated=terminated, signum=None, expired=expired)
 
 
 def _build_request(message: Message) -> dict[str, Any]:
