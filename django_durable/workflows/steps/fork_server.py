@@ -22,6 +22,7 @@ import subprocess
 import sys
 import threading
 from collections.abc import Sequence
+from contextlib import suppress
 from functools import partial
 from importlib import import_module
 from typing import Any, NoReturn
@@ -86,7 +87,6 @@ class ForkServer:
         if self._process is not None:
             self._requests.close()
         self._requests, theirs = socket.socketpair()
-        atexit.register(self._requests.close)
         parent = _describe_this_process() | {"requests": theirs.fileno()}
         main = _find_main_module() if _is_run_queues.is_set() else None
         arguments = ["-c", PROGRAM] if main is None else [*main, *sys.argv[1:]]
@@ -102,9 +102,17 @@ class ForkServer:
         finally:
             signal.pthread_sigmask(signal.SIG_SETMASK, mask)
             theirs.close()
+        atexit.register(_stop, self._process, self._requests)
         assert self._process.stdin is not None
         with self._process.stdin as stdin:
             pickle.dump(parent, stdin)
+
+
+def _stop(process: subprocess.Popen[bytes], requests: socket.socket) -> None:
+    """Let a fork server exit, and reap it. One that is still loading the project exits later by itself."""
+    requests.close()
+    with suppress(subprocess.TimeoutExpired):
+        process.wait(1)
 
 
 def _find_main_module() -> list[str] | None:
