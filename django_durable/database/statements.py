@@ -14,6 +14,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
+from dataclasses import dataclass
 from datetime import datetime
 from typing import Any, NamedTuple
 from uuid import UUID
@@ -36,9 +37,14 @@ UNSORTED = frozenset(
     {
         "update_claimed_from_front",
         "update_claimed_after_cursor",
+        "update_claimed_planned",
+        "select_capacity_of_limits",
+        "select_full_limits",
+        "select_usage_of_keys",
         "select_waiting_runs",
         "select_waiting_except_full",
         "select_waiting_groups",
+        "select_waiting_of_groups",
         "select_waiting_after_cursor",
         "select_waiting_of_groups_after_cursor",
         "select_new_arrivals",
@@ -59,9 +65,18 @@ UNSORTED = frozenset(
         "update_turns",
     }
 )
-# These statements of a batch get the same plans either way, so sorts are not enabled again for them.
+# These statements get the same plans either way, so sorts are not enabled again for them.
 IGNORES_SORTS = frozenset(
-    {"insert_children", "insert_steps", "insert_sent_messages", "update_message_received", "select_results"}
+    {
+        "commit",
+        "insert_children",
+        "insert_sent_messages",
+        "insert_starts_of_claim",
+        "insert_steps",
+        "lock_limits",
+        "select_results",
+        "update_message_received",
+    }
 )
 # An enqueue has only one possible plan, and is subject to the same timeouts as the code that calls it.
 NEEDS_NO_SETTINGS = frozenset({"insert_run"})
@@ -73,7 +88,20 @@ LAST_LETTER = "\u9fa5"
 
 # The database on which statements give up on locks quickly. See `locks.short_lock_waits`.
 impatient_on: ContextVar[str | None] = ContextVar("durable_impatient_on", default=None)
-_own_transaction_on: ContextVar[str | None] = ContextVar("durable_own_transaction_on", default=None)
+_own_transaction: ContextVar[_OwnTransaction | None] = ContextVar("durable_own_transaction", default=None)
+
+
+@dataclass(slots=True)
+class _OwnTransaction:
+    """The state of an `own_transaction` block. Its planner settings last from one round trip to the next."""
+
+    using: str
+    may_sort: bool = True
+
+    def add_settings(self, statements: Sequence[Statement], *, has_begun: bool) -> Script:
+        opening = [] if has_begun else [("begin", None), ("set_plans_and_timeouts", None)]
+        script, self.may_sort = _switch_sorts(statements, may_sort=self.may_sort or not has_begun)
+        return [*opening, *script]
 
 
 class Result(NamedTuple):
@@ -147,9 +175,8 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     require_postgresql(connection)
     with connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
-        if _own_transaction_on.get() == using:
-            opening = [] if _has_begun(connection) else [("begin", None), ("set_plans_and_timeouts", None)]
-            script: Script = [*opening, *_switch_sorts(statements, restore=True)]
+        if (own := _own_transaction.get()) is not None and own.using == using:
+            script = own.add_settings(statements, has_begun=_has_begun(connection))
         else:
             script = _add_settings(statements, is_open=is_open, is_impatient=impatient_on.get() == using)
         if _can_join_statements(connection):
@@ -168,13 +195,13 @@ def own_transaction(using: str) -> Iterator[None]:
     The connection must be in autocommit mode, and `sends_together` must be true. Django doesn't know about
     this transaction, so the block must not run the project's code.
     """
-    connection, token = connections[using], _own_transaction_on.set(using)
+    connection, token = connections[using], _own_transaction.set(_OwnTransaction(using))
     try:
         yield
         if _has_begun(connection):
             send([("commit", {})], using)
     finally:
-        _own_transaction_on.reset(token)
+        _own_transaction.reset(token)
         try:
             if _has_begun(connection):
                 connection.rollback()
@@ -195,24 +222,24 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
     script.append(("set_plans_and_timeouts", None))
     if is_impatient:
         script.append(("set_short_lock_timeout", None))
-    script += _switch_sorts(statements, restore=is_open)
+    switched, may_sort = _switch_sorts(statements, may_sort=True)
+    script += switched
+    if is_open and not may_sort:
+        script.append(("set_sorts_allowed", None))
     if is_open:
         script.append(("set_plans_as_before", None))
     return script
 
 
-def _switch_sorts(statements: Sequence[Statement], *, restore: bool) -> Script:
-    """Forbid sorts for the statements in UNSORTED. With `restore`, allow them again at the end."""
+def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[Script, bool]:
+    """Forbid sorts for the statements in UNSORTED. Also return whether they are allowed at the end."""
     script: list[tuple[str, Mapping[str, Any] | None]] = []
-    may_sort = True
     for statement in statements:
         if may_sort == (statement[0] in UNSORTED) and statement[0] not in IGNORES_SORTS:
             may_sort = not may_sort
             script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
         script.append(statement)
-    if restore and not may_sort:
-        script.append(("set_sorts_allowed", None))
-    return script
+    return script, may_sort
 
 
 def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list[Result]:

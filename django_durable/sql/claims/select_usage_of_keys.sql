@@ -3,8 +3,11 @@
 --   locks      nothing
 --   returns    key, runs, starts
 SELECT given.key, (
-    SELECT count(*) FROM durable_workflow_status AS w
-    WHERE w.limit_key IS NOT NULL AND w.claim_seq IS NOT NULL AND w.limit_key = given.key
+    SELECT count(*) FROM (
+        SELECT FROM durable_workflow_status AS w
+        WHERE w.limit_key IS NOT NULL AND w.claim_seq IS NOT NULL AND w.limit_key = given.key
+        ORDER BY w.claim_seq -- chooses the index, as in capacity_of_limit
+    ) AS running
 ), (
     SELECT count(*) FROM durable_rate_start AS s
     WHERE s.bucket = E'limit\x1f' || given.key

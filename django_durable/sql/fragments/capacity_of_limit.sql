@@ -1,6 +1,7 @@
 -- How many more runs the limit `l` lets start. Every claim applies this rule to limit keys.
 -- A key has no capacity while it is on hold, or while steps wait for its rate, which new runs would starve.
--- The count of runs in flight begins at the claim number `l.oldest`.
+-- The count of runs in flight begins at the claim number `l.oldest`. Its order rules out durable_limit_key, which has
+-- all runs of the key and looks cheaper while the statistics show an empty table. Send this with sorts forbidden.
 -- The window is converted to seconds, because the length of a day depends on the session's time zone.
 SELECT
     least(l.max_running - running.count, l.max_starts - starts.count, CASE
@@ -11,9 +12,13 @@ SELECT
     l.max_starts IS NOT NULL AS counts_starts, l.max_running IS NOT NULL AS counts_runs, running.first
 FROM (
     SELECT count(*) AS count, min(w.claim_seq) AS first
-    FROM durable_workflow_status AS w
-    WHERE l.max_running IS NOT NULL AND w.limit_key IS NOT NULL AND w.claim_seq IS NOT NULL
-        AND w.limit_key = l.key AND w.claim_seq >= l.oldest
+    FROM (
+        SELECT w.claim_seq
+        FROM durable_workflow_status AS w
+        WHERE l.max_running IS NOT NULL AND w.limit_key IS NOT NULL AND w.claim_seq IS NOT NULL
+            AND w.limit_key = l.key AND w.claim_seq >= l.oldest
+        ORDER BY w.claim_seq
+    ) AS w
 ) AS running, (
     SELECT count(*) AS count
     FROM durable_rate_start AS s
