@@ -18,6 +18,7 @@ from django.db import connection
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from tests.crashes import DieOnce
+from tests.plans import BIG
 from tests.shares import Shares, is_short
 from tests.sizes import IS_THOROUGH
 from tests.stages import select_stage
@@ -113,3 +114,12 @@ def execute(db: None) -> Callable[..., list[tuple[Any, ...]]]:
             return cursor.fetchall() if cursor.description else []
 
     return execute
+
+
+@pytest.fixture
+def new_tables(execute: Callable[..., object]) -> None:
+    """Remove the dead rows and statistics that earlier tests have left, which would change query plans."""
+    execute(f"TRUNCATE {', '.join(BIG)}, durable_turn")
+    execute(
+        "DELETE FROM pg_statistic WHERE starelid IN (SELECT oid FROM pg_class WHERE relname ~ '^durable_')"
+    )

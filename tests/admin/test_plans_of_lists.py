@@ -55,6 +55,7 @@ def explain(statement):
 
 
 @pytest.mark.parametrize("status", FEW)
+@pytest.mark.usefixtures("new_tables")
 def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
     for each in FEW:
         WorkflowFactory(status=each)
@@ -83,6 +84,7 @@ def test_the_list_searches_for_its_runs_only_once(admin_client, rows, params, sh
     assert len([text for text in sent if '"id" IN (' not in text]) == 1
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
     WorkflowFactory(status=Status.DELAYED, attempt=1)
     with connection.cursor() as cursor:
@@ -103,6 +105,7 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
         assert "durable_created" not in plan, plan
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
     for cause in (KeyError, ValueError, OSError):
         WorkflowFactory.create_batch(30, status=Status.ERROR, error=describe(cause()))
@@ -113,10 +116,10 @@ def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
     assert "durable_failed_cause" in next(plans_of_page(admin_client, Status.ERROR, error="TimeoutError"))
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_the_runs_of_a_row_are_found_through_their_index(admin_client):
     order = Order.objects.create(pk=7, customer=Customer.objects.create())
     with connection.cursor() as cursor:
-        cursor.execute("TRUNCATE durable_workflow_status CASCADE")  # Dead rows would change the costs.
         # Up to about 20,000 rows, reading an index by time is estimated to cost as little as ten lookups.
         cursor.execute(
             MANY_SUCCEEDED.replace("20000", "80000").replace("'{}', false", f"{ABOUT_AN_ORDER}, false")

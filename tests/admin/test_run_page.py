@@ -626,6 +626,7 @@ class TestTheScale:
         assert TimeScale(TimeRange(moment, moment), []).locate(moment) == 0
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_no_query_of_the_page_scans_a_big_table(admin_client):
     def work():
         call_step("pay", raised=ValueError(), max_attempts=2, interval=0)

@@ -201,12 +201,14 @@ SHAPES = {
 
 
 @pytest.mark.parametrize("limits", SHAPES.values(), ids=SHAPES)
+@pytest.mark.usefixtures("new_tables")
 def test_only_the_first_claims_read_the_dead_rows(limits):
     with graveyard(limits), override_settings(DURABLE=ALWAYS):
         touched = buffers_of_claims()
     assert max(touched[3:]) < FEW < max(touched[:3]), touched
 
 
+@pytest.mark.usefixtures("new_tables")
 def test_every_claim_reads_the_dead_rows_if_the_oldest_run_is_unknown(monkeypatch):
     monkeypatch.setattr(OldestInFlight, "get", lambda self, bucket: FROM_START)
     with graveyard({"concurrency": 5}), override_settings(DURABLE=ALWAYS):

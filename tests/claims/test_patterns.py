@@ -130,9 +130,18 @@ class TestDisplay:
 
 
 @pytest.mark.parametrize("fair", [False, True])
-def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_of_many_full_keys(fair, execute):
+@pytest.mark.parametrize("pruned", [0, 3000])
+@pytest.mark.usefixtures("new_tables")
+def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_of_many_full_keys(fair, pruned, execute):
     keys = [f"c:{number}" for number in range(1000)]
     running = {"status": Status.PENDING, "executor": PEER, "holds_slot": True}
+    if pruned:  # The statistics show a nearly empty table, and the index of the runs in flight is large.
+        load_rows(Row(f"old{seq}", seq, key=f"c:{seq % 7}", **running) for seq in range(pruned))
+        for _ in range(10):
+            execute("UPDATE durable_workflow_status SET claim_seq = nextval('durable_claim_seq')")
+        execute("DELETE FROM durable_workflow_status WHERE seq > 3")
+        execute("ANALYZE durable_workflow_status")
+        execute("DELETE FROM durable_workflow_status")
     rows = [Row(f"r{seq}", seq, key=key, **running) for seq, key in enumerate(keys)]
     rows += [Row(f"free{seq}", 10**6 + seq, key=f"c:free{seq}") for seq in range(2)]
     world = QueueWorld(rows, {"fair": fair}, patterns={"c:*": {"max_running": 1}})

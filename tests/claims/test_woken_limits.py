@@ -131,6 +131,7 @@ def test_a_claim_takes_no_run_that_still_sleeps_or_is_in_a_paused_queue(worker, 
     ("limits", "counts"),
     [({}, False), ({"worker_concurrency": 1}, True), ({"partition_worker_concurrency": 1}, True)],
 )
+@pytest.mark.usefixtures("new_tables")
 def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_worker(
     worker, execute, limits, counts
 ):

@@ -22,6 +22,7 @@ from tests.testapp.workflows import echo
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("runs", [0, 1, 20])
+@pytest.mark.usefixtures("new_tables")
 def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
     echo.enqueue_many([((1,), {})] * runs)
     endings = [Ending(Fence(f"run{number}", uuid4()), Completed("1")) for number in range(200)]
@@ -43,9 +44,8 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.usefixtures("new_tables")
 def test_a_claim_reads_only_the_runs_that_it_takes_before_the_table_is_analyzed(execute):
-    execute("TRUNCATE durable_workflow_status")
-    execute("DELETE FROM pg_statistic WHERE starelid = 'durable_workflow_status'::regclass")
     echo.enqueue_many([((1,), {})] * 10_000)
     claim = {
         "queue": "default",
@@ -63,9 +63,8 @@ def test_a_claim_reads_only_the_runs_that_it_takes_before_the_table_is_analyzed(
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.usefixtures("new_tables")
 def test_the_next_due_time_is_read_from_one_entry_before_the_table_is_analyzed(execute):
-    execute("TRUNCATE durable_workflow_status")
-    execute("DELETE FROM pg_statistic WHERE starelid = 'durable_workflow_status'::regclass")
     echo.using(delay=3600).enqueue_many([((1,), {})] * 3000)
     connection.close()
     with transaction.atomic():

@@ -252,14 +252,15 @@ def test_nothing_is_prepared_where_a_pool_resets_its_sessions(clock, monkeypatch
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.usefixtures("new_tables")
 def test_a_plan_that_was_made_on_empty_tables_scans_no_whole_table():
-    run(f"TRUNCATE {', '.join(BIG)}")
     run(f"VACUUM ANALYZE {', '.join(BIG)}")
     read = {name: tables_read(name) for name in EXPECTED}
     assert {name: tables for name, tables in read.items() if tables} == {}
 
 
 @pytest.mark.django_db(transaction=True)
+@pytest.mark.usefixtures("new_tables")
 def test_a_claim_planned_for_a_backlog_without_steps_does_not_read_all_steps():
     run(LOAD_READY.format(n=10_000, queue="default", key="NULL", partition="NULL", priority="0"))
     run("VACUUM ANALYZE durable_workflow_status, durable_step_output")

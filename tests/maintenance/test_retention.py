@@ -91,6 +91,7 @@ def count_rows_read():
         (Status.ERROR, {"SUCCESS": 7 * DAY, "ERROR": 30 * DAY, "CANCELLED": 30 * DAY}),
     ],
 )
+@pytest.mark.usefixtures("new_tables")
 def test_a_pass_does_not_read_the_runs_that_are_kept(kept, retention, monkeypatch):
     monkeypatch.setattr("django_durable.maintenance.retention.BATCH", 10)
     old = Now() - timedelta(days=9)

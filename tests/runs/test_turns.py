@@ -283,6 +283,7 @@ def test_a_run_that_cleans_up_goes_first_once_the_ended_run_has_stopped(execute)
 
 
 @pytest.mark.parametrize("keys", [1, 1000])
+@pytest.mark.usefixtures("new_tables")
 def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute):
     execute("ANALYZE durable_turn")  # The statistics now say that the table is empty.
     runs = apply.enqueue_many([((number % keys, number), {}) for number in range(2000)])
