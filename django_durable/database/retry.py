@@ -283,6 +283,8 @@ def _get_count(using: str) -> _ConnectionCount:
 
 
 def _count_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
+    if connection not in connections.all(initialized_only=True):
+        return  # The project has opened a second connection with this alias.
     count = _get_count(connection.alias)
     count.opened += 1
     count.last = connection

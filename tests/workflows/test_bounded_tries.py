@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import logging
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 from pathlib import Path
 
 import pytest
@@ -90,6 +91,8 @@ def test_a_step_that_ends_its_own_connection_fails_after_a_few_tries(drain, monk
         hangs_up()
 
     run = body.enqueue()
+    with closing(connection.copy()) as other:  # It has the same alias, but is not the run's connection.
+        other.ensure_connection()
     with caplog.at_level(logging.WARNING, "django_durable"):
         drain()
     assert run.status == Status.ERROR
