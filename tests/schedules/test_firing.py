@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import random
 import re
 from datetime import UTC, datetime, timedelta
 
@@ -92,15 +93,14 @@ def test_an_occurrence_has_one_run_even_where_its_schedule_is_set_back(report):
 
 @pytest.mark.parametrize(("catch_up", "late"), [("none", 0), ("latest", 1), ("all", 6)])
 def test_missed_occurrences_are_made_up_for_as_the_schedule_says(report, catch_up, late):
-    schedules.set("nightly", report, cron="30 * * * *", timezone="UTC", catch_up=catch_up)
-    missed = [hour - timedelta(minutes=30) for hour in hours(ago(hours=5))]
+    latest = ago(minutes=30).replace(second=0, microsecond=0)  # so that none is on time
+    schedules.set("nightly", report, cron=f"{latest.minute} * * * *", timezone="UTC", catch_up=catch_up)
+    missed = [latest - timedelta(hours=hours) for hours in range(5, -1, -1)]
     due_since("nightly", missed[0])
-    if missed[-1] + timedelta(hours=1) <= datetime.now(UTC):
-        missed.append(missed[-1] + timedelta(hours=1))
     Scheduler("default").run_once()
     wanted = {"none": [], "latest": missed[-1:], "all": missed}[catch_up]
     assert ids() == [f"sched-nightly-{occurrence:%Y-%m-%dT%H:%M:%SZ}" for occurrence in wanted]
-    assert len(wanted) >= late
+    assert len(wanted) == late
     assert Schedule.objects.get().next_at > datetime.now(UTC)
 
 
@@ -242,6 +242,7 @@ def test_a_time_that_python_could_not_read_is_refused_by_the_table(report):
 
 
 def test_a_run_starts_up_to_its_jitter_later(report):
+    random.seed(0)  # A very short delay would already be over.
     schedules.set("nightly", report, cron=HOURLY, jitter=timedelta(days=9))
     [*_, hour] = hours(ago(hours=0))
     due_since("nightly", hour)

@@ -126,7 +126,8 @@ def work_for_an_hour():
         moves |= {run.id: ages.uniform(0, oldest * MINUTE) for run in runs}
     moves[workflows.bill_customers.using(id="billing-december").enqueue(120).id] = 95 * MINUTE
     moves[workflows.import_catalogue.using(id="import-spring").enqueue("spring.csv").id] = 12 * MINUTE
-    schedules.set("nightly-report", workflows.send_nightly_report, cron="0 3 * * *", timezone="UTC")
+    cron = "0 5 * * *" if timezone.now().hour == 2 else "0 3 * * *"  # It must not fire during the scene.
+    schedules.set("nightly-report", workflows.send_nightly_report, cron=cron, timezone="UTC")
     schedules.backfill("nightly-report", timezone.now() - timedelta(days=3), timezone.now())
     wait_until(lambda: not WorkflowStatus.objects.active().exclude(pk="order-4712").exists())
     move_back(moves)
