@@ -114,9 +114,10 @@ class ChildProcess:
         self.starts_at = 0.0
         self._began = 0.0
         self.deaths = 0
+        self.has_old_code = False  # whether the code has changed since the process started
 
     def spawn(self) -> None:
-        self._began = time.monotonic()
+        self._began, self.has_old_code = time.monotonic(), False
         if callable(self.command):
             self.process = ForkedProcess(self.command)
         else:
@@ -208,7 +209,7 @@ class ProcessSupervisor:
                 self._has_failed = True
                 _log_exit(pid, code, "not replacing it")
             elif not self.requests.wants_stop:
-                waits = self.changes is not None and code == FAILED
+                waits = self.changes is not None and code == FAILED and not child.has_old_code
                 child.starts_at = math.inf if waits else child.starts_at
                 _log_exit(pid, code, "waiting for a code change" if waits else "replacing it")
 
@@ -218,7 +219,7 @@ class ProcessSupervisor:
             log_change(path)
             self._send(STOP)
             for child in self.children:
-                child.starts_at = 0.0
+                child.starts_at, child.has_old_code = 0.0, True
 
     def _beat(self) -> None:
         """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""

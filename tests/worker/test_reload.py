@@ -17,7 +17,7 @@ CHILD = """
 import sys
 with open({log!r}, "a") as log:
     log.write("x")
-sys.exit({code} or (sys.stdin.read(1) and 0))
+sys.exit(({code}) or (sys.stdin.read(1) and 0))
 """
 LONGEST = 30.0
 
@@ -59,6 +59,10 @@ def test_a_change_drains_the_worker_and_starts_the_next(tmp_path):
 def test_a_worker_that_cannot_start_is_started_again_after_a_code_change(tmp_path, caplog):
     caplog.set_level("INFO", "django_durable.worker")
     assert run(tmp_path, code=1) == "xx"
+
+
+def test_a_worker_that_fails_on_code_which_has_since_changed_is_started_again(tmp_path):
+    assert run(tmp_path, code="sys.stdin.read(1) and 1") == "xx"
 
 
 def test_changed_and_new_files_of_the_projects_apps_are_noticed(tmp_path, monkeypatch):
