@@ -155,8 +155,13 @@ def preview(
 
 
 def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, object], using: str) -> Rows:
-    """Apply a statement to runs that `lock_allowed()` has returned, and announce their transition."""
+    """Apply a statement to runs that `lock_allowed()` has returned, and announce their transition.
+
+    Rows that begin with one of the `ids` are returned in that order, whatever the query plan is.
+    """
     rows = statements.fetch(statement, {"ids": ids, **params}, using) if ids else []
+    positions = {each: position for position, each in enumerate(ids)}
+    rows.sort(key=lambda row: positions.get(row[0], 0))
     if verb in TRANSITIONS:
         announce(verb, [row[0] for row in rows], using)
     return rows
@@ -255,7 +260,8 @@ def fork(
         allowed = require_allowed("fork", ids, using, first)
         copies = [new_id or uuid7() for _ in allowed]
         given = {"copies": copies, "app_version": app_version, "step": first}
-        created = [copy for (copy,) in _change("fork", "insert_forks", allowed, given, using)]
+        inserted = {copy for (copy,) in _change("fork", "insert_forks", allowed, given, using)}
+        created = [copy for copy in copies if copy in inserted]
         if new_id is not None and not created:
             raise WorkflowIDInUse(new_id)
         originals = dict(zip(copies, allowed, strict=True))

@@ -73,7 +73,7 @@ def test_the_runs_of_a_row_can_be_passed_to_commands(fulfil, order):
     first, second = fulfil.enqueue(order), fulfil.enqueue(order)
     assert control.cancel(order.runs.first()) == [second.id]
     assert control.cancel(order.runs.active()) == [first.id]
-    assert set(control.resume(control.list_workflows(about=order))) == {first.id, second.id}
+    assert control.resume(control.list_workflows(about=order)) == [second.id, first.id]
 
 
 @pytest.mark.parametrize(
