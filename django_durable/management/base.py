@@ -107,7 +107,7 @@ class EscapedOutput(OutputWrapper):
         super().__init__(compat.get_stream(output), output.ending)
         self.style_func = output.style_func
 
-    def write(
+    def write(  # type: ignore[override] # Django has the same signature.
         self, msg: str = "", style_func: Callable[[str], str] | None = None, ending: str | None = None
     ) -> None:
         super().write(escape_controls(msg, newline="\n"), style_func, ending)

@@ -36,7 +36,7 @@ class Settable(models.Model):
         super().save(using=using, **options)
         notify_workers(using, ANYTHING)
 
-    def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
+    def delete(self, using: Any = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
         notify_workers(using, ANYTHING)

@@ -399,7 +399,7 @@ class Limit(Settable):
         super().save(using=using, **options)
         _wake_waiters([self.key], str(self._state.db))
 
-    def delete(self, using: str | None = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
+    def delete(self, using: Any = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
         key, using = self.key, using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
         _wake_waiters([key], using)
