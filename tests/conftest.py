@@ -83,6 +83,15 @@ def _signals_as_in_a_terminal() -> None:
             signal.signal(number, lambda *_: None)
 
 
+@pytest.fixture(scope="session", autouse=True)
+def _no_autovacuum() -> None:
+    """Turn autovacuum off on the suite's own server, where it would change plans and statistics at random."""
+    if "SERVER_MADE_FOR" in os.environ:
+        with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+            server.execute("ALTER SYSTEM SET autovacuum = off")
+            server.execute("SELECT pg_reload_conf()")
+
+
 @pytest.fixture(autouse=True)
 def _only_the_declarations_of_the_project() -> Iterator[None]:
     """Forget the workflow functions and schedules that a test declares."""

@@ -26,7 +26,7 @@ from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.workflow import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket
-from tests.benchmarks.pinned import END, buffers, end, hold_snapshot
+from tests.benchmarks.pinned import END, end, hold_snapshot
 from tests.claims.histories import ALWAYS, History, closing_peers, differences
 from tests.sizes import size
 from tests.testapp.workflows import echo
@@ -216,16 +216,27 @@ def test_every_claim_reads_the_dead_rows_if_the_oldest_run_is_unknown(monkeypatc
 
 
 def buffers_of_claims() -> list[int]:
-    """What each of some claims touches that takes one row, which ends at once."""
+    """Claim one run six times, and return the buffers that each claim touched. Each run ends at once."""
     claimer = Claimer(uuid4(), "default")
     touched = []
     for _ in range(6):
         run = echo.using(limit_key="k").enqueue()
-        before = buffers()
+        before = count_buffers()
         assert ids(claimer.claim(QUEUE, 2)) == [run.id]
-        touched.append(buffers() - before)
+        touched.append(count_buffers() - before)
         end([run.id])
     return touched
+
+
+def count_buffers() -> int:
+    """Count only the table of runs and its indexes, because other sessions read the catalogs at any time."""
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_stat_force_next_flush()")
+        cursor.execute(
+            "SELECT heap_blks_hit + heap_blks_read + idx_blks_hit + idx_blks_read "
+            "FROM pg_statio_user_tables WHERE relname = 'durable_workflow_status'"
+        )
+        return cursor.fetchone()[0]
 
 
 @contextmanager

@@ -1,7 +1,8 @@
 -- How many more runs the limit `l` lets start. Every claim applies this rule to limit keys.
 -- A key has no capacity while it is on hold, or while steps wait for its rate, which new runs would starve.
--- The count of runs in flight begins at the claim number `l.oldest`. Its order rules out durable_limit_key, which has
--- all runs of the key and looks cheaper while the statistics show an empty table. Send this with sorts forbidden.
+-- The count of runs in flight begins at the claim number `l.oldest`.
+-- Send this with sorts forbidden, so that the ORDER BY selects the index of runs in flight. If the statistics show an
+-- empty table, PostgreSQL would otherwise choose durable_limit_key, and read the key's whole backlog.
 -- The window is converted to seconds, because the length of a day depends on the session's time zone.
 SELECT
     least(l.max_running - running.count, l.max_starts - starts.count, CASE
