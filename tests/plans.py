@@ -177,17 +177,18 @@ FROM (SELECT i, nextval('durable_line_seq') AS place FROM generate_series(0, 39)
 """
 LOAD_OTHERS = """
 INSERT INTO durable_workflow_status (
-    id, name, status, queue, priority, seq, delay_until, completed_at, wake_at,
+    id, name, status, queue, priority, seq, delay_until, completed_at, wake_at, error,
     attempt, max_attempts, claims, created_at, updated_at, input, serialization, attributes, headers, awaited
 )
 SELECT
     'other' || i, 'benchmark', status, 'default', 0, i,
     CASE WHEN status = 'DELAYED' THEN now() + interval '1 day' END,
-    CASE WHEN status = 'SUCCESS' THEN now() END,
+    CASE status WHEN 'SUCCESS' THEN now() WHEN 'ERROR' THEN now() - i * interval '1 minute' END,
     CASE WHEN status = 'WAITING' THEN now() + interval '1 day' END,
+    CASE WHEN status = 'ERROR' THEN '{"type":"shop:Error' || mod(i, 3) || '"}' END,
     0, 1, 0, now(), now(), '[[], {}]', 'json', '{}', '{}', false
 FROM (
-    SELECT i, (ARRAY['DELAYED', 'WAITING', 'SUCCESS', 'SUCCESS'])[1 + mod(i, 4)] AS status
+    SELECT i, (ARRAY['DELAYED', 'WAITING', 'SUCCESS', 'ERROR'])[1 + mod(i, 4)] AS status
     FROM generate_series(1, 4000) AS i
 ) AS given
 """
