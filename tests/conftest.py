@@ -103,6 +103,17 @@ def _only_the_declarations_of_the_project() -> Iterator[None]:
         workflows.remove(declaration)
 
 
+@pytest.fixture(scope="session")
+def second_name() -> Iterator[str]:
+    """Create a second database, for the tests of several databases in any folder."""
+    name = f"second_{os.getpid()}"
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(f"CREATE DATABASE {name}")
+    yield name
+    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
+        server.execute(f"DROP DATABASE {name} WITH (FORCE)")
+
+
 @pytest.fixture
 def drain(durable_drain: Callable[..., int]) -> Callable[..., int]:
     return durable_drain

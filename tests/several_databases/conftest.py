@@ -2,10 +2,8 @@
 
 from __future__ import annotations
 
-import os
 from copy import deepcopy
 
-import psycopg
 import pytest
 from django.core.management import call_command
 from django.db import connections
@@ -13,16 +11,6 @@ from django.db import connections
 from django_durable.models import Queue
 from django_durable.registry import workflows
 from tests.several_databases.project import DECLARATIONS, ROUTERS, SETTING
-
-
-@pytest.fixture(scope="session")
-def second_name():
-    name = f"second_{os.getpid()}"
-    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
-        server.execute(f"CREATE DATABASE {name}")
-    yield name
-    with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
-        server.execute(f"DROP DATABASE {name} WITH (FORCE)")
 
 
 @pytest.fixture(scope="module", autouse=True)
