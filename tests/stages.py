@@ -46,7 +46,6 @@ SLOW = (
     "workflows/test_isolated_steps.py",
     # New databases, each migrated from the start.
     "admin/test_earlier_histories.py",
-    "celery_adapter/test_databases.py",
     "migrations/test_backfills.py",
     "migrations/test_history.py",
     "migrations/test_other_vendors.py",
