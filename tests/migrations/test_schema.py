@@ -69,6 +69,7 @@ def test_a_role_that_may_not_create_anything_can_enqueue_claim_and_run():
     execute("GRANT USAGE ON SCHEMA public TO durable_app")
     execute("GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA public TO durable_app")
     execute("GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO durable_app")
+    execute("REVOKE CREATE ON SCHEMA public FROM PUBLIC")  # the default since PostgreSQL 15
     execute("SET LOCAL ROLE durable_app")
     assert execute("SELECT has_schema_privilege('public', 'CREATE')") == [(False,)]
     run = two_steps.enqueue()
