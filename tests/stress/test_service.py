@@ -74,6 +74,21 @@ def test_a_storm_of_starts_and_stops_leaves_one_thread_or_none(seed):
     assert "durable-storm" not in [thread.name for thread in threading.enumerate()]
 
 
+def test_a_stop_does_not_wait_for_a_thread_that_was_started_after_it():
+    def start_again():
+        if restarts:
+            restarts.pop()()
+
+    job_thread = JobThread("restarted", Counted(), using="default", interrupt=start_again)
+    restarts = [job_thread.start]
+    job_thread.start()
+    try:
+        assert job_thread.stop(LONGEST)
+        assert job_thread.is_alive
+    finally:
+        job_thread.stop(LONGEST)
+
+
 @pytest.fixture
 def threads() -> Iterator[WorkerThreads]:
     threads = WorkerThreads(WorkerOptions(using="default", slots=2), settings(), Wakeup())

@@ -199,15 +199,16 @@ class JobThread:
 
     def stop(self, timeout: float | None = None) -> bool:
         """Stop after the current tick. Return False if that takes longer than `timeout` seconds."""
-        self.ask_to_stop()
-        if (thread := self._thread) is not None:
+        if (thread := self.ask_to_stop()) is not None:
             thread.join(timeout)
         return thread is None or not thread.is_alive()
 
-    def ask_to_stop(self) -> None:
+    def ask_to_stop(self) -> threading.Thread | None:
+        """Return the thread that will stop. A concurrent `start` may replace it with a new one."""
         with self._lock:
-            self.is_stopping = True
+            self.is_stopping, thread = True, self._thread
         self.wake()
+        return thread
 
     def wake(self, job: Job | None = None, instant: float = 0.0) -> None:
         """Make one job, or all jobs, tick no later than the monotonic `instant`."""
