@@ -229,12 +229,12 @@ def buffers_of_claims() -> list[int]:
 
 
 def count_buffers() -> int:
-    """Count only the table of runs and its indexes, because other sessions read the catalogs at any time."""
+    """Count the buffers of all tables and indexes except the catalogs, which other sessions read too."""
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_stat_force_next_flush()")
         cursor.execute(
-            "SELECT heap_blks_hit + heap_blks_read + idx_blks_hit + idx_blks_read "
-            "FROM pg_statio_user_tables WHERE relname = 'durable_workflow_status'"
+            "SELECT sum(heap_blks_hit + heap_blks_read + coalesce(idx_blks_hit + idx_blks_read, 0))::bigint "
+            "FROM pg_statio_user_tables"
         )
         return cursor.fetchone()[0]
 
