@@ -9,7 +9,7 @@ import sys
 from example_project.database import database
 from tests.releases.old_code import extract
 
-LAST_MIGRATIONS = {"0.1.0": "0006", "0.2.0": "0016", "0.3.0": "0026"}
+LAST_MIGRATIONS = {"0.1.0": "0006", "0.2.0": "0016", "0.3.0": "0026", "0.4.0": "0033"}
 MIGRATE = """
 import django
 from django.conf import settings

@@ -46,5 +46,5 @@ def restored(dump: Path) -> Iterator[str]:
         with connection.cursor() as cursor:
             cursor.execute(dump.read_text())
             cursor.execute(f"SET search_path TO public; {NEW_SERVER}")
-            cursor.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
+            cursor.execute("DELETE FROM django_migrations WHERE app NOT LIKE 'durable%'")
         yield name

@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.3.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.4.0.sql
 """
 
 from __future__ import annotations
@@ -21,7 +21,7 @@ from uuid import UUID
 DAY = timedelta(days=1)
 CENTURY = 36_500 * DAY
 NOISE = re.compile(
-    r"^(--.*|\\.*|SET .*|)\n", re.MULTILINE
+    r"^(--.*|\\.*|SET (?!check_function_bodies)\w+ = \S+;|)\n", re.MULTILINE
 )  # comments, commands of psql, settings of a session
 
 
@@ -181,6 +181,39 @@ def fill_features() -> None:
     enqueue_selection(in_shop(f.count_selection, id="selected later"), later)
 
 
+def fill_rows() -> None:
+    """Runs about rows of a plain model, a proxy, a parent and its child."""
+    from django_durable.models import Queue
+    from django_durable.testing import drain
+    from tests.releases.stored_rows import QUEUE, create_rows, visit
+    from tests.testapp.models import Customer, Order, Place, Restaurant, RushOrder
+
+    Queue.objects.set(QUEUE)
+    create_rows()
+    for model, pk in (Order, 1), (RushOrder, 2), (Place, 1), (Restaurant, 2):
+        name = model.__name__
+        visit.using(id=f"about {name}", about=Customer.objects.get()).enqueue(model.objects.get(pk=pk), name)
+    drain(QUEUE)
+
+
+def fill_encrypted() -> None:
+    """Encrypted runs whose step has an undo, and is waiting for its second attempt."""
+    from django.test import override_settings
+
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_encrypted import DURABLE, QUEUE, pay
+    from tests.releases.stored_features import OUT_OF_ORDER
+    from tests.testapp.models import Restaurant
+
+    Queue.objects.set(QUEUE)
+    OUT_OF_ORDER.update({"charge first card", "charge second card"})
+    with override_settings(DURABLE=DURABLE), freeze():
+        pay.using(id="encrypted").enqueue("first card")
+        pay.using(id="encrypted row").enqueue("second card", Restaurant.objects.get())
+        drain(QUEUE)
+
+
 def leave_in_flight(run: Any) -> None:
     """Kill the worker that runs it, in the middle of a step."""
     from django_durable import get_event
@@ -197,10 +230,11 @@ def leave_in_flight(run: Any) -> None:
 
 def dump() -> str:
     """The tables, functions and rows of the package alone."""
+    import django
     from django.db import connection
 
     with connection.cursor() as cursor:
-        cursor.execute("DELETE FROM django_migrations WHERE app <> 'durable'")
+        cursor.execute("DELETE FROM django_migrations WHERE app NOT LIKE 'durable%'")
     tables = ("auth_*", "django_admin*", "django_content*", "django_session*", "testapp_*")
     options = [
         "--no-owner",
@@ -210,7 +244,11 @@ def dump() -> str:
     ]
     command = ["pg_dump", *options, os.environ["DATABASE_URL"]]
     text = subprocess.run(command, check=True, capture_output=True, text=True).stdout
-    return NOISE.sub("", text).replace(f"{Path.cwd()}/", "").replace(gethostname(), "released")
+    for folder in f"{Path(django.__file__).parents[1]}/", f"{Path.cwd()}/":
+        text = text.replace(folder, "").replace(folder.encode().hex(), "")  # bytea is dumped in hex
+    # A short host name can also occur by chance inside an encrypted value.
+    text = re.sub(rf"(?<![\w-]){re.escape(gethostname())}\b", "released", text)
+    return NOISE.sub("", text)
 
 
 def main(argument: str) -> None:
@@ -234,6 +272,9 @@ def main(argument: str) -> None:
         fill()
     with override_settings(TASKS=TASKS, DURABLE=DURABLE):
         fill_features()
+    fill_rows()
+    fill_encrypted()
+    subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())
 
 

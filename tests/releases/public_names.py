@@ -19,7 +19,7 @@ from django.core.management import get_commands
 MODULES = ("control", "exceptions", "signals", "testing")
 EXPORTING = ("operations", "schedules", "tasks", *(["agents"] if find_spec("pydantic_ai") else []))
 DOCUMENTED = {  # modules of which only these names are public
-    "admin": ["batch_action", "enqueue_selection"],
+    "admin": ["RunsPanel", "batch_action", "enqueue_selection"],
     "health": ["problems"],
     "payloads.supported_types": ["register_codec"],
     "run_progress": ["progress_of"],
@@ -36,11 +36,12 @@ CLASSES = (  # their members are public too
     "views.RunView",
     "worker.in_web_server.BackgroundWorker",
 )
-INTERNAL = {"child", "here", "inherits_deadline", "keep", "running", "seen", "**unknown"}
-INTERNAL |= {"as_json", "for_queue", "with_rate", "with_usage"}
+INTERNAL = {"child", "here", "inherits_deadline", "running", "seen", "**unknown"}
+INTERNAL |= {"as_json", "fields_by_option", "for_queue", "with_rate", "with_usage"}
 INTERNAL |= {"db", "do_not_call_in_templates", "get", "http_method_names"}  # Django asks for these
 INTERNAL |= {"views.HealthView.may_see", "views.MetricsView.may_see"}
 INTERNAL |= {"T", "as_view", "did_you_mean", "excerpt", "shown", "update", "upsert"}
+INTERNAL |= {"declared_name", "keeps_types", "row_keys"}
 INTERNAL |= {"exceptions.UnknownUndo", "models.LostWorker", "models.Turn", "models.Undo"}
 WITHOUT_CONSTRUCTOR = ("Selection", "workflows.calls.handle.Handle")  # only the package creates them
 

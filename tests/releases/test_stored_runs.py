@@ -2,6 +2,10 @@
 
 from __future__ import annotations
 
+import json
+import os
+import subprocess
+import sys
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -19,12 +23,15 @@ from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
+from tests.lifecycle.workers import database_url
+from tests.meta.tree import ROOT
+from tests.releases import stored_encrypted, stored_rows
 from tests.releases import stored_features as features
 from tests.releases.dumps import DUMPS, new_database, restored
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
-from tests.testapp.models import Ledger
+from tests.testapp.models import Customer, Ledger, Order, Place, Restaurant, RushOrder
 
 BEGUN = ["plain", "atomic", "retried", 404, True, "child"]
 WAITING = {  # id: what it gets from its wait, and the steps that it still has to call
@@ -43,6 +50,7 @@ STATUSES |= {"parked": "MAX_RECOVERY_ATTEMPTS_EXCEEDED", "cancelled": "CANCELLED
 STATUSES |= {"closed": "ENQUEUED", "limited 1": "SUCCESS", "limited 2": "ENQUEUED", "limited 3": "ENQUEUED"}
 since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=lambda path: path.stem)
 since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=lambda path: path.stem)
+since_0_4 = pytest.mark.parametrize("migrated", DUMPS[3:], indirect=True, ids=lambda path: path.stem)
 
 
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
@@ -53,6 +61,7 @@ def migrated(request, django_db_blocker) -> Iterator[str]:
             call_command("migrate", verbosity=0)
             workflows.remove(report.declaration)
         features.create_rows()
+        stored_rows.create_rows()
         connection.close()
         yield name
 
@@ -192,8 +201,10 @@ def test_stored_runs_break_no_invariant_before_or_after_they_continue():
     assert violations("default") == []
 
 
-def test_the_history_of_each_unfinished_run_fits_its_code():
-    runs = [row.id for row in control.list_workflows(status=["WAITING", "DELAYED"], limit=None)]
+def test_the_history_of_each_unfinished_run_fits_its_code(settings):
+    settings.DURABLE = stored_encrypted.DURABLE
+    rows = control.list_workflows(status=["WAITING", "DELAYED"], limit=None)
+    runs = [row.id for row in rows if row.queue != "celery"]  # Those belong to another project.
     assert {run: divergence for run in runs if (divergence := control.replay(run).divergence)} == {}
 
 
@@ -293,3 +304,65 @@ def test_stored_tasks_are_retried_followed_and_handled(effects):
     assert (retrying.return_value, len(retrying.errors)) == ("retrying", 1)
     assert (waiting.status, follower.return_value) == ("FAILED", "waiting")
     assert about(effects, "waiting")[:2] == ["close waiting", "export waiting"]
+
+
+@since_0_4
+def test_stored_runs_are_found_by_their_rows_and_load_them(effects):
+    assert Customer.objects.get().runs.count() == 4
+    for model, pk in (Order, 1), (RushOrder, 2), (Place, 1), (Restaurant, 2):
+        row, run = model.objects.get(pk=pk), retrieve(f"about {model.__name__}")
+        assert [each.id for each in row.runs.active()] == [run.id]
+        assert [each.id for each in control.list_workflows(about=row)] == [run.id]
+        assert row in model.objects.filter(model.runs.exists(status="waiting"))
+        send(run, None)
+        drain(stored_rows.QUEUE)
+        assert (run.result_now, run.result_now.__class__) == (row, model)
+    assert effects == []
+
+
+@since_0_4
+def test_deleting_a_row_cancels_and_undoes_its_stored_runs(effects):
+    Order.objects.filter(pk=2).delete()
+    Restaurant.objects.get().delete()
+    drain(stored_rows.QUEUE)
+    assert statuses("about RushOrder", "about Restaurant") == ["CANCELLED", "CANCELLED"]
+    assert statuses("about Order", "about Place") == ["WAITING", "WAITING"]
+    assert sorted(effects) == ["refund Restaurant", "refund RushOrder"]
+
+
+@since_0_4
+def test_an_encrypted_step_that_was_between_two_attempts_is_refunded_once(effects, settings):
+    settings.DURABLE = stored_encrypted.DURABLE
+    shift(HOUR)
+    drain(stored_encrypted.QUEUE)
+    for run, card in (retrieve("encrypted"), "first card"), (retrieve("encrypted row"), "second card"):
+        assert (run.arguments()["card"], run.steps()[0].attempts) == (card, 2)
+        run.cancel()
+        drain(stored_encrypted.QUEUE)
+        assert about(effects, card) == [f"charge {card}", f"refund {card}"]
+
+
+@since_0_4
+def test_stored_celery_retries_chains_and_chords_finish_and_repeat_no_task():
+    command = [sys.executable, "-m", "tests.releases.celery_project", "finish"]
+    environment = os.environ | {"DATABASE_URL": database_url()}
+    report = json.loads(subprocess.check_output(command, cwd=ROOT, env=environment, timeout=120))
+
+    assert report["before"]["retrying"] == ["RETRY", "ConnectionError('retrying')"]
+    assert report["before"]["chain"] == report["before"]["chord"] == ["PENDING", None]
+    assert report["after"].pop("revoked")[0] == "REVOKED"
+    assert report["after"] == {
+        "succeeded": ["SUCCESS", ["succeeded"]],
+        "failed": ["FAILURE", "ValueError('failed')"],
+        "retrying": ["SUCCESS", ["retrying"]],
+        "chain": ["SUCCESS", ["link 1", "link 2", "link 3"]],
+        "chord": ["SUCCESS", [["member 1"], ["member 2"], ["member 3"], "body"]],
+        "queued": ["SUCCESS", ["queued"]],
+    }
+    retried = [f"{name}, retry 1" for name in ("retrying", "link 2", "member 1")]
+    assert Counter(report["calls"]) == Counter([*retried, "link 3", "member 3", "body", "queued"])
+    unsuccessful = [row for row in control.list_workflows(queue="celery") if row.status != "SUCCESS"]
+    assert {row.id: row.status for row in unsuccessful} == {
+        "celery failed": "ERROR",
+        "celery revoked": "CANCELLED",
+    }

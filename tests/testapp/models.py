@@ -68,3 +68,14 @@ class Order(models.Model):
 class RushOrder(Order):
     class Meta:
         proxy = True
+
+
+class Place(models.Model):
+    runs = Runs(on_delete="cancel")
+
+    def __str__(self) -> str:
+        return f"Place {self.pk}"
+
+
+class Restaurant(Place):
+    """Inherits from a model that has a table of its own."""

@@ -1,0 +1,12 @@
+"""A project with the Celery adapter. It runs in processes of its own."""
+
+from __future__ import annotations
+
+import environ
+
+from tests.releases.celery_project import tasks  # noqa: F401 (creates the Celery app)
+
+DATABASES = {"default": environ.Env().db("DATABASE_URL")}
+INSTALLED_APPS = ["django_durable", "django_durable.contrib.celery"]
+SECRET_KEY = "for tests only"
+USE_TZ = True
