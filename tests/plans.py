@@ -106,7 +106,6 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
 
     from django_durable import sql
     from django_durable.database.prepared import Prepared
-    from django_durable.database.statements import UNSORTED
 
     text = sql.load(name)
     kept = Prepared.of("explained", text)
@@ -114,7 +113,7 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
         if is_general:
             cursor.execute(f"{sql.load('set_plans_and_timeouts')}; {kept.make}")
             text = kept.use
-        if name in UNSORTED:
+        if sql.Planner.NO_SORTS in sql.load_planner(name):
             cursor.execute(sql.load("set_sorts_forbidden"))
         cursor.execute(f"EXPLAIN (ANALYZE, BUFFERS, TIMING OFF) {text}", _placed(wanted.params, places))
         plan = "\n".join(line for (line,) in cursor.fetchall())

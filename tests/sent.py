@@ -20,3 +20,15 @@ def plan_of(text: str) -> str | None:
 def texts(captured: Iterable[dict[str, Any]]) -> list[str]:
     """The texts of captured queries, spelled out where they name a plan."""
     return [BY_PLAN.sub(lambda found: sql.load(found[1]), query["sql"]) for query in captured]
+
+
+# These statements only surround others.
+SETTINGS = (
+    "begin",
+    "set_read_committed",
+    "set_plans_and_timeouts",
+    "set_plans_as_before",
+    "set_short_lock_timeout",
+    "set_sorts_forbidden",
+    "set_sorts_allowed",
+)

@@ -34,55 +34,6 @@ UNUSABLE = frozenset({MISSING, "0A000", "42P05"})  # missing, changed result typ
 IDLE, IN_ERROR = 0, 3  # transaction states of libpq
 LIFETIME = 5.0  # seconds
 LONG_LIFETIME = 60.0
-SETTINGS = (
-    "begin",
-    "set_read_committed",
-    "set_plans_and_timeouts",
-    "set_plans_as_before",
-    "set_short_lock_timeout",
-    "set_sorts_forbidden",
-    "set_sorts_allowed",
-)
-# Most runs need these statements, and their plans stay good when an empty table grows.
-LONG_LIVED = frozenset(
-    {
-        *SETTINGS,
-        "insert_children",
-        "insert_run",
-        "insert_starts_of_claim",
-        "insert_steps",
-        "insert_steps_alone",
-        "lock_limits",
-        "lock_own_run",
-        "lock_queue",
-        "lock_waits",
-        "lock_writers",
-        "notify_of_capacity",
-        "select_capacity_of_limits",
-        "select_last_claim_number",
-        "select_next_due_times",
-        "select_open_claims",
-        "select_queue_limits",
-        "select_queue_work",
-        "select_results",
-        "select_running_count",
-        "select_start_counts",
-        "select_steps_of_runs",
-        "select_taken_ids",
-        "select_vacuum_lag",
-        "select_waiting_runs",
-        "update_claimed_from_front",
-        "update_claimed_planned",
-        "update_claimed_woken",
-        "update_outcomes",
-        "update_suspended",
-        "update_woken_by_batch",
-    }
-)
-# The best index for pruning depends on the status, which a generic plan does not know.
-NEVER_PREPARED = frozenset(
-    {"begin", "commit", "listen", "lock_old_runs", "select_pruning_range", "set_read_committed"}
-)
 _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 
@@ -125,14 +76,15 @@ class PreparedStatements:
         now, repeated = time.monotonic(), {}
         for name, text in texts.items():
             since, plan = self._since.get(name), self._prepared.get(name)
-            lifetime = LONG_LIFETIME if name in LONG_LIVED else LIFETIME
+            planner = sql.load_planner(name)
+            lifetime = LONG_LIFETIME if sql.Planner.LONG_LIVED in planner else LIFETIME
             if since is None or now - since >= lifetime or (plan is not None and plan.text != text):
                 self._since[name] = now
                 if plan is not None:
                     self._unusable.append(self._prepared.pop(name))
             elif plan is not None:
                 texts[name] = plan.use
-            elif name not in NEVER_PREPARED:
+            elif sql.Planner.NEVER_PREPARED not in planner:
                 repeated[name] = Prepared.of(f"durable_{name}_{self._generation}", text)
         return texts | self._prepare(repeated) if repeated else texts
 

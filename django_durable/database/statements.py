@@ -1,9 +1,6 @@
 """Sends the statements of sql/ and returns their rows.
 
-Statements in UNSORTED must read in index order, so they run with sorts disabled. Before the first ANALYZE, or
-while an old snapshot holds back vacuum, statistics may show a queue or table as empty. The planner then
-estimates that a full scan and a sort cost as little as reading a few rows from the index, and could choose
-either.
+Each is sent with the planner settings that its header asks for; see `sql.Planner`.
 
 Batches of rows are sent as array literals. Given a list, the driver would inspect the type of each element,
 which would take most of a batch's time.
@@ -28,58 +25,12 @@ from django.utils import timezone
 from django_durable import compat, sql
 from django_durable.database.errors import mark_own_errors
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
+from django_durable.sql import Planner
 
 Statement = tuple[str, Mapping[str, Any]]  # the name of a statement, and its parameters
 Script = Sequence[tuple[str, Mapping[str, Any] | None]]  # Statements that change settings have None.
 Rows = list[tuple[Any, ...]]
 
-UNSORTED = frozenset(
-    {
-        "update_claimed_from_front",
-        "update_claimed_after_cursor",
-        "update_claimed_planned",
-        "select_capacity_of_limits",
-        "select_full_limits",
-        "select_usage_of_keys",
-        "select_waiting_runs",
-        "select_waiting_except_full",
-        "select_waiting_groups",
-        "select_waiting_of_groups",
-        "select_waiting_after_cursor",
-        "select_waiting_of_groups_after_cursor",
-        "select_new_arrivals",
-        "select_waiting_groups_and_priorities",
-        "select_waiting_priorities",
-        "lock_writers",
-        "lock_free_receivers",
-        "select_taken_ids",
-        "lock_waits",
-        "update_woken",
-        "update_woken_by_batch",
-        "update_outcomes",
-        "update_suspended",
-        "update_released",
-        "select_next_due_times",
-        "select_failure_causes",
-        "select_recent_failures",
-        "update_turns",
-    }
-)
-# These statements get the same plans either way, so sorts are not enabled again for them.
-IGNORES_SORTS = frozenset(
-    {
-        "commit",
-        "insert_children",
-        "insert_sent_messages",
-        "insert_starts_of_claim",
-        "insert_steps",
-        "lock_limits",
-        "select_results",
-        "update_message_received",
-    }
-)
-# An enqueue has only one possible plan, and is subject to the same timeouts as the code that calls it.
-NEEDS_NO_SETTINGS = frozenset({"insert_run"})
 ROWS_PER_STATEMENT = 1000
 # A character may take four bytes, and PostgreSQL closes the connection if a statement exceeds 1 GiB.
 CHARACTERS_PER_STATEMENT = 4 * 1024 * 1024
@@ -217,7 +168,11 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
     """Surround statements with the settings they need. These end with the transaction, or are restored."""
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
     is_impatient &= is_open
-    if len(statements) == 1 and statements[0][0] in NEEDS_NO_SETTINGS and not is_impatient:
+    if (
+        len(statements) == 1
+        and Planner.NO_SETTINGS in sql.load_planner(statements[0][0])
+        and not is_impatient
+    ):
         return [*script, *statements]
     script.append(("set_plans_and_timeouts", None))
     if is_impatient:
@@ -232,10 +187,11 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
 
 
 def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[Script, bool]:
-    """Forbid sorts for the statements in UNSORTED. Also return whether they are allowed at the end."""
+    """Forbid sorts for the statements that ask for it. Also return whether they are allowed at the end."""
     script: list[tuple[str, Mapping[str, Any] | None]] = []
     for statement in statements:
-        if may_sort == (statement[0] in UNSORTED) and statement[0] not in IGNORES_SORTS:
+        planner = sql.load_planner(statement[0])
+        if may_sort == (Planner.NO_SORTS in planner) and Planner.IGNORES_SORTS not in planner:
             may_sort = not may_sort
             script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
         script.append(statement)

@@ -9,6 +9,7 @@ from __future__ import annotations
 
 import re
 from collections.abc import Iterator
+from enum import StrEnum
 from functools import cache
 from importlib.resources import files
 from importlib.resources.abc import Traversable
@@ -25,13 +26,43 @@ GENERATED_FRAGMENTS = {
     }.items()
 }
 _FRAGMENT = re.compile(r"\{\{(\w+) ?([\w.]*)\}\}")
+_PLANNER_LINE = re.compile(r"^-- +planner  +(.*)$", re.MULTILINE)
 NO_STATEMENTS = frozenset({"fragments"})
+
+
+class Planner(StrEnum):
+    """The values of a header's optional `planner` line, which separates them with commas.
+
+    By default, a statement gets a generic plan without sequential scans, which is kept for five seconds.
+    """
+
+    # The statement must read in index order. If the statistics show an empty queue or table, reading
+    # everything and sorting it seems just as cheap, so sorts are disabled.
+    NO_SORTS = "no sorts"
+    # It gets the same plan either way, so the setting is left as the previous statement needed it.
+    IGNORES_SORTS = "ignores sorts"
+    # It has only one possible plan. If it is sent alone, the caller's settings and timeouts apply.
+    NO_SETTINGS = "no settings"
+    # Most runs need it, so its plan is kept for a minute.
+    LONG_LIVED = "long-lived"
+    # PostgreSQL can't prepare it, or the best index depends on its parameters.
+    NEVER_PREPARED = "never prepared"
 
 
 @cache
 def load(name: str) -> str:
     """The text of the statement `name`, its fragments filled in and its header left out."""
     return _filled(_without_header(statements()[name]))
+
+
+@cache
+def load_planner(name: str) -> frozenset[Planner]:
+    """Return the planner settings in the header of a statement. Raise ValueError for an unknown one."""
+    lines = _PLANNER_LINE.findall(statements()[name].read_text(encoding="utf-8"))
+    try:
+        return frozenset(Planner(value.strip()) for line in lines for value in line.split(","))
+    except ValueError as error:
+        raise ValueError(f"{name}.sql: {error} setting. Choose from: {', '.join(Planner)}.") from None
 
 
 @cache

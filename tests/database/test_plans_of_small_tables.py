@@ -12,7 +12,6 @@ from django_durable import sql
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.run import Completed, Fence
 from django_durable.database import statements
-from django_durable.database.statements import UNSORTED
 from django_durable.runs.batch import MixedBatch
 from django_durable.runs.ownership import Witnesses
 from django_durable.runs.writes import Ending, Receipt
@@ -32,7 +31,7 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
         for name, params in MixedBatch(list(map(Receipt, endings)), Witnesses(), waits=False).statements:
             with transaction.atomic():
                 cursor.execute(sql.load("set_plans_and_timeouts"))
-                if name in UNSORTED:
+                if sql.Planner.NO_SORTS in sql.load_planner(name):
                     cursor.execute(sql.load("set_sorts_forbidden"))
                 cursor.execute(f"EXPLAIN {sql.load(name)}", params)
                 plans[name] = "\n".join(line for (line,) in cursor.fetchall())

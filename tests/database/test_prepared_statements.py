@@ -20,8 +20,6 @@ from django_durable.database import statements
 from django_durable.database.prepared import (
     LIFETIME,
     LONG_LIFETIME,
-    LONG_LIVED,
-    SETTINGS,
     Prepared,
     get_plans,
 )
@@ -30,7 +28,7 @@ from tests.benchmarks.data_sets import LOAD_READY
 from tests.mutants import in_sql
 from tests.planned import EXPECTED
 from tests.plans import BIG
-from tests.sent import texts
+from tests.sent import SETTINGS, texts
 from tests.testapp.workflows import echo
 
 PLANNING = ("plan_cache_mode", "enable_seqscan", "jit")
@@ -278,7 +276,9 @@ def tables_read(name: str) -> list[str]:
     tables = "|".join(BIG)
     whole_key = rf"(?:using|Index Scan on) (?:{tables})_pkey\b.*$(?!\n +Index Cond)"
     is_of_every_run = (
-        name.startswith("update_claimed") or name in LONG_LIVED or name.endswith("without_waiting")
+        name.startswith("update_claimed")
+        or sql.Planner.LONG_LIVED in sql.load_planner(name)
+        or name.endswith("without_waiting")
     )
     scans = re.findall(whole_key, plan, re.MULTILINE) if is_of_every_run else []
     return scans + re.findall(rf"Seq Scan on (?:{tables})", plan)

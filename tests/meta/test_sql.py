@@ -8,6 +8,9 @@ from collections.abc import Iterator
 from itertools import takewhile
 from pathlib import Path
 
+import pytest
+
+from django_durable import sql
 from django_durable.sql import GENERATED_FRAGMENTS, NO_STATEMENTS
 from tests.meta.tree import PACKAGE, ROOT, Module, modules
 
@@ -109,3 +112,22 @@ def test_every_statement_documents_its_indexes_locks_and_result():
 
 def test_every_fragment_is_used_by_a_statement():
     assert loose_fragments(ROOT) == []
+
+
+def test_no_statement_has_contradictory_planner_settings():
+    for name in sql.statements():
+        assert not {"no sorts", "ignores sorts"} <= sql.load_planner(name), name
+        assert not {"long-lived", "never prepared"} <= sql.load_planner(name), name
+
+
+def test_a_copy_of_a_statement_keeps_its_planner_settings(monkeypatch):
+    monkeypatch.setitem(sql.statements(), "copy", sql.statements()["update_outcomes"])
+    assert sql.load_planner("copy") == {sql.Planner.NO_SORTS, sql.Planner.LONG_LIVED}
+
+
+def test_an_unknown_planner_setting_is_rejected(tmp_path, monkeypatch):
+    path = tmp_path / "misspelled.sql"
+    path.write_text("-- Do nothing.\n--   planner    long-lived, no sort\nSELECT 1\n")
+    monkeypatch.setitem(sql.statements(), "misspelled", path)
+    with pytest.raises(ValueError, match=r"misspelled\.sql: 'no sort' .* no sorts"):
+        sql.load_planner("misspelled")

@@ -1,6 +1,7 @@
 -- Count the newest `most` recent failures, once by workflow and cause and once by queue.
 -- The failures are read cause by cause, because the index then saves parsing the error of each one.
 --   indexes    durable_failed, durable_failed_cause
+--   planner    no sorts
 --   locks      nothing
 --   returns    queue or null, workflow, error type, count, id of the latest failure, time since that failure
 WITH RECURSIVE {{failure_causes}}, counted AS MATERIALIZED (

@@ -1,5 +1,6 @@
 -- Enqueue the children of a batch in the given order, unless an earlier attempt has recorded their calls.
 --   indexes    durable_step_output_pkey, durable_queue_pkey
+--   planner    ignores sorts, long-lived
 --   locks      the rows it inserts
 --   returns    for each new run its queue, whether it is ready to start, and whether the queue exists
 WITH given AS (

@@ -1,5 +1,6 @@
 -- Send a message to runs that the batch has locked, and record the call. A run gets each idempotency key only once.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey; durable_message_once, to find conflicts
+--   planner    ignores sorts
 --   locks      the rows it inserts
 --   returns    the id and status of each receiver
 WITH {{new_call}}, sent AS (

@@ -1,6 +1,7 @@
 -- Write a batch of nothing but checkpoints in one statement. It leaves out a run that is locked or superseded, or that
 -- lacks its previous checkpoint, and a full batch then finds out why. The advisory lock is that of lock_writers.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey
+--   planner    long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a shared advisory lock, which nobody waits for
 --   returns    the array index (from 0) of each checkpoint that is not left out, and whether it is new
 WITH owned AS MATERIALIZED (

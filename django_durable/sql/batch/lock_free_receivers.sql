@@ -1,6 +1,7 @@
 -- Lock the receivers of a batch's messages, so that they cannot suspend until the messages are committed.
 -- A message with an idempotency key also excludes other senders, or its insert could have to wait for theirs.
 --   indexes    durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      FOR KEY SHARE SKIP LOCKED; for a message with a key, FOR UPDATE SKIP LOCKED
 --   returns    the skipped runs, and the array indexes (from 0) of the receivers that don't exist
 WITH blocked AS MATERIALIZED (

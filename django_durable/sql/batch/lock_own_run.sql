@@ -1,5 +1,6 @@
 -- Begin a batch of one run inside a longer transaction. This does what lock_writers does, but waits for the lock.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey
+--   planner    long-lived
 --   locks      FOR NO KEY UPDATE; a shared advisory lock, which nobody waits for
 --   returns    the same as lock_writers
 WITH checked AS MATERIALIZED (SELECT {{lost_commits}} AS lost),

@@ -1,6 +1,7 @@
 -- Lock out the writes that would end the waits of a batch. Each of them then either is visible to update_suspended,
 -- or finds the run suspended and wakes it. Awaited runs are marked, so that their outcomes look for waiters.
 --   indexes    durable_workflow_status_pkey
+--   planner    no sorts, long-lived
 --   locks      with SKIP LOCKED: a receiver FOR UPDATE, a publisher FOR SHARE, an awaited run FOR NO KEY UPDATE
 --   returns    nothing that the caller uses; `durable.blocked` lists the runs that did not get all their locks
 WITH {{conditions}}, locked AS MATERIALIZED (

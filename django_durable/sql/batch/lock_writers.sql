@@ -1,5 +1,6 @@
 -- Begin a batch: lock the runs that write in it, and check their claim tokens and their earlier commits.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey
+--   planner    no sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a shared advisory lock, which nobody waits for
 --   returns    the ids of the skipped runs, those that were superseded, those whose claims it revoked, the server's
 --              start time, and the transaction's id

@@ -1,6 +1,7 @@
 -- Find the new children of a batch whose ids belong to other runs, and skip the writes of their parents.
 -- If the parent has recorded the call, the child comes from an earlier attempt whose response was lost.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey
+--   planner    no sorts, long-lived
 --   locks      nothing
 --   returns    the skipped runs, and the array indexes (from 0) of the ids that are taken
 WITH blocked AS MATERIALIZED (

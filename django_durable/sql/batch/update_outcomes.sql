@@ -1,5 +1,6 @@
 -- Write the final outcomes of a batch.
 --   indexes    durable_workflow_status_pkey
+--   planner    no sorts, long-lived
 --   locks      nothing new
 --   returns    one row if any of the runs may have follow-ups
 WITH ended AS MATERIALIZED (

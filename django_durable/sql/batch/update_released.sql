@@ -1,6 +1,7 @@
 -- Return claimed runs to their old queue positions.
 -- For a run without checkpoints this undoes the claim, so its expiry time still applies.
 --   indexes    durable_workflow_status_pkey, durable_step_output_pkey
+--   planner    no sorts
 --   locks      nothing new
 --   returns    the ids of the returned runs
 WITH place AS MATERIALIZED (

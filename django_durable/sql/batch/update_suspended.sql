@@ -2,6 +2,7 @@
 -- those whose waiting call an earlier attempt has recorded, and those for which lock_waits could not get a lock.
 --   indexes    durable_workflow_status_pkey, durable_message_unread, durable_event_pkey, durable_queue_pkey,
 --              durable_step_output_pkey, durable_rate_waiter_run, durable_rate_window
+--   planner    no sorts, long-lived
 --   locks      nothing new
 --   returns    the ids of the suspended runs, and those of the runs whose wait is over
 WITH {{conditions}}, ended_waits AS MATERIALIZED (

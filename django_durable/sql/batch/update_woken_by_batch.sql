@@ -1,6 +1,7 @@
 -- Wake the runs that wait for the outcomes, messages and events of a batch. If one of them is locked, skip the writes
 -- that would wake it. No other run can begin to wait for these writes, because that needs a lock that the batch holds.
 --   indexes    durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   planner    no sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    the skipped runs, and the queue of each woken run; null for a run that must return to its queue first
 WITH ended AS MATERIALIZED (

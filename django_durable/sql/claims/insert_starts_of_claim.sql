@@ -1,5 +1,6 @@
 -- Record the starts of planned runs in their rate limit buckets, for those runs that the claim has taken.
 --   indexes    durable_workflow_status_pkey
+--   planner    ignores sorts, long-lived
 --   locks      the new rows
 --   returns    nothing
 INSERT INTO durable_rate_start (bucket, started_at)

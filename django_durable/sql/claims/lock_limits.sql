@@ -2,6 +2,7 @@
 -- A key under a pattern has no row, so it gets an advisory lock. Keys with a row then get one too, because a peer may
 -- have locked the key before the row was created.
 --   indexes    durable_limit_pkey, durable_limit_patterns
+--   planner    ignores sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; if there are patterns, the keys' advisory locks, without waiting
 --   returns    the locked keys as an array, and whether that is all of them, which update_claimed_planned reads too
 WITH bounded AS MATERIALIZED (SELECT {{idle_timeout}}), locked AS MATERIALIZED (

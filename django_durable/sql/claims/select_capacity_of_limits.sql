@@ -1,6 +1,7 @@
 -- Compute how many more runs each of the given limit keys may start.
 --   indexes    durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window,
 --              durable_limit_patterns, durable_limit_hold_pkey, durable_rate_waiter_line
+--   planner    no sorts, long-lived
 --   locks      nothing; exact only for keys that the transaction has locked
 --   returns    key, free capacity, whether it counts starts, whether it counts runs, lowest claim number in flight
 SELECT l.key, capacity.free, capacity.counts_starts, capacity.counts_runs, capacity.first

@@ -2,6 +2,7 @@
 -- It checks the first `most` limits by key.
 --   indexes    durable_limit_pkey, durable_limit_in_flight (from the oldest run in flight), durable_rate_window,
 --              durable_limit_hold_pkey, durable_rate_waiter_line
+--   planner    no sorts
 --   locks      nothing; a key that gains capacity meanwhile is left to the next claim
 --   returns    two joined strings: the keys, and the lowest claim number in flight of each; nulls if no key is full
 SELECT string_agg(l.key, E'\x1f'), string_agg(coalesce(capacity.first::text, ''), E'\x1f')

@@ -1,5 +1,6 @@
 -- Read the last value of the claim sequence, if its values always increase and this role may read pg_locks.
 --   indexes    pg_sequence
+--   planner    long-lived
 --   locks      nothing
 --   returns    the last claim number; null if the sequence is cached, cycles or descends, or if a privilege is missing
 SELECT CASE

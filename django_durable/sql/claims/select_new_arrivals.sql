@@ -1,5 +1,6 @@
 -- Find the queued runs that became visible since a snapshot: the first of each queue, group and rank.
 --   indexes    durable_tail; the ORDER BY prevents a sequential scan of a table without statistics
+--   planner    no sorts
 --   locks      nothing
 --   returns    snapshot_columns, then queue, group_key, rank, line, row count; if no run is new, one row with the
 --              snapshot and nulls

@@ -1,6 +1,7 @@
 -- List the open transactions that took a claim number. nextval() locks the sequence until its transaction ends.
 -- This transaction is left out. It has taken the same lock to read the sequence, and its counts see its own claims.
 --   indexes    pg_locks
+--   planner    long-lived
 --   locks      nothing
 --   returns    virtual transaction ids
 SELECT l.virtualtransaction

@@ -2,6 +2,7 @@
 -- Only the queues in `from_front` are checked for queued runs; the others have cursors.
 -- The next wake time is needed even if a run has already woken, because a full partition may hold that run back.
 --   indexes    durable_line and durable_wake, up to three seeks per queue
+--   planner    long-lived
 --   locks      nothing
 --   returns    name, whether a run is queued, whether one has woken, the seconds until the next one wakes, and the
 --              columns of planner.limits.QueueLimits

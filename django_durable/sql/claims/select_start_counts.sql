@@ -1,6 +1,7 @@
 -- Count the starts of the given rate limit buckets within their sliding window.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
 --   indexes    durable_rate_window
+--   planner    long-lived
 --   locks      nothing; exact only if the transaction has locked the row that defines the bucket's limit
 --   returns    bucket, starts
 SELECT given.bucket, starts.count

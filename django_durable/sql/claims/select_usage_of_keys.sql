@@ -1,5 +1,6 @@
 -- Count the runs in flight of each given limit key, and its starts in the last `seconds`, for display.
 --   indexes    durable_limit_in_flight, durable_rate_window
+--   planner    no sorts
 --   locks      nothing
 --   returns    key, runs, starts
 SELECT given.key, (

@@ -1,5 +1,6 @@
 -- Read the next queued runs after the cursor of each rank.
 --   indexes    durable_line, index only, one seek per rank
+--   planner    no sorts
 --   locks      nothing
 --   returns    position of the cursor in the arrays, then id, rank, line, partition_key, limit_key; in queue order
 SELECT seek.position, found.id, found.rank, found.line, found.partition_key, found.limit_key

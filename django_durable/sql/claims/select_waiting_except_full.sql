@@ -1,6 +1,7 @@
 -- Read the next queued runs, skipping the limit keys, partitions and groups that the claim has excluded.
 -- It scans at most `stretch` rows, so that the claim can switch to listing groups instead of scanning the whole queue.
 --   indexes    durable_line, index only; a second scan finds the last position if too few runs matched
+--   planner    no sorts
 --   locks      nothing
 --   returns    id, rank, line, partition_key, limit_key in queue order. If fewer than `size` runs matched, an extra row
 --              with a null id gives the last position scanned. That row is missing if the queue ended sooner

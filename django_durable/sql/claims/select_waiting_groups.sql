@@ -1,6 +1,7 @@
 -- List the groups that have queued runs, by skipping from one group to the next in the index.
 -- The first step has one branch for a null `after` and one for a given `after`, so that a generic plan can seek.
 --   indexes    durable_group_line, index only, one seek per group
+--   planner    no sorts
 --   locks      nothing
 --   returns    group_key, rank and line of each group's first run, and the step number; in group order. Groups in
 --              `full` are omitted, except at the last step, which shows where to continue

@@ -1,5 +1,6 @@
 -- List every group and rank that has queued runs. This is the full pass, which rebuilds a queue's cursors.
 --   indexes    durable_group_line, one seek per group and rank
+--   planner    no sorts
 --   locks      nothing
 --   returns    group_key, rank, line of the first row of each, in index order
 WITH RECURSIVE walk AS (

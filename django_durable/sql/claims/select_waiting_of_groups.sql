@@ -1,5 +1,6 @@
 -- Read the next queued runs of the given groups, each from its own position.
 --   indexes    durable_group_line, index only, one seek per group
+--   planner    no sorts
 --   locks      nothing
 --   returns    group_key, then id, rank, line, partition_key, limit_key; in queue order within each group
 SELECT seek.group_key, found.id, found.rank, found.group_line, found.partition_key, found.limit_key

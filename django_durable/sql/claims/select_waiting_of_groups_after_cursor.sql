@@ -1,5 +1,6 @@
 -- Read the next queued runs after the cursors of the given groups and ranks.
 --   indexes    durable_group_line, one seek per cursor
+--   planner    no sorts
 --   locks      nothing
 --   returns    position of the cursor in the arrays, then id, rank, line, partition_key, limit_key; in queue order for
 --              each cursor

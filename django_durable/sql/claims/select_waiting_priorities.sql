@@ -1,5 +1,6 @@
 -- List every rank that has queued runs. This is the full pass of a queue without limits or fairness.
 --   indexes    durable_line, one seek per rank
+--   planner    no sorts
 --   locks      nothing
 --   returns    rank, line of the first row of each
 WITH RECURSIVE walk AS (

@@ -1,5 +1,6 @@
 -- Read the next queued runs after a position, without excluding any key, partition or group.
 --   indexes    durable_line, index only
+--   planner    no sorts, long-lived
 --   locks      nothing
 --   returns    id, rank, line, partition_key, limit_key in queue order
 SELECT w.id, w.rank, w.line, w.partition_key, w.limit_key

@@ -3,6 +3,7 @@
 -- few unlocked rows remain, it claims nothing.
 --   indexes    durable_line, one seek; then the rows by ctid. The status check, which has no index, drops runs that
 --              another worker claimed after the statement began
+--   planner    no sorts
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
 --   returns    id, rank, line of each row read, then claimed_run_columns, or nulls if it was not claimed; no rows if
 --              the queue is now paused or limited, or if any key has a limit

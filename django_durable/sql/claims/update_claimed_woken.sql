@@ -2,6 +2,7 @@
 -- With partition_worker_concurrency, the first due runs may all belong to partitions that are full in this worker. The
 -- statement then reads up to 10,000 due runs, chooses those that fit, and locks the first of these.
 --   indexes    durable_wake; durable_owned if the queue has a per-worker limit
+--   planner    long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows that are due and fit
 --   returns    claimed_run_columns of the claimed runs, or one row of nulls. It also sets slots_left for the next statement
 WITH allowed AS MATERIALIZED (

@@ -3,6 +3,7 @@
 -- The role's lock and statement timeouts are meant for the project's queries. Short ones are raised here, or replaced
 -- by the value from set_statement_timeout.
 --   indexes    none
+--   planner    long-lived
 --   locks      nothing
 --   returns    the old and the new settings
 SELECT

@@ -1,5 +1,6 @@
 -- Restore the settings that set_plans_and_timeouts saved in this transaction.
 --   indexes    none
+--   planner    long-lived
 --   locks      nothing
 --   returns    the new settings
 SELECT

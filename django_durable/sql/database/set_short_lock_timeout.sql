@@ -1,5 +1,6 @@
 -- Make the package's next statements give up on a lock after database.locks.PATIENCE. set_plans_as_before undoes it.
 --   indexes    none
+--   planner    long-lived
 --   locks      nothing
 --   returns    the new setting
 SELECT set_config('lock_timeout', '100ms', true)

@@ -1,5 +1,6 @@
 -- Restore the settings that set_sorts_forbidden saved. Do nothing if it ran in another transaction.
 --   indexes    none
+--   planner    long-lived
 --   locks      nothing
 --   returns    the new settings
 SELECT

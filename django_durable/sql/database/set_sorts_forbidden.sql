@@ -1,6 +1,7 @@
 -- Disable sorts in this transaction's plans, until set_sorts_allowed.
 -- A disabled sort that is planned anyway costs so much that it would trigger JIT compilation.
 --   indexes    none
+--   planner    long-lived
 --   locks      nothing
 --   returns    the old and the new settings
 SELECT

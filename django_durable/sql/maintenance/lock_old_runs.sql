@@ -2,6 +2,7 @@
 -- Successful runs that have their own period are left to lock_runs_past_keep.
 --   indexes    durable_settled or durable_failed, durable_workflow_status_pkey, durable_mailbox,
 --              durable_event_pkey, durable_step_output_pkey
+--   planner    never prepared
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
 --   returns    id, completed_at
 SELECT w.id, w.completed_at

@@ -2,6 +2,7 @@
 -- If the first run is locked, one change of the key is kept for a later pass. It goes to the back, behind other keys.
 --   indexes    durable_turn_changed; durable_turn_order, one entry per key; durable_turn_pkey,
 --              durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      SKIP LOCKED on the first runs and on the places; lock_turns must come first
 --   returns    the number of changes that it has dealt with
 WITH changed AS MATERIALIZED (

@@ -1,5 +1,6 @@
 -- Enqueue one run and notify the workers. An id or deduplication id that is taken adds nothing.
 --   indexes    durable_workflow_status_pkey and durable_deduplication, to find conflicts
+--   planner    no settings, long-lived
 --   locks      the row it inserts; if it notifies, an advisory lock, and the notification queue at commit
 --   returns    the id if it was inserted, the time in microseconds, whether the queue exists, and whether it notifies
 WITH given AS (

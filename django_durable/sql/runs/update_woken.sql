@@ -1,5 +1,6 @@
 -- Wake the runs that wait for what this transaction has written: outcomes, messages or events.
 --   indexes    durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      FOR NO KEY UPDATE in id order
 --   returns    the ids of the woken runs
 WITH ended AS MATERIALIZED (

@@ -1,6 +1,7 @@
 -- Read the seconds until each kind of timer is next due; negative if it is overdue.
 --   indexes    durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
 --              durable_schedule_due; durable_turn_changed
+--   planner    no sorts, long-lived
 --   locks      nothing
 --   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, schedule, and check of
 --              turns; null if none

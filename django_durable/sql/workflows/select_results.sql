@@ -1,6 +1,7 @@
 -- Read the status of runs. Their outputs and errors are included only if none of them is still active, and together
 -- they have at most `most` bytes.
 --   indexes    durable_workflow_status_pkey
+--   planner    ignores sorts, long-lived
 --   locks      nothing
 --   returns    the fields of RunResult for those that exist, in order of completion
 WITH found AS MATERIALIZED (

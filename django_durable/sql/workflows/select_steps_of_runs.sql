@@ -1,5 +1,6 @@
 -- Read the first checkpoints of several runs. Large results and errors are left out.
 --   indexes    durable_step_output_pkey, one seek per run
+--   planner    long-lived
 --   locks      nothing
 --   returns    the run's id, whether something is left out, and the fields of StoredCheckpoint; in step order per run
 SELECT run.id, s.is_large, s.step, s.name, CASE WHEN NOT s.is_large THEN s.output END,
