@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import io
 import subprocess
-import tarfile
+import zipfile
 from pathlib import Path
 
 import pytest
@@ -12,16 +12,16 @@ import pytest
 from tests.meta.tree import PACKAGE, ROOT
 
 COMMITS = {"0.1.0": "23315f8", "0.2.0": "e46308a", "0.3.0": "a20076b9", "0.4.0": "1d85a676"}
-PREVIOUS = "0.3.0"
+PREVIOUS = "0.4.0"
 
 
 def extract(folder: Path, release: str = PREVIOUS) -> Path:
     """Write the package into a folder. Skip the test if the history does not have it."""
-    command = ["git", "-C", str(ROOT), "archive", COMMITS[release], PACKAGE]
+    command = ["git", "-C", str(ROOT), "archive", "--format=zip", COMMITS[release], PACKAGE]
     try:
         archive = subprocess.run(command, capture_output=True, check=True).stdout
     except (FileNotFoundError, subprocess.CalledProcessError):
         pytest.skip(f"needs Git, and a history that includes release {release} ({COMMITS[release]})")
-    with tarfile.open(fileobj=io.BytesIO(archive)) as files:
-        files.extractall(folder, filter="data")
+    with zipfile.ZipFile(io.BytesIO(archive)) as files:
+        files.extractall(folder)
     return folder
