@@ -186,7 +186,10 @@ def _describe_run(span: Span) -> LogLine:
     level, word, more = _describe_outcome(outcome)
     error = None
     if isinstance(outcome, Failed):
-        error = _build_exc_info(outcome, facts["workflow"], facts["id"])
+        if _is_expected(outcome.cause):
+            level = logging.INFO
+        else:
+            error = _build_exc_info(outcome, facts["workflow"], facts["id"])
         more = _describe_error(outcome.error, outcome.cause, facts["workflow"])
     elif isinstance(outcome, Deferred) and outcome.failures:
         more += f": {_describe_error(outcome.error or '', outcome.cause, facts['workflow'])}"
@@ -240,8 +243,18 @@ def _describe_failed_step(span: Span) -> LogLine:
     then = "" if facts["next_in"] is None else f"; next attempt in {facts['next_in']:.1f} s"
     extra = {"step": facts["step"], "attempt": attempt}
     extra |= {"workflow_id": facts["id"], "workflow": workflow} if workflow else {}
-    message = f"step {facts['step']}{where} failed, attempt {attempt} of {most}: {reason}{then}"
-    return LogLine(logging.WARNING, message, extra)
+    count = f"{attempt} of {most}" if most else attempt
+    message = f"step {facts['step']}{where} failed, attempt {count}: {reason}{then}"
+    return LogLine(logging.INFO if _is_expected(error) else logging.WARNING, message, extra)
+
+
+def mark_as_expected(error: BaseException) -> None:
+    """Log the failure that this error causes as information, without a traceback."""
+    vars(error)["_is_expected"] = True
+
+
+def _is_expected(error: BaseException | None) -> bool:
+    return error is not None and "_is_expected" in vars(error)
 
 
 def _describe_error(recorded: str, error: BaseException | None, workflow: str) -> str:

@@ -83,7 +83,8 @@ def why_delayed(run: Any) -> Reason:
         text = _("Due, and waiting for a worker to queue it.")
         return Reason(cause=Cause.DELAYED, text=text, since=run.delay_until)
     if run.attempt:
-        return _explain_retry(_("Failed"), run.attempt, run.max_attempts, run.error, run.delay_until)
+        most = run.max_attempts if run.attempt < run.max_attempts else None  # Celery counts its own retries.
+        return _explain_retry(_("Failed"), run.attempt, most, run.error, run.delay_until)
     text = _("Scheduled for %(time)s.") % {"time": format_time(run.delay_until)}
     return Reason(cause=Cause.DELAYED, text=text, until=run.delay_until)
 

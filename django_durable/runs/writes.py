@@ -10,7 +10,7 @@ from collections.abc import Callable, Mapping, Sequence
 from enum import Enum, auto
 from typing import Any, NamedTuple
 
-from django_durable.core.run import Completed, Fence, Outcome, Released
+from django_durable.core.run import Completed, Deferred, Fence, Outcome, Released
 from django_durable.database.locks import wait_for_write
 from django_durable.exceptions import ControlFlow
 from django_durable.runs.checkpoints import Checkpoint
@@ -33,6 +33,14 @@ class Children(NamedTuple):
 
 class ChildrenRejected(ControlFlow):
     """A batch could not insert `Children`, usually because an id is taken. Nothing was written."""
+
+
+class Deferral(ControlFlow):
+    """Ends an execution whose body has chosen when the run is retried."""
+
+    def __init__(self, outcome: Deferred) -> None:
+        super().__init__()
+        self.outcome = outcome
 
 
 class CommittedBefore(Exception):

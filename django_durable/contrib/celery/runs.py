@@ -39,6 +39,19 @@ KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its
 _known_queues: set[str] = set()
 
 
+def send(message: Message) -> None:
+    """Enqueue a message that Celery has published, or leave that to the attempt that sends it."""
+    attempt = attempts.current_attempt.get()
+    if attempt is None:
+        enqueue(message, None)
+    elif message.is_retry_of(attempt.message):
+        attempt.retry = message  # The run takes it over, so it survives a rollback of the task's transaction.
+    elif attempt.replacement is not None:
+        attempt.replacement.append(message)
+    else:
+        enqueue(message, attempt.key)
+
+
 def enqueue(message: Message, sender: str | None) -> str:
     """Enqueue a run, and return its id. `sender` is the key of the attempt that sends the message.
 
@@ -142,9 +155,9 @@ def _configure_step(hard: float | None, soft: float | None, key: str | None) -> 
 def _report_ending(run: Handle) -> None:
     error = _read_error(run)
     if isinstance(error, WorkflowCancelled):
-        _report_revoked(_read_last_message(run), error.reason)
+        _report_revoked(read_last_message(run), error.reason)
     elif isinstance(error, StepTimeout | StepProcessDied | WorkflowParked | Fail):
-        message = _read_last_message(run)
+        message = read_last_message(run)
         kind = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
         if (task := current_app.tasks.get(message.name)) is None:
             current_app.backend.mark_as_failure(message.id, kind(str(error)))
@@ -166,7 +179,7 @@ def _read_error(run: Handle) -> BaseException | None:
     return None
 
 
-def _read_last_message(run: Handle) -> Message:
+def read_last_message(run: Handle) -> Message:
     """Return the message of the run's last attempt. Each retry has its own, perhaps with other arguments."""
     finished = [each for each in run.steps() if each.name == "attempt" and not each.failed]
     if finished and (arguments := finished[-1].value().get("next")):
