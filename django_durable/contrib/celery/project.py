@@ -1,0 +1,45 @@
+"""Finds the project's Celery app. This module can be imported before Django has loaded the models.
+
+Celery's `current_app` is the app that was created last, which may only be a client of another service.
+"""
+
+from __future__ import annotations
+
+from typing import Any
+
+from celery import _state
+
+TRANSPORT = "django_durable.contrib.celery.transport:Transport"
+
+
+def get_app() -> Any:
+    """Return the app that sends tasks to PostgreSQL. The current app is preferred, and is the fallback."""
+    current = _state.get_current_app()
+    if uses_adapter(current):
+        return current
+    return next(filter(uses_adapter, list_apps()), current)
+
+
+def list_apps() -> list[Any]:
+    """Return all Celery apps of this process, starting with the default one."""
+    return sorted(_state._get_active_apps(), key=lambda app: (app is not _state.default_app, str(app.main)))
+
+
+def uses_adapter(app: Any) -> bool:
+    return has_transport(app) or bool(get_moved_queues(app))
+
+
+def has_transport(app: Any) -> bool:
+    """Return whether all of the app's queues are in PostgreSQL."""
+    return is_own_transport(app.conf.broker_transport)
+
+
+def is_own_transport(transport: type | str | None) -> bool:
+    """Return whether a class or an import path is the adapter's transport."""
+    path = f"{transport.__module__}:{transport.__name__}" if isinstance(transport, type) else transport
+    return path in (TRANSPORT, TRANSPORT.replace(":", "."))
+
+
+def get_moved_queues(app: Any) -> Any:
+    """Return the setting CELERY_DURABLE_QUEUES."""
+    return app.conf.get("durable_queues") or ()
