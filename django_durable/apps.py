@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+from functools import partial
 from typing import Any
 
 from django.apps import AppConfig
 from django.core.checks import CheckMessage, register
 from django.core.signals import setting_changed
 from django.db import DatabaseError, connections
+from django.db.backends.signals import connection_created
 from django.db.models.signals import post_migrate
 from django.utils.translation import gettext_lazy
 
@@ -83,13 +85,14 @@ class DurableConfig(AppConfig):
     def ready(self) -> None:
         # These modules need the models, which are loaded by now. Importing `checks` registers the checks.
         from django_durable import checks, logs
-        from django_durable.database import sessions
+        from django_durable.database import routing, sessions
         from django_durable.models import sync
         from django_durable.payloads import model_references
         from django_durable.registry import workflows
 
         model_references.register()
-        sessions.register()
+        set_up = partial(sessions.set_interval_style, routing.aliases)
+        connection_created.connect(set_up, weak=False, dispatch_uid="django_durable.intervals")
         sync.register()
         logs.connect()
         workflows.register_finder(_find_task)

@@ -167,6 +167,19 @@ def set_sync_executor(executor: Executor) -> Token[ThreadSensitiveContext]:
     return SyncToAsync.thread_sensitive_context.set(context)
 
 
+def get_default_sync_executor() -> Executor:
+    """Return the one thread to which asgiref sends thread-sensitive calls unless it is told otherwise."""
+    return SyncToAsync.single_thread_executor
+
+
+def get_running_loop() -> asyncio.AbstractEventLoop | None:
+    return asyncio._get_running_loop()
+
+
+def set_running_loop(loop: asyncio.AbstractEventLoop | None) -> None:
+    asyncio._set_running_loop(loop)
+
+
 def get_parent_executor() -> Executor | None:
     """Return the executor of the thread that is waiting for this code in `async_to_sync`, if there is one."""
     return getattr(AsyncToSync.executors, "current", None)
@@ -270,11 +283,10 @@ def ignore_max_age(connection: BaseDatabaseWrapper) -> None:
     connection.close_at = None
 
 
-def forget_connection(connection: BaseDatabaseWrapper) -> None:
-    """Close a connection object even inside an atomic block, and give this thread a new one."""
-    connection.in_atomic_block = False
-    del connections[connection.alias]
-    connection.close()
+def leave_atomic_blocks(connection: BaseDatabaseWrapper) -> None:
+    """Forget the open atomic blocks, so that the connection can be closed and opened again."""
+    connection.in_atomic_block = connection.closed_in_transaction = connection.needs_rollback = False
+    connection.atomic_blocks = []
 
 
 def is_busy(raw: Any) -> bool:

@@ -241,11 +241,29 @@ def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_f
         assert isinstance(compat.get_atomic_block(own), transaction.Atomic)
         transaction.on_commit(print)
         assert list(compat.list_commit_hooks(own)) == [print]
-        compat.forget_connection(own)
-        assert (own.connection, connections["default"] is own) == (None, False)
+        compat.leave_atomic_blocks(own)
+        own.close()
+        assert (own.connection, compat.get_atomic_depth(own)) == (None, 0)
 
     with ThreadPoolExecutor(1) as thread:  # It has a connection outside the test's transaction.
         thread.submit(check).result()
+
+
+def test_a_running_loop_can_be_hidden_and_restored():
+    async def hide():
+        loop = compat.get_running_loop()
+        compat.set_running_loop(None)
+        with pytest.raises(RuntimeError):
+            asyncio.get_running_loop()
+        compat.set_running_loop(loop)
+        assert asyncio.get_running_loop() is loop
+
+    asyncio.run(hide())
+
+
+def test_the_default_executor_is_the_one_that_asyncio_run_uses():
+    thread = compat.get_default_sync_executor().submit(threading.current_thread).result()
+    assert asyncio.run(get_thread_name()) == thread.name
 
 
 def test_only_using_sets_an_explicit_database():

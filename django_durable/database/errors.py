@@ -6,11 +6,12 @@ individual codes that differ from their class. Any other code means a bad statem
 
 from __future__ import annotations
 
+import re
 from collections.abc import Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from enum import Enum
 
-from django.db import Error, connections
+from django.db import Error
 
 
 class ErrorKind(Enum):
@@ -65,6 +66,11 @@ KINDS = {
     "XX": ErrorKind.BAD_VALUE,  # internal errors, corrupted rows and indexes
 }
 
+# libpq gives no code for a refused connection, so these messages of PostgreSQL and PgBouncer stand for 53300.
+NO_FREE_CONNECTION = re.compile(
+    "too many (?:clients|connections)|remaining connection slots|no more connections|connections exceeded"
+)
+
 
 def get_sqlstate(error: BaseException) -> str | None:
     """Return the SQLSTATE of a driver error, or of the Django error that wraps it."""
@@ -103,15 +109,6 @@ def is_unavailable(error: BaseException) -> bool:
     This is meant for threads that run no user queries.
     """
     return classify_error(error) in {*OUTAGES, ErrorKind.READ_ONLY}
-
-
-def discard_connection(using: str) -> None:
-    """Close this thread's underlying connection, so that a connection pool cannot reuse it."""
-    connection = connections[using]
-    with suppress(Error, AttributeError):
-        connection.connection.close()
-    with suppress(Error):
-        connection.close()
 
 
 @contextmanager

@@ -8,26 +8,31 @@ from __future__ import annotations
 
 import logging
 import math
-import threading
 import time
 from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TypeVar
-from weakref import WeakKeyDictionary, WeakSet
+from weakref import WeakKeyDictionary
 
 from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
-from django.db.backends.signals import connection_created
 from django.db.transaction import atomic
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.database import statements
+from django_durable.database.connections import (
+    discard_connection,
+    forget_losses,
+    has_lost_connection,
+    is_disrupted_since,
+    is_stale,
+    requesting_connection,
+)
 from django_durable.database.errors import (
     ErrorKind,
     classify_error,
-    discard_connection,
     get_sqlstate,
     is_connection_lost,
     is_own_error,
@@ -52,11 +57,7 @@ logger = logging.getLogger("django_durable.outages")
 # Writes that must survive the rollback of a step's transaction. They are made when the attempt has ended.
 after_attempt: ContextVar[list[Callable[[], None]] | None] = ContextVar("durable_after_attempt", default=None)
 
-_local = threading.local()
-_waiting: set[object] = set()  # threads and isolated steps that are waiting for a connection
-_disrupted_at: dict[str, float] = {}  # by alias, on the monotonic clock
 _verdicts: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
-_stale: WeakSet[Error] = WeakSet()
 
 
 def is_in_transaction(using: str) -> bool:
@@ -247,7 +248,7 @@ def is_outage(error: BaseException, using: str) -> bool:
         case ErrorKind.READ_ONLY:
             return _is_read_only(using)
         case ErrorKind.CONNECTION_LOST:
-            return not _is_from_another_server(error, connections[using]) and _has_lost_connection(using)
+            return not _is_from_another_server(error, connections[using]) and has_lost_connection(using)
     return False
 
 
@@ -255,54 +256,6 @@ def remember_outage(error: BaseException, using: str) -> None:
     """Cache `is_outage` for this error, which may be passed to a thread that has another connection."""
     if is_unavailable(error):
         _verdicts[error] = is_outage(error, using)
-
-
-def mark_as_stale(error: Error) -> None:
-    """Record that this error came from a connection, to any database, that died while the worker kept it."""
-    _stale.add(error)
-
-
-def is_stale(error: BaseException) -> bool:
-    return isinstance(error, Error) and error in _stale  # Other exceptions may not be hashable.
-
-
-class _ConnectionCount:
-    """Counts the connections that this thread has opened to one database, and how many were expected."""
-
-    def __init__(self) -> None:
-        self.opened = 0
-        self.expected = 1
-        self.last: BaseDatabaseWrapper | None = None  # cached, because Django's lookup takes a global lock
-
-
-def _get_count(using: str) -> _ConnectionCount:
-    count: _ConnectionCount | None = _local.__dict__.get(using)
-    if count is None:
-        count = _local.__dict__[using] = _ConnectionCount()
-    return count
-
-
-def _count_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
-    if connection not in connections.all(initialized_only=True):
-        return  # The project has opened a second connection with this alias.
-    count = _get_count(connection.alias)
-    count.opened += 1
-    count.last = connection
-
-
-connection_created.connect(_count_connection, dispatch_uid="django_durable.database.retry")
-
-
-def watch_connection(using: str) -> None:
-    """Mark the start of an execution. From now on, a reconnect means that the connection was lost."""
-    count = _get_count(using)
-    count.expected = count.opened + (count.last is None or count.last.connection is None)
-
-
-def _has_lost_connection(using: str) -> bool:
-    connection, count = connections[using], _get_count(using)
-    is_replaced = count.opened > count.expected and not connection.in_atomic_block
-    return is_replaced or not _is_alive(connection)
 
 
 def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
@@ -317,12 +270,6 @@ def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrappe
         value and name in ours and value.decode() not in str(ours[name]).split(",")
         for name, value in tried.items()
     )
-
-
-def _is_alive(connection: BaseDatabaseWrapper) -> bool:
-    raw = connection.connection
-    # A failed transaction rejects queries, but its connection is alive.
-    return raw is not None and (raw.info.transaction_status.name == "INERROR" or connection.is_usable())
 
 
 def _is_read_only(using: str) -> bool:
@@ -356,29 +303,5 @@ def wait_for_database(using: str) -> bool:
             while not failures or not is_reachable(using):
                 failures += 1
                 time.sleep(OUTAGE_BACKOFF.delay(failures))
-    watch_connection(using)
+    forget_losses(using)
     return failures > 0
-
-
-def record_disruption(using: str) -> None:
-    """Record the failure of a connection that runs no project code, and that no step can have broken."""
-    _disrupted_at[using] = time.monotonic()
-
-
-def is_disrupted_since(moment: float, using: str) -> bool:
-    return _disrupted_at.get(using, -math.inf) >= moment
-
-
-def is_connection_wanted() -> bool:
-    """Return whether anything in this process is waiting for a connection, so idle ones should be closed."""
-    return bool(_waiting)
-
-
-@contextmanager
-def requesting_connection() -> Iterator[None]:
-    """Ask the threads of this process to close their idle connections during the block."""
-    _waiting.add(waiter := object())
-    try:
-        yield
-    finally:
-        _waiting.discard(waiter)

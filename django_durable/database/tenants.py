@@ -20,6 +20,7 @@ from django.db import connections
 from django.dispatch import receiver
 
 from django_durable import compat
+from django_durable.database.connections import has_tenants, replace_connection_object
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -44,11 +45,6 @@ def is_installed() -> bool:
 @receiver(setting_changed)
 def _clear_cache(**kwargs: Any) -> None:
     is_installed.cache_clear()
-
-
-def has_tenants(connection: object) -> bool:
-    """Return whether the connection uses the database backend of django-tenants."""
-    return hasattr(connection, "set_tenant")
 
 
 def get_active() -> Tenants:
@@ -142,7 +138,7 @@ def _replace_connections() -> None:
     """Replace the connection objects that a task inherits. Async code never opens them."""
     tenants = get_active()
     for alias in tenants:
-        connections[alias] = compat.create_connection(alias)
+        replace_connection_object(alias)
     _reset_to(tenants)
 
 

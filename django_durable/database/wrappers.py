@@ -36,10 +36,10 @@ def hiding_own_queries(hook: AbstractContextManager[Any]) -> Iterator[None]:
 
 
 def _call_unless_own(wrapper: Wrapper, execute: Wrapper, sql: Any, *rest: Any) -> Any:
-    return execute(sql, *rest) if _is_own_query(sql) else wrapper(execute, sql, *rest)
+    return execute(sql, *rest) if is_own_query(sql) else wrapper(execute, sql, *rest)
 
 
-def _is_own_query(sql: Any) -> bool:
+def is_own_query(sql: Any) -> bool:
     """Return whether the package sent the current query, other than to read the project's models for it."""
     if isinstance(sql, str) and sql.startswith("SELECT") and 'FROM "' in sql and 'FROM "durable_' not in sql:
         return False

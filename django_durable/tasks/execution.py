@@ -64,6 +64,7 @@ from django_durable.tasks.storage import (
     import_task,
 )
 from django_durable.workflows.replay.records import AwaitAttempt, Operation
+from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import (
     StepContext,
     WorkflowContext,
@@ -193,6 +194,7 @@ def declare_task(task: AnyTask) -> TaskDeclaration:
 
 def _wrap(task: AnyTask) -> Callable[..., Any]:
     def body(*args: Any, **kwargs: Any) -> Any:
+        hosting.hide_left_loop()
         attempt = TaskAttempt.begin(args, kwargs)
         with attempt.enter_step():
             if attempt.target is None:
@@ -242,6 +244,7 @@ def _call_isolated(
 def _call(
     task: AnyTask, run: Run, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> Any:
+    hosting.show_left_loop()
     return _normalize(task, task.func(*build_context(task, result, run.max_attempts), *args, **kwargs))
 
 

@@ -13,6 +13,7 @@ from typing import Any
 from django.core.exceptions import ImproperlyConfigured
 from django.db import connections
 
+from django_durable.database.connections import close_all
 from django_durable.worker.options import parse_keywords
 from django_durable.worker.signals import StopRequests
 
@@ -56,10 +57,10 @@ class BackgroundWorker:
         def work() -> None:
             try:
                 wait_for_triggers(self.options.using, worker.requests)
-                connections.close_all()
+                close_all()
                 worker.run()
             finally:
-                connections.close_all()
+                close_all()
 
         self._thread = threading.Thread(target=work, name="durable-worker", daemon=True)
         self._thread.start()

@@ -17,13 +17,14 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager, nullcontext
 from uuid import UUID
 
-from django.db import connections, transaction
+from django.db import transaction
 
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.conf import settings
 from django_durable.core.options import Options
 from django_durable.core.run import Deferred, Run
 from django_durable.database import routing
+from django_durable.database.connections import close_connection
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import InsideWorkflow, InvalidOption
 from django_durable.maintenance.recovery import BATCH, requeue_runs
@@ -132,7 +133,7 @@ class LocalExecutor(Job):
             extra = {"event": "start_error", "workflow_id": workflow_id}
             logger.critical("Leaving run %r to a worker: %r", workflow_id, error, exc_info=error, extra=extra)
         finally:
-            connections[self.using].close()
+            close_connection(self.using)
 
     def _execute(self, execution: Execution) -> None:
         """Execute the run. If the execution crashes, defer the run to a worker."""

@@ -19,8 +19,8 @@ from django.db import DEFAULT_DB_ALIAS, DatabaseError, InterfaceError, Operation
 from django.db.migrations import Migration
 from django.db.migrations.executor import MigrationExecutor
 
-from django_durable import compat
 from django_durable.database import statements
+from django_durable.database.connections import try_connecting
 from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.diagnostics.triggers import require_triggers
@@ -72,7 +72,7 @@ def find_permanent_error(alias: str) -> str | None:
     Return None if the connection works, or if the database is down and may come back.
     """
     try:
-        psycopg.connect(**compat.get_connection_params(connections[alias])).close()
+        try_connecting(alias)
     except (ImproperlyConfigured, psycopg.ProgrammingError) as error:
         return first_line(error)
     except psycopg.OperationalError as error:

@@ -29,9 +29,8 @@ from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
+from django_durable.database.connections import close_unless_in_transaction, record_disruption
 from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, notify_workers
-from django_durable.database.retry import record_disruption
-from django_durable.database.sessions import close_idle_connections
 from django_durable.maintenance.retention import Pruner
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
@@ -294,7 +293,7 @@ def check_gevent() -> None:
 
 def _send_signal(signal: Signal) -> None:
     if signal.send_robust(None, isolated=False):
-        close_idle_connections()  # A receiver may have used the database.
+        close_unless_in_transaction()  # A receiver may have used the database.
 
 
 class Worker:

@@ -31,8 +31,9 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.database import routing
+from django_durable.database.connections import forget_losses
 from django_durable.database.locks import wait_for_write
-from django_durable.database.retry import retry_on_outage, watch_connection
+from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import Refused, Superseded, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.models import WorkflowStatus
@@ -217,7 +218,7 @@ class Runner:
         ids that it gave its children are taken.
         """
         declaration = workflows.get(execution.run.name)
-        watch_connection(self.using)
+        forget_losses(self.using)
         if declaration.is_async:
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history

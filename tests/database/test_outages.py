@@ -12,7 +12,8 @@ from django.db.backends.signals import connection_created
 
 from django_durable.core.retry import Backoff
 from django_durable.database import retry
-from django_durable.database.retry import is_conflict, is_outage, retry_on_outage, watch_connection
+from django_durable.database.connections import forget_losses
+from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.models import Queue
 from tests.faults import fault
 
@@ -83,7 +84,7 @@ def test_a_connection_that_the_server_ended_is_an_outage():
 
 def in_a_thread_of_its_own(judge):
     def judged():
-        watch_connection("default")
+        forget_losses("default")
         try:
             return judge()
         finally:
@@ -109,7 +110,7 @@ def test_a_replaced_connection_counts_as_an_outage_until_the_work_starts_over():
             connections["default"].close()
             connections["default"].ensure_connection()
         before = [is_outage(AWAY, "default"), is_outage(AWAY, "default")]
-        watch_connection("default")
+        forget_losses("default")
         return [*before, is_outage(AWAY, "default")]
 
     assert in_a_thread_of_its_own(judge) == [True, True, False]

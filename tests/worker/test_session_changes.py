@@ -1,58 +1,107 @@
-"""A run never inherits a changed session, and a harmless statement does not cost a new connection."""
+"""A run never inherits the state of a session, and the package doesn't depend on that state."""
 
 from __future__ import annotations
 
+from functools import partial
+
 import pytest
 from django.db import connection
+from django.db.backends.signals import connection_created
 
 from django_durable import step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
 
+pytestmark = pytest.mark.django_db(transaction=True)
+
+STATE = """
+    SELECT current_setting('work_mem'), current_setting('TimeZone'), current_user::text, session_user::text,
+        coalesce(current_setting('app.tenant', true), ''), to_regclass('left_over')::text,
+        (SELECT count(*) FROM pg_cursors), (SELECT count(*) FROM pg_listening_channels()),
+        (SELECT count(*) FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid())
+"""
 CHANGES = [
     "/* report */ SET work_mem = '71MB'",
-    "/* outer /* inner */ it's outer again */ SET work_mem = '71MB'",
-    "-- it's a report\nSET work_mem = '71MB'",
-    "SELECT 1; SET work_mem = '71MB'",
-    "SELECT '--', $a$ ' $a$, E'\\'', 1 AS \"'\";set/**/work_mem = '71MB'",
-    "SET LOCAL jit = off; SET SESSION work_mem = '71MB'",
-    "SET local.flag = 'on'",
+    "SELECT 1; SET TIME ZONE 'Asia/Kolkata'",
     "DO $$ BEGIN SET work_mem = '71MB'; END $$",
-    "SELECT pg_catalog.\"set_config\"('work_mem', '71MB', false)",
+    "SELECT configure('app.tenant', 'acme')",
+    "SELECT configure('role', 'pg_monitor')",
+    "SET SESSION AUTHORIZATION pg_monitor",
     "SELECT 1 INTO TEMP left_over",
-    "CREATE LOCAL TEMPORARY TABLE left_over ()",
-    "CREATE /* a */ TEMP TABLE left_over ()",
-    "CREATE TABLE pg_temp.left_over ()",
     "DECLARE left_over CURSOR WITH HOLD FOR SELECT 1",
+    "LISTEN left_over",
     b"SET work_mem = '71MB'",
-]
-HARMLESS = [
-    "SELECT 'SET work_mem = 1', 1 AS temp -- reset nothing",
-    "/* tag */ UPDATE auth_group\nSET name = name /* tag */",
-    "SELECT 1; SET  LOCAL work_mem = '71MB'",
+    lambda: connection.cursor().callproc("pg_advisory_lock", [7]),
+    lambda: connection.connection.execute("SET work_mem = '71MB'"),
 ]
 
 
-@pytest.mark.django_db(transaction=True)
-def test_a_connection_is_replaced_only_after_a_statement_that_changes_its_session(monkeypatch):
-    monkeypatch.setitem(connection.settings_dict, "CONN_MAX_AGE", None)
-    statements = [*CHANGES, *HARMLESS, "SELECT 1"]
+def ask(statement):
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
+        return list(cursor.fetchone()) if cursor.description else None
 
-    @step
-    def send(index):
-        with connection.cursor() as cursor:
-            cursor.execute(statements[index])
-        return connection.connection.info.backend_pid
+
+@pytest.fixture
+def in_slot():
+    """Return a function that calls another as a step, in a new run of a worker with one slot."""
+    functions = []
+
+    def call():
+        return functions.pop()()
 
     @workflow(name="report")
-    def report(index):
-        return send(index)
+    def report(atomic):
+        return step(call, atomic=atomic)()
 
-    runs = [report.enqueue(index) for index in range(len(statements))]
+    def in_slot(function, *, atomic=False):
+        functions.append(function)
+        return report.enqueue(atomic).result(timeout=60)
+
+    ask("CREATE FUNCTION configure(text, text) RETURNS text RETURN set_config($1, $2, false)")
     worker = BackgroundWorker(slots=1)
     worker.start()
-    try:
-        backends = [run.result(timeout=60) for run in runs]
-    finally:
-        worker.stop()
+    yield in_slot
+    worker.stop()
+    ask("DROP FUNCTION configure")
 
-    assert [statements[i] for i in range(len(runs) - 1) if backends[i] != backends[i + 1]] == CHANGES
+
+def test_each_run_gets_a_clean_session_on_the_same_connection(in_slot):
+    def change(how):
+        how() if callable(how) else ask(how)
+
+    look = partial(ask, f"{STATE}, pg_backend_pid()")
+    clean = in_slot(look)
+    for how in CHANGES:
+        in_slot(partial(change, how))
+        assert in_slot(look) == clean, how
+
+
+def test_a_reset_keeps_what_receivers_have_set_up(in_slot, request):
+    def set_up(connection, **_):
+        with connection.cursor() as cursor:
+            cursor.execute("SELECT configure(%s, %s)", ["app.tenant", "100%"])
+            cursor.execute("PREPARE answer AS SELECT 42")
+        connection.connection.execute("SET work_mem = '5MB' -- a comment")
+
+    connection_created.connect(set_up)
+    request.addfinalizer(partial(connection_created.disconnect, set_up))
+    look = partial(ask, f"{STATE}, pg_backend_pid()")
+    first = in_slot(look)
+    in_slot(partial(ask, "SET app.tenant = acme; SET work_mem = '71MB'"))
+    assert {"100%", "5MB"} <= set(first)
+    assert in_slot(look) == first
+    assert in_slot(partial(ask, "EXECUTE answer")) == [42]
+
+
+def test_a_reset_keeps_the_prepared_statements_of_the_package(in_slot):
+    for _ in range(2):
+        in_slot(partial(ask, "SET work_mem = '71MB'"), atomic=True)
+    assert in_slot(partial(ask, "SELECT count(*) > 0 FROM pg_prepared_statements")) == [True]
+
+
+def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
+    def prepare():
+        ask("PREPARE answer AS SELECT 42")
+        return ask("EXECUTE answer")
+
+    assert in_slot(prepare) == in_slot(prepare) == [42]

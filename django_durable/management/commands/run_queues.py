@@ -25,8 +25,8 @@ from django_durable import logs
 from django_durable.checks import REMEDY, get_driver_problem
 from django_durable.core.durations import in_seconds
 from django_durable.database import routing
+from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.errors import get_sqlstate
-from django_durable.database.sessions import close_idle_connections
 from django_durable.exceptions.messages import first_line
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
 from django_durable.worker import forks, supervisor
@@ -127,7 +127,7 @@ class Command(BaseCommand):
             raise CommandError(str(error)) from None
         except OperationalError as error:  # The database is down, and the worker will wait for it.
             logger.warning("Could not count the available connections: %s", first_line(error))
-        close_idle_connections()
+        close_unless_in_transaction()
         if options["child"]:
             supervisor.watch_parent(self.requests, supervisor.detach_stdin())
             if options["reload"]:
@@ -140,7 +140,7 @@ class Command(BaseCommand):
     def _run_supervisor(self, options: dict[str, Any]) -> ExitStatus:
         using = _parse_options(options).using
         self._require_databases(using, waits=not options["burst"])
-        close_idle_connections()
+        close_unless_in_transaction()
         reloads = self._reloads(options)
         arguments = [
             build_child_arguments({**options, "reload": reloads}, number)

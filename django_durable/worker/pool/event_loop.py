@@ -14,8 +14,9 @@ from contextlib import suppress
 from typing import Any
 
 from django_durable import compat
+from django_durable.database.connections import lend_connections
 from django_durable.runs.headers import default_context
-from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool, lend_connections
+from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_when
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import CountingTaskFactory
@@ -34,7 +35,7 @@ class EventLoop:
         self._thread: threading.Thread | None = None
         self._tasks: set[asyncio.Task[None]] = set()
         self._defaults = default_context(using)
-        self._closing = asyncio.Event()
+        self._is_closed = False
         self._lock = threading.Lock()
 
     @property
@@ -100,7 +101,8 @@ class EventLoop:
             if left:
                 give_up()
                 await asyncio.wait(left)
-        self._closing.set()
+        self._is_closed = True
+        asyncio.get_running_loop().stop()
 
     def _get_loop(self) -> asyncio.AbstractEventLoop:
         with self._lock:
@@ -113,12 +115,11 @@ class EventLoop:
     def _run(self) -> None:
         with asyncio.Runner() as runner:
             loop = runner.get_loop()
-            closing = loop.create_task(self._closing.wait())
             loop.set_task_factory(CountingTaskFactory())
             loop.set_default_executor(ClosingThreads(self.using))
             self._loop.set_result(loop)
-            while not closing.done():
+            while not self._is_closed:  # A run may stop the loop too.
                 # asyncio stops the loop when a task raises one of these exceptions. The code that awaits the
                 # task receives the exception too, so the loop can continue.
                 with suppress(SystemExit, KeyboardInterrupt):
-                    loop.run_until_complete(closing)
+                    loop.run_forever()

@@ -15,17 +15,18 @@ from typing import Literal
 from django.db import Error
 
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
+from django_durable.database.connections import refresh_connections
 from django_durable.database.locks import MAX_BLOCKED
 from django_durable.models.executor import STUCK_RUNS
 from django_durable.registry import workflows
-from django_durable.runs.headers import default_context
 from django_durable.runs.writer import Writer
 from django_durable.worker.options import ASYNC_SLOTS
 from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.pool.event_loop import EventLoop
-from django_durable.worker.pool.threads import ThreadPool, refresh_connections, reset_connections
+from django_durable.worker.pool.threads import ThreadPool
 from django_durable.workflows.replay.history import read_short_histories
 from django_durable.workflows.runner import Checkpoints, Execution, Runner
+from django_durable.workflows.runtime import hosting
 
 CACHE_SECONDS = 60.0  # seconds for which a queue is expected to have more runs of the same kind
 
@@ -128,7 +129,7 @@ class Slots:
         self.on_superseded = on_superseded
         self.event_loop = EventLoop(using)
         self.runner = Runner(writer, using, self.event_loop.await_step, in_worker=True)
-        self._defaults = default_context(using)
+        self._defaults = hosting.build_context(using)
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
         self._stuck_since: dict[Execution, float] = {}
@@ -327,7 +328,7 @@ class Slots:
         except BaseException as error:  # The slot must survive anything that a body raises.
             self.runner.defer_crashed(execution, error)
         finally:
-            reset_connections()
+            hosting.clean_up(execution.run)
             self.active.move(execution, "sync ended")
             self.ended += 1
             self.on_slot_free()

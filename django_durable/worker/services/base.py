@@ -5,23 +5,25 @@ from __future__ import annotations
 import logging
 import math
 import random
-import socket
 import threading
 import time
 from collections.abc import Callable, Hashable
-from contextlib import suppress
 from functools import partial
-from typing import Any
 
-import psycopg
 from django.db import InterfaceError, OperationalError, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.database import errors
+from django_durable.database.connections import (
+    close_all,
+    close_connection,
+    cut,
+    discard_connection,
+    is_connection_wanted,
+)
 from django_durable.database.errors import ErrorKind
-from django_durable.database.retry import is_connection_wanted
 from django_durable.exceptions.messages import first_line
 from django_durable.worker.signals import Wakeup
 
@@ -102,12 +104,6 @@ class OutageLog:
             seconds = time.monotonic() - self._since
         extra = {"event": "outage_over", "database": alias, "seconds": seconds}
         logger.info("Database %r is back after %.1f s", alias, seconds, extra=extra)
-
-
-def cut(raw: psycopg.Connection[Any]) -> None:
-    """Shut down the socket of a connection, which another thread may be waiting on."""
-    with suppress(OSError, psycopg.Error), socket.socket(fileno=socket.dup(raw.fileno())) as duplicate:
-        duplicate.shutdown(socket.SHUT_RDWR)
 
 
 def vary(interval: float) -> float:
@@ -261,7 +257,7 @@ class JobThread:
             if timer.due <= time.monotonic():
                 self._tick(timer)
         if self._shares_connection and is_connection_wanted():
-            connections[self.using].close()
+            close_connection(self.using)
         self.rounds += 1
 
     def _tick(self, timer: JobTimer) -> None:
@@ -287,7 +283,7 @@ class JobThread:
             self._outages.began(timer, self.using, error)
             self._on_outage()
         if is_outage or isinstance(error, OperationalError | InterfaceError):
-            errors.discard_connection(self.using)
+            discard_connection(self.using)
         return self._backoff.delay(timer.failure_log.failures)
 
     def _finish(self) -> None:
@@ -298,11 +294,11 @@ class JobThread:
                 extra = {"event": "unfinished", "duty": timer.job.name}
                 logger.warning("Job %r could not finish: %s", timer.job.name, error, extra=extra)
         self._connection = None
-        connections.close_all()
+        close_all()
 
     def _finish_job(self, job: Job) -> None:
         try:
             job.finish()
         except (OperationalError, InterfaceError):
-            errors.discard_connection(self.using)  # The connection may have died while it was idle.
+            discard_connection(self.using)  # The connection may have died while it was idle.
             job.finish()

@@ -9,7 +9,7 @@ import socket
 import time
 from collections import Counter
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import closing, suppress
+from contextlib import suppress
 from typing import Any
 from uuid import uuid4
 
@@ -20,10 +20,14 @@ from django_durable import compat, sql
 from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import notifications, statements
-from django_durable.database.errors import discard_connection
+from django_durable.database.connections import (
+    discard_connection,
+    extra_connection,
+    get_driver_connection,
+    is_connection_wanted,
+)
 from django_durable.database.notifications import Throttle
 from django_durable.database.prepared import is_behind_pooler, server_process
-from django_durable.database.retry import is_connection_wanted
 from django_durable.worker.services.base import Job
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
@@ -126,7 +130,7 @@ class Listener(Job):
         own = connections[self.using]
         if not is_behind_pooler(own):
             return False
-        with closing(compat.create_connection(self.using)) as other:
+        with extra_connection(self.using) as other:
             first, second, others = server_process(own), server_process(own), server_process(other)
         return first != second or others == first
 
@@ -135,8 +139,7 @@ class Listener(Job):
 
     @property
     def _raw(self) -> Any:
-        connections[self.using].ensure_connection()
-        return connections[self.using].connection
+        return get_driver_connection(self.using)
 
     def _disconnect(self) -> None:
         """Really close the connection, so that a pool can't hand it to others while it is listening."""
@@ -170,10 +173,8 @@ class Listener(Job):
 
         A session receives its own notifications even through a pooler, so those would prove nothing.
         """
-        with closing(compat.create_connection(self.using)) as other:
-            other.ensure_connection()
-            with compat.wrap_database_errors(other):
-                other.connection.execute(sql.load("notify_test"), {"probe": probe})
+        with extra_connection(self.using) as other, compat.wrap_database_errors(other):
+            other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
         """Report the notifications that have arrived."""

@@ -28,13 +28,14 @@ from psycopg import Connection
 from django_durable import compat
 from django_durable.core import formats
 from django_durable.database import statements
+from django_durable.database.connections import cut
 from django_durable.database.locks import report_lock
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import Job, JobThread, cut, vary
+from django_durable.worker.services.base import Job, JobThread, vary
 from django_durable.worker.signals import log_stacks
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow

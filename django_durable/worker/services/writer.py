@@ -19,7 +19,8 @@ from typing import Any
 from django.db import Error, InterfaceError, OperationalError
 
 from django_durable.core.run import Completed, Deferred, Failed, Fence, NoLongerOwned, Outcome, Released
-from django_durable.database.errors import ErrorKind, classify_error, discard_connection
+from django_durable.database.connections import discard_connection
+from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.locks import LONG_LOCK, PATIENCE, report_lock
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict

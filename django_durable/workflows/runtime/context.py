@@ -22,6 +22,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.utils.functional import cached_property
 
 from django_durable import compat, exceptions
+from django_durable.core.obstacles import Obstacle
 from django_durable.core.record_names import GIVEN_UP
 from django_durable.core.run import Fence, Run, Wait, Waiting
 from django_durable.database.retry import UserCodeRetryState
@@ -231,6 +232,7 @@ class WorkflowContext:
         self.given_up: dict[int, int] = {}  # step number -> `calls` when it was cancelled
         self.running_steps: dict[int, tuple[str, float]] = {}  # number -> name and start
         self.thread_calls: set[Future[Any]] = set()  # unfinished calls that it gave to threads
+        self.obstacles: list[tuple[Obstacle, float]] = []  # what its code is waiting for, and since when
         self.unawaited: list[AwaitableCall] = []  # It may include calls that have begun.
 
     @cached_property
@@ -283,6 +285,15 @@ class WorkflowContext:
     @property
     def is_due(self) -> bool:
         return self.due is not None and time.monotonic() >= self.due
+
+    @contextmanager
+    def waiting_for(self, obstacle: Obstacle) -> Iterator[None]:
+        """Let the worker report that the run is waiting during the block."""
+        self.obstacles.append(wait := (obstacle, time.monotonic()))
+        try:
+            yield
+        finally:
+            self.obstacles.remove(wait)
 
     def check_no_transaction(self, call: str) -> None:
         """Raise InsideTransaction if the body has opened a transaction.

@@ -33,7 +33,7 @@ from django_durable.workflows.replay.records import (
     Raised,
     replayed,
 )
-from django_durable.workflows.runtime import tasks
+from django_durable.workflows.runtime import hosting, tasks
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
 from django_durable.workflows.runtime.tasks import AsyncCall
@@ -76,6 +76,11 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` is
     the name of the async variant for error messages. It defaults to the call's name with the prefix `a`.
     """
+    if hosting.hide_left_loop():
+        try:
+            return perform(call, begin, is_async=is_async, instead=instead)
+        finally:
+            hosting.show_left_loop()
     context = current()
     if context is None:
         warn_if_thread_of_body()

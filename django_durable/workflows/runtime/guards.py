@@ -51,7 +51,12 @@ NOT_RECORDED = (
 
 QUERY = re.compile(r"[\s(]*(?:(?P<write>INSERT|UPDATE|DELETE)|SELECT|WITH)\b", re.IGNORECASE)
 CALLERS_OF_CODE = {CALLER_OF_BODIES, "django_durable.tasks.execution"}
-THREAD_ENTRIES = {"asgiref.sync", "concurrent.futures.thread", "django_durable.worker.pool.threads"}
+THREAD_ENTRIES = {
+    "asgiref.sync",
+    "concurrent.futures.thread",
+    "django_durable.worker.pool.threads",
+    "django_durable.workflows.runtime.hosting",
+}
 NOT_THE_PROJECT = {"asgiref", "asyncio", "concurrent", "contextlib", "django", "django_durable", "threading"}
 UNKNOWN_LINE = "by an async call"
 WRITES_AGAIN = (

@@ -17,6 +17,7 @@ from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted,
 from django_durable.instrumentation import Span, report
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
+from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, running_step
 from django_durable.workflows.runtime.driver import perform
 from django_durable.workflows.runtime.guards import warn_if_thread_of_body
@@ -36,7 +37,7 @@ class StepCall:
         self.function = (
             partial(call_isolated, step, args, kwargs)
             if step.isolated
-            else partial(step.function, *args, **kwargs)
+            else partial(hosting.call_project_code, step.function, *args, **kwargs)
         )
         self.failures = 0
         self.errors: list[BaseException] = []

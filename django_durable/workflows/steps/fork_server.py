@@ -30,11 +30,11 @@ from typing import Any, NoReturn
 import django
 from django.conf import settings
 from django.core.cache import caches
-from django.db import connections
 from django.utils import translation
 
 from django_durable import compat, discovery
 from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.database.connections import close_before_fork
 from django_durable.workflows.steps.process import NUMBER_SIZE
 from django_durable.workflows.steps.supervision import fork, supervise
 
@@ -193,10 +193,7 @@ def prepare_for_forks(modules: list[str]) -> None:
     _warm_up(modules)
     # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
-    for connection in connections.all(initialized_only=True):
-        connection.close()
-        if hasattr(connection, "close_pool"):
-            connection.close_pool()
+    close_before_fork()
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(line_buffering=True)  # A process may be killed at any moment.

@@ -24,7 +24,8 @@ from django.db import connections
 
 from django_durable import exceptions
 from django_durable.database import tenants
-from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES, requesting_connection
+from django_durable.database.connections import requesting_connection
+from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler

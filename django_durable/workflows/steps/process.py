@@ -30,7 +30,7 @@ from django_durable import compat
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.run import Run
 from django_durable.database import routing, sessions, tenants
-from django_durable.database.errors import discard_connection
+from django_durable.database.connections import cancel_queries, close_all, discard_connection
 from django_durable.database.retry import is_reachable
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.exceptions.tracebacks import show_traceback
@@ -201,7 +201,7 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
     channel.sendall(len(result).to_bytes(NUMBER_SIZE))
     channel.sendall(result)
     process_stopping.send_robust(None, isolated=True)
-    connections.close_all()
+    close_all()
     _flush()
     if any(not each.daemon for each in threading.enumerate() if each is not threading.current_thread()):
         channel.sendall(b".")
@@ -237,7 +237,7 @@ def _execute(call: IsolatedCall, look_ups: list[LookUp], started: float) -> byte
     except BaseException as error:
         return pickle.dumps(_describe_failure(call, error))
     finally:
-        connections.close_all()
+        close_all()
 
 
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
@@ -325,7 +325,7 @@ def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
         if is_in_atomic_code and time.monotonic() < due + LONGEST_POSTPONEMENT:
             signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
             return
-        sessions.cancel_queries()
+        cancel_queries()
         raise error
 
     signal.signal(signal.SIGALRM, interrupt)

@@ -1,0 +1,5 @@
+-- Drop the session's temporary tables.
+--   indexes    none
+--   locks      nothing
+--   returns    nothing
+DISCARD TEMP

@@ -1,0 +1,5 @@
+-- Stop listening on all channels.
+--   indexes    none
+--   locks      nothing
+--   returns    nothing
+UNLISTEN *

@@ -1,0 +1,185 @@
+"""Prepares a thread to execute one run after another, and cleans up what their code leaves behind.
+
+Some libraries, such as Playwright's sync API, leave an event loop registered as running in their thread, and
+need it there when they are next called. Django refuses queries under such a loop. It is therefore visible
+only while the project's code runs, and hidden from the package's own.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import logging
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
+from contextlib import contextmanager
+from contextvars import Context
+from functools import partial
+from typing import Any, ParamSpec, TypeVar
+
+from django_durable import compat
+from django_durable.core.obstacles import Obstacle
+from django_durable.core.run import Run
+from django_durable.database import connections, routing, tenants
+from django_durable.database.retry import remember_outage
+from django_durable.exceptions import DeadlinePassed, StepTimeout, Superseded
+from django_durable.workflows.replay.branches import CHECK_INTERVAL
+from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, step_here
+from django_durable.workflows.runtime.threads import track_call
+
+P = ParamSpec("P")
+R = TypeVar("R")
+
+LOOP_LEFT = (
+    "%s has left an event loop running in its thread, as Playwright's sync API does until it is stopped. "
+    "Django will refuse the queries of later code on that thread. Stop the loop, or use isolated=True."
+)
+
+logger = logging.getLogger("django_durable.bodies")
+
+
+class _ThreadState(threading.local):
+    guard: connections.WaitGuard | None = None  # None unless the thread has been adopted
+    hidden_loop: asyncio.AbstractEventLoop | None = None
+    reported_loop: asyncio.AbstractEventLoop | None = None
+    companion: ThreadPoolExecutor | None = None
+
+
+_here = _ThreadState()
+
+
+@contextmanager
+def guard_connection_wait() -> Iterator[Callable[[], None]]:
+    """Report the current run's wait for a connection, and end it at a cancel or a time limit."""
+    if (context := enclosing_workflow()) is None:
+        yield lambda: None
+        return
+    with context.waiting_for(Obstacle.CONNECTION):
+        yield partial(_check_connection_wait, context)
+
+
+def _check_connection_wait(context: WorkflowContext) -> None:
+    if context.broken_by is None and context.is_due:
+        context.broken_by = DeadlinePassed(context.run.id)
+    if isinstance(context.broken_by, Superseded | DeadlinePassed):
+        raise context.broken_by
+    if (step := step_here.get()) is None or step.number is None:
+        return
+    context.check_result_wanted(step.number)
+    if step.due is not None and time.monotonic() >= step.due:
+        _, began = context.running_steps.get(step.number, (step.name, step.due))
+        raise StepTimeout(step.name, round(step.due - began, 2))
+
+
+def adopt_thread(guard: connections.WaitGuard = guard_connection_wait) -> None:
+    """Prepare this thread for runs. Call `clean_up()` after each."""
+    _here.guard = guard
+    connections.keep_connections(guard)
+
+
+def is_adopted() -> bool:
+    return _here.guard is not None
+
+
+def build_context(using: str) -> Context:
+    """Return the context of which each sync run on an adopted thread gets a copy."""
+    from django_durable.runs.headers import default_context  # This import needs the models.
+
+    context = default_context(using)
+    context.run(compat.set_sync_executor, companions)
+    return context
+
+
+def clean_up(run: Run | None) -> None:
+    """Undo what a run, or one of its blocking calls, has done to this thread."""
+    if (loop := compat.get_running_loop() or _here.hidden_loop) is not None:
+        _hide(loop)
+        if loop is not _here.reported_loop:
+            _here.reported_loop = loop
+            extra = {"event": "loop_left", "workflow_id": run and run.id, "workflow": run and run.name}
+            logger.warning(LOOP_LEFT, f"Run {run.name} {run.id}" if run else "A call", extra=extra)
+    connections.reset_connections()
+    if (companion := _here.companion) is not None:
+        _here.companion = None
+        companion.submit(release_thread, run)
+        companion.shutdown(wait=False)
+
+
+def release_thread(run: Run | None = None) -> None:
+    """Clean up an adopted thread, and close its connections."""
+    clean_up(run)
+    connections.close_all()
+
+
+def show_left_loop() -> None:
+    """Restore the loop that earlier code has left in this thread, before calling the project's code."""
+    if _here.hidden_loop is not None and compat.get_running_loop() is None:
+        compat.set_running_loop(_here.hidden_loop)
+        _here.hidden_loop = None
+        connections.share_with_context()
+
+
+def hide_left_loop() -> bool:
+    """Hide a loop that the project's code has left in this thread. Return whether there was one."""
+    loop = compat.get_running_loop()
+    if loop is None or not is_adopted() or asyncio.current_task(loop) is not None:
+        return False
+    _hide(loop)
+    return True
+
+
+def call_project_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
+    """Call a synchronous function of the project, which sees the loop that earlier code has left."""
+    show_left_loop()
+    try:
+        return function(*args, **kwargs)
+    finally:
+        hide_left_loop()
+
+
+def _hide(loop: asyncio.AbstractEventLoop) -> None:
+    _here.hidden_loop = loop
+    compat.set_running_loop(None)
+
+
+class Companions(Executor):
+    """Executes the `sync_to_async()` calls, such as queries, that synchronous code makes in `asyncio.run()`.
+
+    asgiref would send those of all runs to one thread, whose connection nobody checks or resets. Instead, the
+    calling thread gets a companion thread, which lasts until its run ends.
+    """
+
+    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+        if _here.guard is None:  # The project has started this thread.
+            return compat.get_default_sync_executor().submit(function, *args, **kwargs)
+        if _here.companion is None:
+            _here.companion = ThreadPoolExecutor(1, "durable-companion", adopt_thread, (_here.guard,))
+        call = partial(tenants.bind(function), *args, **kwargs)
+        future = _here.companion.submit(_call_on_companion, call, routing.current_unchecked())
+        _lend_connections_until(future, asyncio.get_running_loop())
+        return track_call(future)
+
+
+def _call_on_companion(function: Callable[[], R], using: str) -> R:
+    try:
+        return function()
+    except BaseException as error:
+        remember_outage(error, using)
+        connections.discard_lost_connections()  # The run will repeat the call.
+        raise
+
+
+def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
+    """Give up this thread's connections if they are scarce, because its companion may be waiting for one."""
+    if future.done() or not connections.has_open_connections():
+        return
+    compat.set_running_loop(None)  # Django refuses to close a connection under a loop.
+    try:
+        connections.lend_connections()
+    finally:
+        compat.set_running_loop(loop)
+    loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
+
+
+companions = Companions()
