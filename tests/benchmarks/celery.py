@@ -1,37 +1,115 @@
-"""The same Celery tasks on Redis and on the adapter, in two processes. It needs Linux and redis-server."""
+"""The same Celery tasks on `celery worker` with Redis and on `run_queues`. It needs Linux and redis-server.
+
+For each load, both sides get a new database and a new worker. After a warm-up, they take turns for three
+rounds. Rates are medians. Memory and connections are the most that the worker used in those rounds.
+"""
 
 from __future__ import annotations
 
 import json
 import os
+import select
 import shutil
 import socket
 import subprocess
 import sys
+import tempfile
 from collections.abc import Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
+from statistics import median
+
+from django.db import connection
 
 from tests.benchmarks.report import Report
 
-COUNT = 2000
-PICKUPS = 20
+LOADS = {
+    "query": "tasks/s",  # one ORM query
+    "limit": "tasks/s",  # the same, with a time limit for all tasks
+    "mail": "tasks/s",  # a query, a template and a mail, with that limit
+    "cpu": "tasks/s",  # about 10 ms of Python
+    "results": "tasks/s",  # a query, and a stored result
+    "chain": "tasks/s",  # chains of five
+    "chord": "tasks/s",  # chords of twenty members and a body
+    "delay": "calls/s",  # delay() from one thread
+    "get": "calls/s",  # delay().get() on an idle worker
+}
+COUNT_CONNECTIONS = """
+SELECT count(*) FROM pg_stat_activity
+WHERE datname = %s AND backend_type = 'client backend' AND application_name <> 'client'
+"""
 
 
 def run(quick: bool, only: Sequence[str]) -> Report:
-    report, sizes = Report("celery"), [str(each // (10 if quick else 1)) for each in (COUNT, PICKUPS)]
-    with _running_redis() as redis:
-        sides = {
-            "adapter": {},
-            "redis": {"BENCH_REDIS": redis, "BENCH_REUSE": "0"},
-            "redis-reusing-connections": {"BENCH_REDIS": redis, "BENCH_REUSE": "1000000"},
-        }
-        for side in only or sides:
-            environment = {**os.environ, **sides[side], "C_FORCE_ROOT": "1"}
-            environment["DJANGO_SETTINGS_MODULE"] = "tests.benchmarks.celery_project"
-            command = [sys.executable, "-m", "tests.benchmarks.celery_client", *sizes]
-            for measure, value, unit, task in json.loads(subprocess.check_output(command, env=environment)):
-                report.add(measure, value, unit, side=side, task=task)
+    if unknown := set(only) - set(LOADS):
+        raise SystemExit(f"There is no load {min(unknown)!r}. Choose from {', '.join(LOADS)}.")
+    report = Report("celery")
+    for load in only or LOADS:
+        sides = _compare(load, rounds=1 if quick else 3, seconds=0.3 if quick else 3)
+        measures = ("rate", LOADS[load], median), ("memory", "MB of PSS", max), ("connections", "", max)
+        for measure, unit, summarize in measures:
+            ours, celery = (summarize(each[measure] for each in side.rounds) for side in sides)
+            ratio = round(ours / celery, 2) if celery else ""
+            report.add(measure, ours, unit, load=load, ratio=ratio, celery=round(celery, 1))
     return report
+
+
+def _compare(load: str, rounds: int, seconds: float) -> list[Side]:
+    with ExitStack() as stack:
+        redis = stack.enter_context(_running_redis())
+        sides = [Side(stack, load, redis=""), Side(stack, load, redis)]
+        for side in sides:
+            side.run_round(seconds)  # the warm-up
+        for number in range(rounds):
+            for side in reversed(sides) if number % 2 else sides:
+                side.rounds.append(side.run_round(seconds))
+        for side in sides:
+            side.finish()
+    return sides
+
+
+class Side:
+    """A client process with its own database and worker. It uses the adapter unless `redis` is a URL."""
+
+    def __init__(self, stack: ExitStack, load: str, redis: str) -> None:
+        self.name = f"{load}_on_{'redis' if redis else 'adapter'}"
+        self.rounds: list[dict[str, float]] = []
+        self.cursor = stack.enter_context(connection.cursor())
+        self.cursor.execute(f"CREATE DATABASE {self.name} TEMPLATE {connection.settings_dict['NAME']}")
+        stack.callback(self.cursor.execute, f"DROP DATABASE {self.name} WITH (FORCE)")
+        database = {key: connection.settings_dict[key] for key in ("ENGINE", "HOST", "PORT", "USER")}
+        # Celery prefers variables such as CELERY_BROKER_URL to its settings.
+        environment = {name: value for name, value in os.environ.items() if not name.startswith("CELERY_")}
+        environment |= {
+            "BENCH_DATABASE": json.dumps(database | {"NAME": self.name}),
+            "BENCH_FOLDER": stack.enter_context(tempfile.TemporaryDirectory()),
+            "BENCH_LOAD": load,
+            "BENCH_REDIS": redis,
+            "DJANGO_SETTINGS_MODULE": "tests.benchmarks.celery_project",
+            "PGAPPNAME": "client",
+        }
+        command = [sys.executable, "-m", "tests.benchmarks.celery_client"]
+        self.client = stack.enter_context(
+            subprocess.Popen(
+                command, env=environment, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True
+            )
+        )
+
+    def run_round(self, seconds: float) -> dict[str, float]:
+        """Have the client run a round, and count the worker's connections ten times a second meanwhile."""
+        print(seconds, file=self.client.stdin, flush=True)
+        connections, has_answered = 0, False
+        while not has_answered:
+            has_answered = any(select.select([self.client.stdout], [], [], 0.1))
+            self.cursor.execute(COUNT_CONNECTIONS, [self.name])
+            connections = max(connections, self.cursor.fetchone()[0])
+        if not (answer := self.client.stdout.readline()):
+            raise SystemExit(f"A round of {self.name} failed.")
+        return json.loads(answer) | {"connections": connections}
+
+    def finish(self) -> None:
+        self.client.communicate()
+        if self.client.returncode:
+            raise SystemExit(f"The final check of {self.name} failed.")
 
 
 @contextmanager

@@ -1,76 +1,142 @@
-"""Starts one side's workers, measures them from a process with the same settings, and prints JSON.
+"""One side of the Celery benchmark. It starts a worker, and runs a round for each duration on its input.
 
-The tasks return the time at which they ran, so the way in which results are polled doesn't count.
+The worker is blocked while a backlog is sent, and the time runs from its release to the last task. So neither
+starting nor sending counts. The process fails unless each task ran exactly once and each result is right.
 """
 
 from __future__ import annotations
 
 import json
 import os
-import statistics
 import subprocess
 import sys
 import time
-from contextlib import contextmanager
+from contextlib import contextmanager, suppress
+from uuid import uuid4
 
 import django
 import psutil
+from celery import chain, chord
 from django.core.management import call_command
 
-from tests.benchmarks.celery_project import empty, one_query
+from tests.benchmarks import celery_project as project
+from tests.benchmarks.celery_project import LINE_LENGTH, LOAD, LOG
 
-PROCESSES = 2
-PATIENCE = 60
+CONCURRENCY = 4
+PATIENCE = 90  # seconds
+WARM_UP_TASKS = 50
+TASK = {"mail": project.mail, "cpu": project.cpu}.get(LOAD, project.query)
+TASKS_PER_CALL = {"chain": 5, "chord": 21}.get(LOAD, 1)
 
 
 @contextmanager
-def running_workers():
-    if "BENCH_REDIS" in os.environ:
-        command = ["celery", "--app=tests.benchmarks.celery_project", "worker", f"--concurrency={PROCESSES}"]
-        command += ["--without-mingle", "--without-gossip"]
+def running_worker():
+    if project.REDIS:
+        command = ["celery", f"--app={project.__name__}", "worker", f"--concurrency={CONCURRENCY}"]
+        command += ["--without-mingle", "--without-gossip", "--without-heartbeat"]
     else:
-        command = ["django", "run_queues", f"--processes={PROCESSES}", "--slots=1", "--preload", "-v0"]
-    output = {"stdout": subprocess.DEVNULL, "stdin": subprocess.DEVNULL}
-    with subprocess.Popen([sys.executable, "-m", *command], **output) as parent:
+        command = ["django", "run_queues", f"--slots={CONCURRENCY}", "--preload", "-v0"]
+    environment = os.environ | {"C_FORCE_ROOT": "1", "PGAPPNAME": "worker"}
+    streams = {"stdout": subprocess.DEVNULL, "stdin": subprocess.DEVNULL}
+    with psutil.Popen([sys.executable, "-m", *command], env=environment, **streams) as worker:
         try:
-            yield psutil.Process(parent.pid)
+            yield worker
         finally:
-            parent.terminate()
+            if worker.poll() is None:
+                worker.terminate()
 
 
-def wait_for_all(results):
-    results[-1].get(PATIENCE)  # Polling for the others meanwhile would take time from the workers.
-    return [each.get(PATIENCE) for each in results]
+def wait_for_lines(worker, path, count):
+    deadline = time.monotonic() + PATIENCE
+    while (found := path.stat().st_size // LINE_LENGTH) < count:
+        assert worker.poll() is None, "The worker has exited."
+        assert time.monotonic() < deadline, f"Only {found} of {count} tasks have run."
+        time.sleep(0.02)
 
 
-def measure(count, pickups):
-    """Yield (measure, value, unit, task). Each backlog is sent before its workers start."""
-    for task in (empty, one_query):
+@contextmanager
+def blocked(worker):
+    """Occupy the worker with tasks that only wait."""
+    gate, size = LOG.with_name(uuid4().hex), LOG.stat().st_size
+    gate.touch()
+    try:
+        for _ in range(CONCURRENCY):
+            project.block.delay(str(gate))
+        wait_for_lines(worker, gate, CONCURRENCY)
+        yield
+        assert LOG.stat().st_size == size, f"More than {CONCURRENCY} tasks ran at once."
+    finally:
+        gate.unlink()
+
+
+def measure_megabytes(worker):
+    total = 0
+    for process in worker, *worker.children(recursive=True):
+        with suppress(psutil.NoSuchProcess):
+            total += process.memory_full_info().pss
+    return total / 2**20
+
+
+def send(first):
+    """Send the tasks of one call, which are numbered from `first`."""
+    last = first + TASKS_PER_CALL - 1
+    if LOAD == "chain":
+        return chain(TASK.s(first), *(TASK.s() for _ in range(first, last))).delay()
+    if LOAD == "chord":
+        return chord([TASK.s(number) for number in range(first, last)])(project.collect.s(first, last))
+    return TASK.delay(first)
+
+
+def check_result(first, result):
+    assert result.get(PATIENCE) == first + TASKS_PER_CALL, f"Call {first} returned {result.result!r}."
+
+
+def check_log(count):
+    """Check that each task has run exactly once, and return the time of the last."""
+    numbers, times = zip(*map(str.split, LOG.read_text().splitlines()), strict=True)
+    assert sorted(map(int, numbers)) == list(range(count)), "A task was lost or repeated."
+    return max(map(float, times))
+
+
+def time_round(worker, calls):
+    """Send and execute the tasks. Return the duration of the part that this load measures."""
+    if LOAD == "get":
         began = time.monotonic()
-        results = [task.delay() for _ in range(count)]
-        yield "delay()", (time.monotonic() - began) / count * 1000, "ms", task.name
-        with running_workers() as parent:
-            times = sorted(wait_for_all(results))[count // 10 :]  # By then, all processes have started.
-            yield "throughput", (len(times) - 1) / (times[-1] - times[0]), "tasks/s", task.name
-            if task is empty:
-                yield (
-                    "pickup, median",
-                    statistics.median(map(measure_pickup, range(pickups))),
-                    "ms",
-                    task.name,
-                )
-            else:
-                memory = sum(each.memory_full_info().pss for each in [parent, *parent.children()])
-                yield "memory (PSS)", memory / 2**20, "MB", task.name
+        for first in calls:
+            check_result(first, send(first))
+        return time.monotonic() - began
+    with blocked(worker):
+        began = time.monotonic()
+        results = {first: send(first) for first in calls}
+        released = time.monotonic()
+    wait_for_lines(worker, LOG, calls.stop)
+    if project.app.conf.result_backend:
+        for first, result in results.items():
+            check_result(first, result)
+    return released - began if LOAD == "delay" else check_log(calls.stop) - released
 
 
-def measure_pickup(_):
-    time.sleep(0.2)
-    began = time.time()
-    return (empty.delay().get(PATIENCE) - began) * 1000
+def main():
+    django.setup()
+    call_command("migrate", verbosity=0)
+    project.get_customers().create(pk=1, name="customer")
+    LOG.touch()
+    sent, pace = 0, None
+    with running_worker() as worker:
+        with blocked(worker):
+            pass  # All processes have started now.
+        for seconds in map(float, sys.stdin):
+            # Each round is sized from the one before, so a slow side takes no longer than a fast one.
+            wanted = pace * seconds if pace else WARM_UP_TASKS
+            count = max(round(wanted / TASKS_PER_CALL), 2) * TASKS_PER_CALL
+            began = time.monotonic()
+            rate = count / time_round(worker, range(sent, sent + count, TASKS_PER_CALL))
+            sent, pace = sent + count, count / (time.monotonic() - began)
+            with blocked(worker):
+                memory = measure_megabytes(worker)
+            print(json.dumps({"rate": rate, "memory": memory}), flush=True)
+    check_log(sent)
 
 
 if __name__ == "__main__":
-    django.setup()
-    call_command("migrate", verbosity=0)
-    print(json.dumps(list(measure(*map(int, sys.argv[1:])))))
+    main()

@@ -2,38 +2,92 @@
 
 from __future__ import annotations
 
+import json
 import os
 import time
+from pathlib import Path
 
 from celery import Celery
-
-from tests.settings import *  # noqa: F403 (settings are read by name)
+from django.apps import apps
+from django.core.mail import send_mail
+from django.template.loader import render_to_string
 
 ADAPTER = "django_durable.contrib.celery"
+LOAD, REDIS = os.environ["BENCH_LOAD"], os.environ["BENCH_REDIS"]
+LOG = Path(os.environ["BENCH_FOLDER"], "log")  # has a line for each task that has run
+LINE_LENGTH = 32
+RECEIPT = """
+<p>Dear {{ customer.name|title }}, here is your order of {% now "DATE_FORMAT" %}.</p>
+<ul>{% for price in prices %}<li>Item {{ forloop.counter }}: {{ price|floatformat:2 }}</li>{% endfor %}</ul>
+"""
+LOADER = ("django.template.loaders.locmem.Loader", {"receipt.html": RECEIPT})
 
-DATABASES["default"]["CONN_MAX_AGE"] = 60  # noqa: F405
+DATABASES = {"default": json.loads(os.environ["BENCH_DATABASE"]) | {"CONN_MAX_AGE": 600}}
+EMAIL_BACKEND = "django.core.mail.backends.dummy.EmailBackend"
 INSTALLED_APPS = ["django.contrib.auth", "django.contrib.contenttypes"]
-ROOT_URLCONF = None
+SECRET_KEY = "for benchmarks only"
+TEMPLATES = [
+    {
+        "BACKEND": "django.template.backends.django.DjangoTemplates",
+        "OPTIONS": {"loaders": [("django.template.loaders.cached.Loader", [LOADER])]},
+    }
+]
+TIME_ZONE = "UTC"
 
-app = Celery("benchmark")
-if redis := os.environ.get("BENCH_REDIS"):
-    app.conf.update(broker_url=redis, result_backend=redis)
-    # By default, Celery opens a new database connection for each task.
-    app.conf["CELERY_DB_REUSE_MAX"] = int(os.environ["BENCH_REUSE"]) or None
+CELERY_WORKER_POOL = "prefork"
+if REDIS:
+    CELERY_BROKER_URL = REDIS
 else:
     INSTALLED_APPS += ["django_durable", ADAPTER]
-    app.conf.update(broker_transport=f"{ADAPTER}.transport:Transport")
-    app.conf.update(result_backend=f"{ADAPTER}.results:Backend")
+    CELERY_BROKER_TRANSPORT = f"{ADAPTER}.transport:Transport"
+if LOAD in ("results", "chain", "chord", "get"):
+    CELERY_RESULT_BACKEND = REDIS or f"{ADAPTER}.results:Backend"
+if LOAD in ("limit", "mail"):
+    CELERY_TASK_TIME_LIMIT = 300
+
+app = Celery("benchmark")
+app.config_from_object("django.conf:settings", namespace="CELERY")
+app.conf["CELERY_DB_REUSE_MAX"] = 1_000_000  # Otherwise Celery opens a database connection for each task.
 
 
-@app.task(name="empty")
-def empty():
-    return time.time()
+def log(number, path=LOG):
+    """Record that this task has run, and return the number of the next."""
+    with open(path, "ab", buffering=0) as file:
+        file.write(f"{number} {time.monotonic():.6f}\n".rjust(LINE_LENGTH).encode())
+    return number + 1
 
 
-@app.task(name="one query")
-def one_query():
-    from django.contrib.auth.models import Group
+def get_customers():
+    return apps.get_model("auth.Group").objects
 
-    Group.objects.count()
-    return time.time()
+
+@app.task(ignore_result=True)
+def block(gate):
+    log(0, gate)
+    while os.path.exists(gate):
+        time.sleep(0.01)
+
+
+@app.task
+def query(number):
+    get_customers().get(pk=1)
+    return log(number)
+
+
+@app.task
+def mail(number):
+    html = render_to_string("receipt.html", {"customer": get_customers().get(pk=1), "prices": range(5)})
+    send_mail("Your order", "Thank you.", "shop@example.com", ["customer@example.com"], html_message=html)
+    return log(number)
+
+
+@app.task
+def cpu(number):
+    sum(each * each % 7 for each in range(170_000))
+    return log(number)
+
+
+@app.task
+def collect(values, first, number):
+    assert values == list(range(first + 1, number + 1)), values
+    return log(number)

@@ -12,8 +12,8 @@ import json
 import os
 import subprocess
 import sys
-import tarfile
 import tempfile
+import zipfile
 from collections.abc import Sequence
 from importlib.util import find_spec
 from pathlib import Path
@@ -141,11 +141,13 @@ def get_baseline(name: str, folder: Path) -> Side:
         if find_spec(name) is None:
             sys.exit(f"{name} is not installed. Run: pip install '.[peers]'")
         return Side(name, name, ROOT, folder.name)
-    git = subprocess.run(["git", "-C", ROOT, "archive", name, "django_durable"], capture_output=True)
+    git = subprocess.run(
+        ["git", "-C", ROOT, "archive", "--format=zip", name, "django_durable"], capture_output=True
+    )
     if git.returncode:
         sys.exit(f"--against takes dbos, pgqueuer or a commit, got {name!r}. {git.stderr.decode().strip()}")
-    with tarfile.open(fileobj=io.BytesIO(git.stdout)) as archive:
-        archive.extractall(folder, filter="data")
+    with zipfile.ZipFile(io.BytesIO(git.stdout)) as archive:
+        archive.extractall(folder)
     return Side(name, "durable", folder, folder.name)
 
 
