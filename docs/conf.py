@@ -11,8 +11,8 @@ version = release = __version__
 
 extensions = ["myst_parser"]
 myst_heading_anchors = 3
-# The pages for contributors are read in the repository.
-exclude_patterns = ["_build", "adr", "architecture.md", "claim.md", "contributing.md"]
+# The pages for contributors are read in the repository, and the description on a package index.
+exclude_patterns = ["_build", "adr", "architecture.md", "claim.md", "contributing.md", "description.md"]
 nitpicky = True
 
 html_theme = "furo"

@@ -21,6 +21,7 @@ PAGES_AT_TOP = (
     "coming-from",
     "concepts",
     "deploying",
+    "description",
     "django-tasks",
     "guarantees",
     "monitoring",
