@@ -77,7 +77,6 @@ ENQUEUED: dict[str, Any] = {
     "serialization": "json",
     "attributes": "{}",
     "headers": "{}",
-    "notify": True,
     "limit_keys": [],
     "partition_keys": [],
     "schedules": [],

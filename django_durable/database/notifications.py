@@ -6,11 +6,7 @@ and may mean anything.
 
 PostgreSQL takes one lock for the whole commit of every transaction that has sent a notification, including
 the wait for the disk and for replicas. If all transactions notified, they would commit one at a time. So a
-notification is normally sent after the commit, in a transaction of its own that has nothing to flush.
-
-An enqueue saves that round trip by notifying in its own statement, provided that it gets an advisory lock.
-Only one such transaction is open at a time, so none waits for another. Enqueues that don't get the lock
-notify after their commit and never rely on the lock's holder, which may be slow or roll back.
+notification is sent after the commit, in a transaction of its own that has nothing to flush.
 
 A process sends about PER_SECOND notifications a second and drops the rest. It decides at the commit, so a
 dropped notification always follows closely on a burst of delivered ones. Listeners measure the same rate,
@@ -22,14 +18,13 @@ from __future__ import annotations
 import logging
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from typing import Any, NamedTuple
 
 from django.db import Error, connections
 
 from django_durable import compat, sql
 from django_durable.conf import settings
-from django_durable.database import statements
 
 READY = "ready "  # This is followed by the name of a queue, which has new runs to claim.
 RUNS = "runs"  # Runs of any queue may be able to start, or may have woken.
@@ -38,10 +33,8 @@ RUNS_AND_TIMERS = "runs and timers"
 ANYTHING = "anything"  # This includes the settings of queues.
 
 PER_SECOND = 10
-# Notifications are dropped when fewer than this many permits are left. An enqueue needs only one, so a permit
-# that is refilled during an enqueue is saved for the next enqueue, which uses it without a round trip.
-RESERVE = 2
-MAX_SILENCE = (RESERVE + 1) / PER_SECOND  # seconds after a burst in which notifications may be dropped
+# The seconds after a burst in which notifications may be dropped: the time to gain a permit, and a margin.
+MAX_SILENCE = 3 / PER_SECOND
 
 logger = logging.getLogger("django_durable")
 
@@ -74,16 +67,6 @@ def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
         _call_on_commit(_AfterCommit(using, subject))
 
 
-def fetch_and_notify(name: str, params: Mapping[str, Any], using: str, subject: str) -> statements.Rows:
-    """Run a statement whose last column is `notify_at_commit`. Notify the workers if it returns a row."""
-    is_enabled = settings().notify
-    may_notify = is_enabled and _throttle.permits >= 1
-    rows = statements.fetch(name, {**params, "notify": subject if may_notify else None}, using)
-    if is_enabled and rows:
-        _call_on_commit(_AfterCommit(using, None if rows[0][-1] else subject))
-    return rows
-
-
 def parse_subjects(payloads: Sequence[str]) -> set[str]:
     """Return the subjects of notifications that arrived in this order. Unknown payloads are ignored."""
     subjects, follows_subject = set(), False
@@ -97,15 +80,13 @@ def parse_subjects(payloads: Sequence[str]) -> set[str]:
 
 
 class _AfterCommit(NamedTuple):
-    """A commit hook that sends a notification. Without a subject, it counts one that the transaction sent."""
+    """A commit hook that sends a notification."""
 
     using: str
-    subject: str | None
+    subject: str
 
     def __call__(self) -> None:
-        if self.subject is None:
-            _throttle.take()
-        elif _throttle.permits >= RESERVE:
+        if _throttle.permits >= 1:
             _throttle.take()
             try:
                 _send(self.using, self.subject)
@@ -118,11 +99,10 @@ def _call_on_commit(hook: _AfterCommit) -> None:
     connection: Any = connections[hook.using]
     if not connection.in_atomic_block and connection.get_autocommit():
         hook()
-    elif not compat.runs_commit_hooks(connection):
-        if hook.subject is not None:
-            _send(hook.using, hook.subject)
-    elif hook not in compat.list_commit_hooks(connection):
-        connection.on_commit(hook)
+    elif not (connection.in_atomic_block and connection.commit_on_exit):
+        _send(hook.using, hook.subject)  # The caller commits by hand, so no hook would run.
+    elif compat.runs_commit_hooks(connection) and hook not in compat.list_commit_hooks(connection):
+        connection.on_commit(hook)  # A TestCase gets no hook, because it never commits.
 
 
 def _send(using: str, subject: str) -> None:

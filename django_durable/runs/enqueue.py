@@ -27,7 +27,6 @@ from django_durable.database.notifications import (
     RUNS,
     RUNS_AND_TIMERS,
     TIMERS,
-    fetch_and_notify,
     notify_workers,
 )
 from django_durable.database.statements import ClockTimestamp, Rows, batch_slices, text_array
@@ -401,7 +400,8 @@ def insert_many(
 
 def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
     if params["parent"] is None:
-        answer = fetch_and_notify("insert_runs_with_new_ids", params, using, _choose_subject(params))
+        answer = statements.fetch("insert_runs_with_new_ids", params, using)
+        notify_workers(using, _choose_subject(params))
         _announce(ids, params, queue_exists=answer[0][0])
     elif taken := set(ids) - _insert("insert_runs", params, using).keys():
         raise WorkflowIDInUse(min(taken))
@@ -420,7 +420,7 @@ def _insert(
     statement: str, params: dict[str, Any], using: str, *, makes_queue: bool = False
 ) -> dict[str, int]:
     """Insert the runs whose ids are free. Map each id to its creation time in microseconds since 1970."""
-    answer = fetch_and_notify(statement, params, using, _choose_subject(params))
+    answer = statements.fetch(statement, params, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
     if not queue_exists and makes_queue:
@@ -428,6 +428,7 @@ def _insert(
         create_missing_queues(using)
         Queue.objects.using(using).get_or_create(name=params["queue"])
     if inserted:
+        notify_workers(using, _choose_subject(params))
         _announce(list(inserted), params, queue_exists=queue_exists or makes_queue)
     return inserted
 

@@ -66,10 +66,14 @@ def on_another_connection(function):
         pool.submit(call).result()
 
 
-def test_an_enqueue_notifies_in_its_own_statement(received, django_assert_num_queries):
-    with django_assert_num_queries(1):
-        echo.enqueue()
-    assert received() == 1
+@pytest.mark.parametrize("enqueue", [echo.enqueue, lambda: echo.enqueue_many([((), {})] * 2)])
+def test_an_enqueue_notifies_after_its_commit(received, enqueue):
+    """A transaction that notifies holds a server-wide lock for as long as its commit takes."""
+    at_commit = []
+    with transaction.atomic():
+        transaction.on_commit(lambda: at_commit.append(received()))
+        enqueue()
+    assert (at_commit, received()) == ([0], 1)
 
 
 @pytest.mark.parametrize(
@@ -127,8 +131,8 @@ def test_the_empty_payload_of_an_older_release_may_mean_anything(subjects):
     assert subjects() == {READY + "default", ANYTHING}
 
 
-def test_a_transaction_notifies_once_without_another_statement(received, django_assert_num_queries):
-    with django_assert_num_queries(32), transaction.atomic():  # with BEGIN and COMMIT
+def test_a_transaction_notifies_once(received, django_assert_num_queries):
+    with django_assert_num_queries(33), transaction.atomic():  # with BEGIN, COMMIT and the notification
         for _ in range(30):
             echo.enqueue()
     assert received() == 1

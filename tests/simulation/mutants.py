@@ -10,9 +10,9 @@ import pytest
 
 from django_durable import sql
 from django_durable.claims import rates
-from django_durable.database import locks, notifications, statements
+from django_durable.database import locks, statements
 from django_durable.models import limit
-from django_durable.runs import refusals, turns
+from django_durable.runs import enqueue, refusals, turns
 from django_durable.runs.ownership import Witnesses
 from django_durable.schedules import firing
 from django_durable.tasks.execution import TaskDeclaration
@@ -273,7 +273,7 @@ MUTANTS = {
         in_python(admission, "_is_suspect", lambda run: False), "crashes of another run", ("quarantine",)
     ),
     "enqueue-does-not-notify": Mutant(
-        in_source(notifications.fetch_and_notify, "settings().notify", "False"),
+        in_python(enqueue, "notify_workers", lambda *_: None),
         "not noticed a run for 4 s",
         ("notify",),
     ),

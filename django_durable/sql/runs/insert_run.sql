@@ -1,8 +1,8 @@
--- Enqueue one run and notify the workers. An id or deduplication id that is taken adds nothing.
+-- Enqueue one run. An id or deduplication id that is taken adds nothing.
 --   indexes    durable_workflow_status_pkey and durable_deduplication, to find conflicts
 --   planner    no settings, long-lived
---   locks      the row it inserts; if it notifies, an advisory lock, and the notification queue at commit
---   returns    the id if it was inserted, the time in microseconds, whether the queue exists, and whether it notifies
+--   locks      the row it inserts
+--   returns    the id if it was inserted, the time in microseconds, and whether the queue exists
 WITH given AS (
     SELECT
         %(id)s::text AS id, %(input)s::text AS input, %(partition_key)s::text AS partition_key,
