@@ -144,6 +144,16 @@ CLAIM = {
         {"most": 2000, "keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 4000, sorts=True, walks_graves=True
     ),
     "select_capacity_of_limits": Wanted({"keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 50),
+    "select_rivals": Wanted(
+        {
+            "queue": "other",
+            "keys": ["k1", "k30"],
+            "from_front": False,
+            "queues": [QUEUE],
+            "ranks": [0],
+            "lines": ["cursor"],
+        }
+    ),
     "select_start_counts": Wanted({"buckets": ["limit\x1fk1"], "period": timedelta(seconds=60)}, 50),
     "select_next_start_time": Wanted(
         {"buckets": ["limit\x1fk1"], "starts": [5], "seconds": [60.0], "keys": "k1\x1fk2", "ago": 0.0},

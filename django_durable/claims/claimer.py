@@ -329,6 +329,8 @@ class Claimer:
         # If the queue has just got a limit, this also drops the runs that were to be claimed ahead.
         if request.count_slots is not None and not (request.is_ahead and limits.is_only_fair):
             request.slots = request.count_slots()
+        rivals = self.cursors.get_rivals(queue)
+        rivals.begin_claim()
         counter = UsageCounter(
             queue,
             limits,
@@ -337,10 +339,13 @@ class Claimer:
             using=self.using,
             oldest=oldest,
             counts=counts,
+            rivals=rivals,
         )
         commits = not (hints.has_met_peers or connections[self.using].in_atomic_block)
         planned = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served)
         result = planned.take(commits=commits)
+        rivals.record_claimed(result.runs)
+        result.leaves_capacity = rivals.were_favored
         if limits.fair:
             hints.record_served(get_group(run.partition_key, run.limit_key) for run in result.runs)
         hints.has_yielded = result.peer_at_work and not result.runs

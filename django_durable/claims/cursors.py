@@ -23,6 +23,7 @@ from typing import NamedTuple, TypeVar
 
 from django.db import Error, connections
 
+from django_durable.claims.rivals import Rivals
 from django_durable.conf import settings
 from django_durable.database import statements
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
@@ -91,6 +92,7 @@ class Cursors:
         self._seen = Snapshot(0, ())
         self._since = ""  # a marker that changes whenever the server may have lost committed transactions
         self._cursors: dict[str, QueueCursors] = {}
+        self._rivals: dict[str, Rivals] = {}
         self._due: dict[str, float] = {}
         self._needed_until: dict[str, float] = {}
         self._last_listing: dict[str, int] = {}
@@ -173,7 +175,9 @@ class Cursors:
             # A server that crashed behind a pooler may have lost claims, which puts their rows back.
             self.forget()
         self._seen = Snapshot.parse(snapshot)
-        for arrival in (Arrival(*row[2:6]) for row in results[0]):
+        for arrival in (Arrival(*row[2:6]) for row in results[0] if row[2] is not None):
+            for queue in self._rivals.keys() & self._cursors.keys():
+                self._rivals[queue].move_back(arrival)
             if arrival.queue in self._cursors:
                 self._cursors[arrival.queue].move_back([arrival])
         self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
@@ -204,6 +208,14 @@ class Cursors:
         known = self._cursors.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known
 
+    def get_rivals(self, queue: str) -> Rivals:
+        """Return the queue's rivals. Their cursors are valid only as long as the queue's own."""
+        if queue not in self._rivals:
+            self._rivals[queue] = Rivals(queue)
+        elif queue not in self._cursors or not self.is_used_for(queue):
+            self._rivals[queue].forget_cursors()
+        return self._rivals[queue]
+
     def forget(self, queue: str | None = None) -> None:
         """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
         if queue is None:
@@ -227,6 +239,7 @@ class Cursors:
             ((snapshot, self._since),) = statements.fetch("select_snapshot", {}, self.using)
             self._seen = Snapshot.parse(snapshot)
         self.forget(queue)
+        self.get_rivals(queue).forget_cursors()
         with instrument("claim.full_pass", queue=queue) as facts:
             found = self._read_whole_queue(queue, by_group)
             facts["places"] = len(found)

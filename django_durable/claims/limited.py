@@ -43,6 +43,7 @@ class ClaimResult:
     peer_at_work: bool = False  # Peers have locked limits.
     met_peers: bool = False  # Peers have locked limits or rows.
     leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
+    leaves_capacity: bool = False  # Capacity of a limit key was left to another queue.
     has_rates: bool = False  # A rate limit may be holding back a run.
     held_keys: Set[str] = frozenset()  # the limit keys that peers have locked
     batch_rows: Sequence[Rows] = ()  # the rows of each statement of the batch that was sent with the claim
@@ -98,6 +99,9 @@ class LimitedClaim:
         """Claim all planned runs or none in one round trip. Plan again if some are unavailable."""
         counter = self.counter
         while plan := self.preview().plan:
+            if counter.leave_to_rivals(plan):
+                self.planner.recount(counter.capacity)
+                continue
             keys = [row.limit_key for row in plan if row.limit_key is not None]
             wanted = Counter(key for key in keys if key in counter.usage.keys)
             runs, elsewhere = self._try_plan(plan, wanted, commits)

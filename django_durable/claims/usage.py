@@ -38,9 +38,10 @@ from uuid import UUID
 
 from django.db import connections
 
+from django_durable.claims.rivals import Rivals
 from django_durable.database import statements
 from django_durable.database.statements import Rows, Statement, plain_array, text_array
-from django_durable.planner.capacity import FreeCapacity
+from django_durable.planner.capacity import Candidate, FreeCapacity
 from django_durable.planner.limits import (
     SEPARATOR,
     USED_UP,
@@ -214,6 +215,7 @@ class UsageCounter:
         using: str,
         oldest: OldestInFlight,
         counts: Sequence[Rows] | None = None,
+        rivals: Rivals | None = None,
     ) -> None:
         """Count the queue's usage. `counts` has the rows of `build_counts`, if they were already read."""
         self.queue = queue
@@ -222,7 +224,9 @@ class UsageCounter:
         self.using = using
         self.executor = executor
         self.oldest = oldest
+        self.rivals = rivals
         self.usage = Usage()
+        self._free: dict[str, int] = {}  # of each key, before any is left to rivals
         self._met: set[str] = set()
         self._knows_full_keys = False
         self._knows_full_partitions = False
@@ -252,6 +256,17 @@ class UsageCounter:
         learned = are_many and self._learn_full_keys()
         new -= self.usage.keys.keys()
         return self._count(self._limited(new) if are_many else new, set(partitions)) or learned
+
+    def leave_to_rivals(self, plan: Sequence[Candidate]) -> bool:
+        """Lower the capacity of the keys whose rivals go before planned runs. Return whether any do."""
+        if self.rivals is None:
+            return False
+        keys, has_changed = self.usage.keys, False
+        for key in self.rivals.keys & keys.keys():
+            ranks = sorted(row.rank for row in plan if row.limit_key == key)
+            if ranks and (allowed := self.rivals.count_allowed(key, ranks, self._free[key])) < len(ranks):
+                keys[key], has_changed = keys[key]._replace(free=allowed), True
+        return has_changed
 
     def build_check(self, wanted: Mapping[str, int]) -> dict[str, str]:
         """Return the SQL parameters for checking that each key has capacity for its `wanted` runs."""
@@ -345,6 +360,8 @@ class UsageCounter:
         queries: dict[str, Mapping[str, Any]] = {}
         if keys:
             queries["select_capacity_of_limits"] = self._key_params(keys)
+        if keys and self.rivals is not None:
+            queries["select_rivals"] = self.rivals.build_params(keys)
         if new and self._must_count_partitions:
             names = text_array(name or "" for name in new)
             queries["select_running_by_partition"] = {**self._counted, "partitions": names}
@@ -353,8 +370,10 @@ class UsageCounter:
         results = statements.fetch_all(list(queries.items()), self.using) if queries else []
         rows = defaultdict(list, zip(queries, results, strict=True))
 
+        if keys and self.rivals is not None:
+            self.rivals.record_found(rows["select_rivals"])
         for key, free, counts_starts, counts_runs, first in rows["select_capacity_of_limits"]:
-            self.usage.keys[key] = KeyCapacity(free, counts_starts)
+            self.usage.keys[key], self._free[key] = KeyCapacity(free, counts_starts), free
             if counts_runs:
                 self.oldest.record(limit_bucket(key), first)
         counted = {name: ScopeUsage(*counts) for name, *counts in rows["select_running_by_partition"]}

@@ -1,0 +1,124 @@
+"""Shares the capacity of a limit key among queues.
+
+A worker ends a run and claims the next in one transaction, so other queues would never find the key free.
+When a claim counts its keys, it therefore also reads the runs that wait for them in other queues (*rivals*).
+It leaves capacity to a rival that has a higher priority, or that has the same priority and was already first
+in its queue when this one last used the key. So queues of equal priority alternate.
+
+A rival may be unable to start, because its workers are busy or another limit holds it back. The time for
+which a queue's rivals can keep a key idle is therefore limited. No limit depends on any of this.
+"""
+
+from __future__ import annotations
+
+import time
+from collections import defaultdict
+from collections.abc import Collection, Sequence, Set
+from dataclasses import dataclass
+from typing import Any, NamedTuple
+
+from django_durable.core.run import Run
+from django_durable.database.statements import Rows, plain_array, text_array
+from django_durable.planner.cursors import Arrival
+
+# Rivals may keep a key idle for PATIENCE seconds in each PERIOD. That covers the default polling interval.
+PATIENCE = 1.25
+PERIOD = 10 * PATIENCE
+MAX_KEYS = 20_000
+
+
+class Rival(NamedTuple):
+    rank: int
+    line: int
+    queue: str
+
+
+@dataclass(slots=True)
+class Allowance:
+    """The seconds for which rivals may still keep a key idle, in the period that ends at `ends_at`."""
+
+    seconds: float
+    ends_at: float
+
+
+class Rivals:
+    """What one claimer knows about the rivals of one queue."""
+
+    def __init__(self, queue: str) -> None:
+        self.queue = queue
+        # The first line of each other queue and rank. It is kept only while this queue has cursors.
+        self._cursors: dict[tuple[str, int], int] | None = None
+        self._found: dict[str, list[Rival]] = {}  # by key, in order
+        self._passed_over: dict[str, set[Rival]] = {}
+        self._allowances: dict[tuple[str, str, int], Allowance] = {}  # by key, queue and rank
+        self._favored: set[tuple[str, str, int]] = set()  # those for which the last claim left capacity
+        self._claimed_at = 0.0
+
+    @property
+    def keys(self) -> Set[str]:
+        """The keys for which the current claim has found rivals."""
+        return self._found.keys()
+
+    @property
+    def were_favored(self) -> bool:
+        return bool(self._favored)
+
+    def begin_claim(self) -> None:
+        """Charge the time since the last claim to the rivals for which it left capacity."""
+        now = time.monotonic()
+        for favored in self._favored:
+            # After a long gap, this worker had other things to do, and the rival may have started long ago.
+            self._allowances[favored].seconds -= min(now - self._claimed_at, PATIENCE / 5)
+        self._allowances = {name: each for name, each in self._allowances.items() if each.ends_at > now}
+        self._found, self._favored, self._claimed_at = {}, set(), now
+
+    def forget_cursors(self) -> None:
+        self._cursors = None
+
+    def move_back(self, arrival: Arrival) -> None:
+        if self._cursors is not None and arrival.queue != self.queue:
+            place = arrival.queue, arrival.rank
+            self._cursors[place] = min(arrival.line, self._cursors.get(place, arrival.line))
+
+    def build_params(self, keys: Collection[str]) -> dict[str, Any]:
+        """Return the parameters of select_rivals."""
+        cursors = self._cursors or {}
+        return {
+            "queue": self.queue,
+            "keys": text_array(keys),
+            "from_front": self._cursors is None,
+            "queues": text_array(queue for queue, _ in cursors),
+            "ranks": plain_array(rank for _, rank in cursors),
+            "lines": plain_array(cursors.values()),
+        }
+
+    def record_found(self, rows: Rows) -> None:
+        self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
+        found = defaultdict(list)
+        for queue, rank, _, key, line in rows:
+            if key is not None:
+                found[key].append(Rival(rank, line, queue))
+        self._found |= {key: sorted(rivals) for key, rivals in found.items()}
+
+    def count_allowed(self, key: str, ranks: Sequence[int], free: int) -> int:
+        """Return how many of a key's planned runs, which have these ranks, may use its free capacity."""
+        rivals = [each for each in self._found[key] if self._get_allowance(key, each).seconds > 0]
+        passed = self._passed_over.get(key, ())
+        for allowed, rank in enumerate(ranks):
+            ahead = [each for each in rivals if each.rank < rank or (each.rank == rank and each in passed)]
+            if allowed + len(ahead) >= free:
+                self._favored.update((key, each.queue, each.rank) for each in ahead)
+                return allowed
+        return len(ranks)
+
+    def record_claimed(self, runs: Sequence[Run]) -> None:
+        """Remember the first rival of each queue and rank that these runs have gone ahead of."""
+        if len(self._passed_over) > MAX_KEYS:
+            self._passed_over.clear()
+        for key in self._found.keys() & {run.limit_key for run in runs}:
+            first = {(each.queue, each.rank): each for each in reversed(self._found[key])}
+            self._passed_over[key] = set(first.values())
+
+    def _get_allowance(self, key: str, rival: Rival) -> Allowance:
+        unused = Allowance(PATIENCE, self._claimed_at + PERIOD)
+        return self._allowances.setdefault((key, rival.queue, rival.rank), unused)
