@@ -139,3 +139,21 @@ def test_a_run_that_was_locked_at_its_notification_is_found_by_one_extra_poll(cl
     assert not fleet.starts
     fleet.run_for(MAX_PAUSE)
     assert fleet.starts
+
+
+def test_a_sender_that_waits_for_each_result_is_served_within_milliseconds(clock):
+    fleet = Fleet(clock)
+    (worker,) = fleet.due
+    worker.listener.is_in_burst = True
+    worker.poller.wake = lambda: fleet.due.update({worker: clock.now})
+    fleet.pick_up(0.002)
+    waits = []
+    for _ in range(30):
+        sent_at = clock.now
+        ready(1)
+        while fleet.starts[-1] < sent_at:
+            fleet.run_for(0.001)
+        waits.append(fleet.starts[-1] - sent_at)
+        fleet.run_for(0.002)
+    assert max(waits[5:]) < 0.004
+    assert fleet.polls < 3 * len(waits)

@@ -28,7 +28,9 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
         AND (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = given.id AND s.step = given.step) IS NULL
 ), suspended AS (
     UPDATE durable_workflow_status AS w
-    SET status = 'WAITING', wake_at = asleep.wake_at, wait_topic = asleep.topic,
+    SET status = 'WAITING', wait_topic = asleep.topic,
+        -- A run that is due already lets the claim of this round trip take other runs, and stays ahead of timer cursors.
+        wake_at = CASE WHEN asleep.wake_at < clock_timestamp() THEN clock_timestamp() ELSE asleep.wake_at END,
         wait_topics = (
             SELECT array_agg(each.topic) FROM json_array_elements_text(asleep.several::json) AS each (topic)
         ),

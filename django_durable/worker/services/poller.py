@@ -21,6 +21,7 @@ import time
 from collections import Counter
 from collections.abc import Callable, Sequence
 from dataclasses import replace
+from datetime import datetime
 from functools import partial
 from typing import NamedTuple
 from uuid import UUID
@@ -45,12 +46,13 @@ from django_durable.worker.services.timing import (
     SOON,
     WORKER_LIMIT,
     Cooldown,
+    FollowUp,
     QueueState,
     ServedQueues,
 )
 from django_durable.worker.services.writer import ResultWriter
 
-LEARN_WAKES = 1.0  # seconds; less than the shortest wait of a suspended run
+LEARN_WAKES = 1.0  # the most seconds between a suspension and the poll that learns when the run wakes
 JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
 
 GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
@@ -110,7 +112,8 @@ class Poller:
         self._claimer: Claimer | None = None
         self._check_version_at = 0.0
         self._notified: set[str | None] = set()  # None stands for all queues.
-        self._found_at = -math.inf
+        self._follow_up = FollowUp()
+        self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
         self._is_short_of_slots = False
         self._is_closed = False
 
@@ -154,10 +157,14 @@ class Poller:
             self.notifier.queue_freed(queue)
         if limit_key is not None:
             self.notifier.limit_freed(limit_key)
+        if self._follow_up.record_end() and self._plan_follow_up():
+            self.wake()
 
-    def run_suspended(self, queue: str) -> None:
-        """Poll shortly to learn when the run wakes. One poll covers all suspended runs of the queue."""
+    def run_suspended(self, queue: str, until: datetime | None = None) -> None:
+        """Poll when the run wakes, or shortly to learn when. One poll covers all runs of the queue."""
         state, instant = self._queues.get(queue), time.monotonic() + LEARN_WAKES
+        if until is not None:
+            instant = min(instant, until.timestamp() + self._clock_offset)
         if state is not None and instant < state.next_poll_at:
             state.poll_by(instant)
             self.wake()
@@ -246,8 +253,9 @@ class Poller:
         state.record_claim(result)
         self._cooldown.record(found_work=bool(result.runs))
         if result.runs:
-            self._found_at = time.monotonic()
-            self._follow_up()
+            self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
+            self._follow_up.record_claim(len(result.runs))
+            self._plan_follow_up()
             states = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
             states[queue] = states.pop(queue)
             self._queues = states
@@ -339,13 +347,14 @@ class Poller:
                     # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
                     state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if state.has_backlog else instant)
 
-    def _follow_up(self) -> None:
-        """Poll again at doubling pauses after work was found, if more may come without a notification."""
-        now = time.monotonic()
-        if now < self._found_at + MAX_PAUSE and not self.served_queues.listener.is_reliable:
-            for state in self._queues.values():
-                if not (state.is_limited or state.has_backlog):
-                    state.poll_by(now + max(SOON, now - self._found_at))
+    def _plan_follow_up(self) -> bool:
+        """Poll again after work was found, if more may come without a notification. Return whether it may."""
+        if self.served_queues.listener.is_reliable:
+            return False
+        idle = [state for state in self._queues.values() if not (state.is_limited or state.has_backlog)]
+        for state in idle:
+            state.poll_by(self._follow_up.next_poll_at)
+        return bool(idle)
 
     def _poll(self, claimer: Claimer, is_full_poll: bool) -> list[QueueState]:
         """Poll the queues that are due. Return all queues that have work, in round-robin order."""
@@ -362,7 +371,7 @@ class Poller:
                 if (seconds := claimer.hints[name].wakes_in) is not None:
                     earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
                     states[name].poll_by(max(now + seconds, earliest))
-            self._follow_up()
+            self._plan_follow_up()
         return [state for name, state in states.items() if state.has_backlog or name in found]
 
     def _claim_each(self, states: list[QueueState], claimer: Claimer) -> bool:
@@ -400,7 +409,7 @@ class Poller:
                 claim.state.poll_by(self._cooldown.ends_at)
             return is_contended
         self.finish_claim(claim, result, began)
-        return bool(result.runs) or result.peer_at_work
+        return bool(result.runs) or result.peer_at_work or result.leaves_capacity
 
 
 class WriteAndClaim(Job):

@@ -24,6 +24,7 @@ from django_durable.worker.services.listener import Listener
 LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
 REREAD_INTERVAL = 1.0  # seconds between reads of the queues and timers without notifications
 MIN_INTERVAL = 0.005
+SHORTEST_PAUSE = 0.001
 SOON = 0.02  # seconds that another worker needs to finish a claim
 MAX_PAUSE = 0.25  # seconds; the longest that a worker waits when it has reason to expect work
 EARLY = 0.8  # After this fraction of its interval, a queue joins the polls of other queues.
@@ -51,6 +52,38 @@ class Cooldown:
         elif now >= self.ends_at:
             self._misses = self._misses + 1 if now < self.ends_at + MAX_PAUSE else 1
             self.ends_at = now + Backoff(SOON, MAX_PAUSE, jitter=0.25).delay(self._misses)
+
+
+class FollowUp:
+    """Times the polls that look for more work, at doubling pauses, while notifications may be dropped.
+
+    The first pause is normally long enough for a batch to gather. But if runs come one at a time, their
+    sender may be waiting for each result. The pauses then start again when the run ends, at half the time
+    that it took to find that run, and so adapt to the sender's pace.
+    """
+
+    def __init__(self) -> None:
+        self._since = -math.inf
+        self._first_pause = SOON
+        self._pause_after_end: float | None = None
+
+    def record_claim(self, runs: int) -> None:
+        now = time.monotonic()
+        pause = min(max((now - self._since) / 2, SHORTEST_PAUSE), SOON)
+        self._since, self._first_pause, self._pause_after_end = now, SOON, pause if runs == 1 else None
+
+    def record_end(self) -> bool:
+        """Record that a run has ended. Return whether the pauses start again."""
+        pause, self._pause_after_end = self._pause_after_end, None
+        if pause is not None:
+            self._since, self._first_pause = time.monotonic(), pause
+        return pause is not None
+
+    @property
+    def next_poll_at(self) -> float:
+        now = time.monotonic()
+        waited = now - self._since
+        return now + max(self._first_pause, waited) if waited < MAX_PAUSE else math.inf
 
 
 class ServedQueue(NamedTuple):
@@ -190,6 +223,8 @@ class QueueState:
             self.stop_claiming(stopped.in_words, stopped)
         else:
             self.stop_claiming(WORKER_LIMIT if result.leaves_woken else "")
+        if result.leaves_capacity:
+            self.poll_by(time.monotonic() + SOON)
         if self._expects_runs and not (result.runs or self.is_limited):
             # The runs may only have been locked for a moment, and nobody would announce them again. Of the
             # workers that answer a notification in vain, only one that took runs last time checks this.
