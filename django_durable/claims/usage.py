@@ -40,6 +40,7 @@ from django.db import connections
 
 from django_durable.claims.rivals import Rivals
 from django_durable.database import statements
+from django_durable.database.connections import get_driver_connection
 from django_durable.database.statements import Rows, Statement, plain_array, text_array
 from django_durable.planner.capacity import Candidate, FreeCapacity
 from django_durable.planner.limits import (
@@ -82,11 +83,10 @@ class ClaimNumbers:
 
     def forget_if_unreliable(self) -> None:
         """Forget the numbers on a new connection, and in atomic(), whose rollback may undo a run's end."""
-        connection = connections[self.using]
-        connection.ensure_connection()
-        if connection.in_atomic_block or connection.connection is not self._connection:
+        connection = get_driver_connection(self.using)
+        if connections[self.using].in_atomic_block or connection is not self._connection:
             self.forget()
-            self._connection = connection.connection
+            self._connection = connection
 
     def build_poll(self) -> list[Statement]:
         """Build a poll if one is due. The module docstring's proof needs its statements in this order."""

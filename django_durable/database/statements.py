@@ -23,6 +23,7 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from django_durable import compat, sql
+from django_durable.database.connections import discard_connection, own_statements
 from django_durable.database.errors import mark_own_errors
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
 from django_durable.sql import Planner
@@ -124,7 +125,7 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     """
     connection = connections[using]
     require_postgresql(connection)
-    with connection.cursor() as cursor, mark_own_errors():
+    with own_statements(connection), connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
         if (own := _own_transaction.get()) is not None and own.using == using:
             script = own.add_settings(statements, has_begun=_has_begun(connection))
@@ -157,7 +158,7 @@ def own_transaction(using: str) -> Iterator[None]:
             if _has_begun(connection):
                 connection.rollback()
         except Error:
-            connection.close()  # The connection is lost. The block's error is raised, as in atomic().
+            discard_connection(using)  # It is lost. The block's error is raised, as in atomic().
 
 
 def _has_begun(connection: BaseDatabaseWrapper) -> bool:

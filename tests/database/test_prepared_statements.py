@@ -38,7 +38,7 @@ PLANNING = ("plan_cache_mode", "enable_seqscan", "jit")
 def clock(monkeypatch) -> list[float]:
     """Time that stands still, on a connection that nothing was sent on."""
     connection.close()
-    now = [time.monotonic()]
+    now = [time.monotonic() // 1]  # Sums of whole numbers have no rounding errors.
     monkeypatch.setattr(time, "monotonic", lambda: now[0])
     return now
 

@@ -5,7 +5,7 @@
 --   planner    no sorts, long-lived
 --   locks      nothing
 --   returns    queue, rank, the first line of that rank, and the key and line of a run, or nulls if it has none
-WITH RECURSIVE walk AS (
+WITH RECURSIVE ranks AS (
     (
         SELECT q.name AS queue, -32768 AS rank, 0::bigint AS line, 0 AS step
         FROM durable_queue AS q
@@ -14,20 +14,20 @@ WITH RECURSIVE walk AS (
         LIMIT 100
     )
     UNION ALL
-    SELECT walk.queue, next.rank, next.line, walk.step + 1
-    FROM walk
+    SELECT ranks.queue, next.rank, next.line, ranks.step + 1
+    FROM ranks
     CROSS JOIN LATERAL (
         SELECT w.rank, w.line
         FROM durable_workflow_status AS w
-        WHERE w.queue = walk.queue AND w.line IS NOT NULL AND w.rank > walk.rank
+        WHERE w.queue = ranks.queue AND w.line IS NOT NULL AND w.rank > ranks.rank
         ORDER BY w.rank, w.line
         LIMIT 1
     ) AS next
-    WHERE walk.step < 10
+    WHERE ranks.step < 10
 )
 SELECT seek.queue, seek.rank, found.*
 FROM (
-    SELECT walk.queue, walk.rank, walk.line FROM walk WHERE walk.step > 0
+    SELECT ranks.queue, ranks.rank, ranks.line FROM ranks WHERE ranks.step > 0
     UNION ALL
     SELECT * FROM unnest(%(queues)s::text[], %(ranks)s::int[], %(lines)s::bigint[])
 ) AS seek
