@@ -147,3 +147,21 @@ def test_outside_a_workflow_there_is_a_timeout_but_no_mailbox(drain):
 def test_bad_options_are_rejected(options):
     with pytest.raises((InvalidOption, InvalidIdentifier)):
         wait_first(**options)
+
+
+@pytest.mark.parametrize(("receives", "warnings"), [(True, 0), (False, 1)])
+def test_a_loop_that_never_receives_its_message_gets_a_warning(drain, caplog, receives, warnings):
+    @workflow
+    def listen():
+        for _ in range(5):
+            topic = wait_first(topics=["paid"])
+            if receives:
+                recv(topic)
+            sleep(60)
+
+    run = listen.enqueue()
+    for _ in range(5):
+        send(run, None, "paid")
+        drain()
+        shift(61)
+    assert [getattr(each, "event", "") for each in caplog.records].count("message_never_received") == warnings

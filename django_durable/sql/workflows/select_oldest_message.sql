@@ -2,8 +2,8 @@
 -- ANY and ORDER BY rule out the primary key, as in update_message_received.
 --   indexes    durable_message_unread, durable_workflow_status_pkey
 --   locks      nothing
---   returns    its topic; nothing if there is none, or if the run `ended` had ended before it was sent
-SELECT oldest.topic
+--   returns    its topic and id; nothing if there is none, or if the run `ended` had ended before it was sent
+SELECT oldest.topic, oldest.id
 FROM (
     SELECT first.*
     FROM unnest(%(topics)s::text[]) AS given (topic)

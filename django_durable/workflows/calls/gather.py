@@ -3,8 +3,10 @@
 from __future__ import annotations
 
 import time
-from collections.abc import Collection, Iterable, Sequence
+from collections.abc import Collection, Iterable, Iterator, Sequence
 from datetime import timedelta
+from functools import lru_cache
+from itertools import count
 from typing import Any
 
 from django.db import connections
@@ -27,9 +29,15 @@ from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
 from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
+from django_durable.workflows.runtime.guards import warn_once
 
 HANDLES = "handles or ids of runs, not their results"
 HINT = f"gather() takes {HANDLES}"
+WARN_AFTER_WINS = 3  # Two calls may well see one message before it is received, for example in two tasks.
+NEVER_RECEIVED = (
+    "Run %s %s keeps getting the same message on the topic %r from wait_first(), which leaves it in the "
+    "mailbox. Call recv() to take it, or a loop will never wait"
+)
 
 
 def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
@@ -178,7 +186,16 @@ def _find_oldest_topic(context: WorkflowContext, topics: Sequence[str], ended: s
     if not rows:
         return None
     context.topics_until, context.topics = 0.0, None  # The next recv() must not take the mailbox for empty.
-    return str(rows[0][0])
+    topic, message_id = rows[0]
+    if next(_get_win_counter(context.run.id, message_id)) == WARN_AFTER_WINS:
+        warn_once(context.run, "message_never_received", NEVER_RECEIVED, topic)
+    return str(topic)
+
+
+@lru_cache(maxsize=1024)
+def _get_win_counter(workflow_id: str, message_id: int) -> Iterator[int]:
+    """Count how often a message ends a wait in this process. A loop may be suspended between its calls."""
+    return count(1)
 
 
 def _find_first(ids: Sequence[str], found: dict[str, RunResult]) -> str | None:
