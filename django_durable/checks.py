@@ -17,6 +17,7 @@ from django_durable.database import routing
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.sync import declared_queues, find_queue_mismatches
 from django_durable.payloads import serializer
+from django_durable.payloads.model_labels import check_renamed_models
 from django_durable.registry import workflows
 
 OLDEST = (3, 2)
@@ -40,7 +41,12 @@ def get_driver_problem() -> str | None:
 @register(TAG)
 def check_settings(**_: Any) -> list[CheckMessage]:
     """Report an invalid key, value or import path (E003), and warn about questionable values."""
-    if error := _catch(settings) or _catch(declared_queues) or _catch(_import_paths):
+    if (
+        error := _catch(settings)
+        or _catch(declared_queues)
+        or _catch(_import_paths)
+        or _catch(check_renamed_models)
+    ):
         return [Error(error, hint="Correct the DURABLE setting.", id="durable.E003")]
     return list(_check_values(settings()))
 

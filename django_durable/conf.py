@@ -41,6 +41,12 @@ def _is_list_of_names(value: object) -> bool:
     return isinstance(value, list | tuple) and all(map(_is_name, value))
 
 
+def _is_dict_of_labels(value: object) -> bool:
+    return isinstance(value, Mapping) and all(
+        isinstance(label, str) and label.count(".") == 1 for label in (*value, *value.values())
+    )
+
+
 def _duration_rule(least: float) -> tuple[str, Callable[[Any], bool]]:
     return f"a timedelta or a number of seconds, at least {least:g}s", partial(_is_seconds, least=least)
 
@@ -65,6 +71,7 @@ RULES: dict[str, tuple[str, Callable[[Any], bool]]] = {
         lambda value: _is_count(value) and value <= LARGEST_PAYLOAD,
     ),
     "serializer": ("a dotted path", _is_name),
+    "renamed_models": ('a dict such as {"shop.Order": "shop.Purchase"}', _is_dict_of_labels),
     "context": ("a list of dotted paths", _is_list_of_names),
     "redact": ("a dotted path or None", lambda value: value is None or _is_name(value)),
     "eager": ("True or False", lambda value: isinstance(value, bool)),
@@ -92,6 +99,7 @@ class Settings:
     retention: Mapping[str, float | None] = field(default_factory=dict)
     max_payload: int = 8 * 1024 * 1024
     serializer: str = "django_durable.payloads.serializer.json_serializer"
+    renamed_models: Mapping[str, str] = field(default_factory=dict)
     context: tuple[str, ...] = ()
     redact: str | None = None
     eager: bool = False

@@ -5,26 +5,35 @@ A project's models import this module before the package's own models exist, so 
 
 from __future__ import annotations
 
-from collections.abc import Iterator
 from inspect import getattr_static
 from typing import TYPE_CHECKING, Any, Literal, Self, overload
-from weakref import WeakKeyDictionary
+from weakref import WeakKeyDictionary, WeakSet
 
 from django.db import connections, models
+from django.db.models.functions import Coalesce
 from django.db.models.lookups import IsNull
 from django.db.models.signals import class_prepared, post_delete, pre_delete
 
 from django_durable import compat
 from django_durable.core.validators import invalid
 from django_durable.database import routing
-from django_durable.payloads.row_keys import build_prefix, build_row_keys, build_text_of_column
+from django_durable.payloads.row_keys import (
+    build_key,
+    build_text_of_column,
+    expand_row_keys,
+    iter_subclasses,
+    list_keyed_models,
+    list_prefixes,
+)
 from django_durable.workflows.runtime.context import workflow_id
 
 if TYPE_CHECKING:
     from django_durable.models.workflow import WorkflowQuerySet
 
 # The keys of the rows that each delete() is about to remove, by the atomic block that Django opens for it.
-_deleting: WeakKeyDictionary[object, list[str]] = WeakKeyDictionary()
+# Each key maps to whether its own model cancels runs, which that of a parent row may not.
+_deleting: WeakKeyDictionary[object, dict[str, bool]] = WeakKeyDictionary()
+_cancelling: WeakSet[type[models.Model]] = WeakSet()
 
 
 class Runs:
@@ -53,14 +62,16 @@ class Runs:
         A delete sends its signals in the name of the class that it was made through.
         """
         concrete = sender._meta.concrete_model  # This is None until the class is complete.
-        family = list(_list_subclasses(concrete)) if concrete else []
+        family = list(iter_subclasses(concrete)) if concrete else []
         owners = {
             each._meta.concrete_model for each in family if getattr_static(each, self.name, None) is self
         }
         for model in family:
             if model._meta.concrete_model in owners:
-                pre_delete.connect(_collect_key, model)
-                post_delete.connect(_cancel_runs, model)
+                _cancelling.add(model)
+                for each in (model, *model._meta.get_parent_list()):
+                    pre_delete.connect(_collect_key, each)
+                    post_delete.connect(_cancel_runs, each)
 
     @overload
     def __get__(self, instance: None, owner: type[models.Model]) -> Self: ...
@@ -83,41 +94,42 @@ class Runs:
         from django_durable.workflows.filters import build_filters, build_queryset
 
         runs = build_queryset(build_filters(None, filters), routing.current())
-        runs = runs.filter(HasRowKey("headers", OuterRowKey(self.model)))
+        keys = [
+            OuterRowKey(model, index)
+            for model in list_keyed_models(self.model)
+            for index in range(len(list_prefixes(model, runs.db)))
+        ]
         # PostgreSQL would turn EXISTS into a join, which may compare every row with every matching run.
-        return IsNull(models.Subquery(runs.values("pk")[:1]), False)
+        found = [models.Subquery(runs.filter(HasRowKey("headers", key)).values("pk")[:1]) for key in keys]
+        return IsNull(Coalesce(*found) if len(found) > 1 else found[0], False)
 
 
 class OuterRowKey(models.Func):
-    """The key of the outer query's row."""
+    """One of the keys of the outer query's row. Its prefix depends on where the query is executed."""
 
     template = "%(expressions)s"
     arg_joiner = " || ',' || "
     output_field = models.TextField()
 
-    def __init__(self, model: type[models.Model]) -> None:
+    def __init__(self, model: type[models.Model], index: int) -> None:
         super().__init__(*map(build_text_of_column, model._meta.pk_fields))
-        self.model = model
+        self.model, self.index = model, index
 
     def as_sql(self, compiler: Any, connection: Any, *args: Any, **kwargs: Any) -> Any:
         pk, params = super().as_sql(compiler, connection)
-        return f"(%s::text || {pk})", (build_prefix(self.model, connection.alias), *params)
+        return f"(%s::text || {pk})", (list_prefixes(self.model, connection.alias)[self.index], *params)
 
 
-def _list_subclasses(model: type[models.Model]) -> Iterator[type[models.Model]]:
-    yield model
-    for subclass in model.__subclasses__():
-        yield from _list_subclasses(subclass)
-
-
-def _collect_key(instance: models.Model, using: str, **kwargs: Any) -> None:
+def _collect_key(sender: type[models.Model], instance: models.Model, using: str, **kwargs: Any) -> None:
     block = compat.get_atomic_block(connections[using])
-    _deleting.setdefault(block, []).extend(build_row_keys(instance))
+    _deleting.setdefault(block, {})[build_key(sender, instance.pk, using)] = sender in _cancelling
 
 
 def _cancel_runs(using: str, **kwargs: Any) -> None:
     """Cancel the runs of all rows at once. Django sends every pre_delete before the first post_delete."""
     from django_durable.runs.deleted_rows import cancel_runs_about
 
-    if keys := _deleting.pop(compat.get_atomic_block(connections[using]), None):
+    deleted = _deleting.pop(compat.get_atomic_block(connections[using]), {})
+    cancelling = set(expand_row_keys(key for key, cancels in deleted.items() if cancels))
+    if keys := [key for key in deleted if key in cancelling]:
         cancel_runs_about(keys, using, caller=workflow_id())

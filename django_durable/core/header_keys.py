@@ -40,4 +40,8 @@ RESTARTS_HEADER = "restarts"
 RESTARTED_AT_HEADER = "restarted_at"
 USAGE_HEADER = "earlier_usage"  # what agents have used in earlier rounds
 
+LOST_ROWS_HEADER = "lost_rows"  # written by `workflows.lost_rows`: the arguments that were gone at the start
+# Written by a worker that stops: when the last executions that it cut off began
+INTERRUPTIONS_HEADER = "interruptions"
+
 SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times

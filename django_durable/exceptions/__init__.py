@@ -92,6 +92,20 @@ class MalformedPayload(PayloadUnreadable):
     """A stored payload is not in the expected format, so no version of the project's code could read it."""
 
 
+class UnknownModel(PayloadUnreadable, LookupError):
+    """A run refers to a row of a model, or in a `database`, that this process lacks."""
+
+    def __init__(self, label: str, database: str | None = None) -> None:
+        if database is None:
+            reason = f"no model has the label {shown(label)}. If it was renamed or moved, add it to "
+            super().__init__(reason + "DURABLE['RENAMED_MODELS']")
+        else:
+            super().__init__(
+                f"a row of {shown(label)} is in the database {shown(database)}. Add that to DATABASES"
+            )
+        self.label = label
+
+
 class UnknownSerialization(DurableError, LookupError):
     """A row was written by a serializer that this process lacks."""
 

@@ -9,6 +9,7 @@ from django.db.models import BooleanField, Func, Q, Value
 
 from django_durable.core.header_keys import ABOUT_HEADER
 from django_durable.database.statements import is_storable, text_array
+from django_durable.payloads.row_keys import expand_row_keys
 
 
 def _build_condition(headers: str, key: str) -> str:
@@ -44,6 +45,7 @@ class _IsAboutAny(Func):
     )
 
 
-def is_about(keys: Iterable[str]) -> Q:
-    """Match the runs that are about any of these rows."""
+def is_about(keys: Iterable[str], *, parents: bool = True) -> Q:
+    """Match the runs that are about any of these rows, under any of their keys."""
+    keys = expand_row_keys(keys, parents=parents)
     return Q(_IsAboutAny("pk", Value(text_array(key for key in keys if is_storable(key)))))

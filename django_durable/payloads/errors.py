@@ -24,7 +24,13 @@ from typing import Any, NamedTuple
 
 from django.core.exceptions import ValidationError
 
-from django_durable.exceptions import ControlFlow, PayloadUnreadable, StepFailed, StepRetriesExhausted
+from django_durable.exceptions import (
+    ControlFlow,
+    PayloadUnreadable,
+    StepFailed,
+    StepRetriesExhausted,
+    UnknownModel,
+)
 from django_durable.exceptions.messages import excerpt, legible
 from django_durable.exceptions.tracebacks import TracebackNote, leave_out_package
 from django_durable.payloads import third_party  # noqa: F401 - it registers them
@@ -162,7 +168,9 @@ def read_metadata(text: str) -> Data:
 
 
 def restore(text: str, *, in_body: bool = False) -> BaseException:
-    """Rebuild a recorded error with its original type if possible, or else as StepFailed. Never raise.
+    """Rebuild a recorded error with its original type if possible, or else as StepFailed.
+
+    This raises nothing, except for UnknownModel in a run.
 
     Set `in_body` if a workflow body may catch the error. In that case, the error's module is imported if
     needed, errors such as SystemExit keep their type, and a missing class is replaced by one with the same
@@ -174,6 +182,8 @@ def restore(text: str, *, in_body: bool = False) -> BaseException:
     data = _parse(text)
     try:
         return _rebuild(data, in_body=in_body)
+    except UnknownModel:
+        raise
     except Exception:  # The record is damaged, so report the parts that are readable.
         return StepFailed(*_summarize(data))
 
@@ -290,6 +300,8 @@ def _rebuild_with_class(data: Data, *, in_body: bool) -> Any:
                 set_attribute(error, RECORDED_MESSAGE, f"{data['message']}")
             return error
         return _rebuild_first_format(kind, data, group) if "args" in data or members else None
+    except UnknownModel:  # Only a run gets this error. It must wait, or its `except` clauses would not match.
+        raise
     except Exception:  # The class has changed since it was recorded, but the record is still readable.
         return None
 

@@ -3,35 +3,39 @@
 An instance is stored as its model label, primary key and database alias. It is restored as a `Reference`,
 which fetches the current row on first access. Attribute access cannot be awaited, so code on an event loop
 cannot run that query. For such code, the row is fetched when the payload is decoded.
+
+In a run, a reference still knows its primary key after the row has been deleted.
 """
 
 from __future__ import annotations
 
 import pickle
-from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from collections import defaultdict
+from collections.abc import Callable, Iterator, Sequence
+from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from io import BytesIO
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from django.apps import apps
 from django.core.exceptions import ValidationError
-from django.db import models
-from django.utils.connection import ConnectionDoesNotExist
+from django.db import ProgrammingError, connections, models, transaction
 from django.utils.functional import Promise, SimpleLazyObject, empty
 from django.utils.safestring import SafeString, mark_safe
 
-from django_durable.exceptions import ReferenceLost
+from django_durable.exceptions import PayloadUnreadable, ReferenceLost
+from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.supported_types import Codec, add_codec
 
 LookUp = Callable[[], object]
 
+INSTANCE_TAG, REFERENCE_TAG = "model", "model.lazy"
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
 SELECTION = "durable.selection:"  # the prefix of the streams that hold the keys of selections
 
-_pending: ContextVar[list[LookUp] | None] = ContextVar("durable_late_values", default=None)
+_pending: ContextVar[list[Reference] | None] = ContextVar("durable_late_values", default=None)
+is_in_run: ContextVar[bool] = ContextVar("durable_references_in_run", default=False)
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -54,23 +58,32 @@ def may_hold(text: str | None) -> bool:
 
 
 @contextmanager
-def collect_look_ups() -> Iterator[list[LookUp]]:
-    """Collect a function for each reference that is decoded in the block. Calling it fetches the row."""
-    waiting: list[LookUp] = []
-    token = _pending.set(waiting)
+def collect_references() -> Iterator[list[Reference]]:
+    """Collect the references that are decoded in the block."""
+    references: list[Reference] = []
+    token = _pending.set(references)
     try:
-        yield waiting
+        yield references
     finally:
         _pending.reset(token)
 
 
 @contextmanager
+def collect_look_ups() -> Iterator[list[LookUp]]:
+    """Collect a function for each reference that is decoded in the block. Calling it fetches the row."""
+    look_ups: list[LookUp] = []
+    with collect_references() as references:
+        yield look_ups
+    look_ups += (reference.look_up for reference in references)
+
+
+@contextmanager
 def fetch_eagerly() -> Iterator[None]:
     """Fetch, at the end of the block, the rows of all references that were decoded in it."""
-    with collect_look_ups() as waiting:
+    with collect_references() as references:
         yield
-    for look_up in waiting:
-        look_up()
+    for reference in references:
+        reference.look_up()
 
 
 if TYPE_CHECKING:
@@ -82,22 +95,78 @@ else:
 class Reference(Lazy):
     """A model instance that is fetched on first use. That raises ReferenceLost if the row was deleted."""
 
-    def __init__(self, label: str, key: Any, using: str) -> None:
+    _reference: tuple[str, Any, str]
+    _keeps_key: bool  # whether the primary key can be read after the row has been deleted
+
+    def __init__(self, label: str, key: Any, using: str, keeps_key: bool = False) -> None:
         super().__init__(lambda: _fetch(label, key, using))
-        self.__dict__["_reference"] = (label, key, using)
+        self.__dict__.update(_reference=(label, key, using), _keeps_key=keeps_key)
+
+    def __getattr__(self, name: str) -> Any:
+        try:
+            return super().__getattr__(name)
+        except ReferenceLost:
+            label, key, using = self._reference
+            if self._keeps_key and name in (names := _name_key(get_model(label, using), key)):
+                return names[name]
+            raise
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type[Any]:
+        """Let `isinstance()` work for as long as the primary key does."""
+        try:
+            return super().__getattr__("__class__")  # type: ignore[no-any-return]
+        except ReferenceLost:
+            if not self._keeps_key:
+                raise
+            label, _, using = self._reference
+            return get_model(label, using)
 
     def look_up(self) -> None:
-        """Fetch the row now. If it is missing, defer ReferenceLost until the instance is first used."""
+        """Fetch the row now. If it or its model is missing, defer the error until the instance is used."""
         try:
             self._setup()
-        except ReferenceLost as lost:
-            self.__dict__["_setupfunc"] = partial(_reraise, lost)
+        except (ReferenceLost, PayloadUnreadable) as error:
+            self.__dict__["_setupfunc"] = partial(_reraise, error)
+
+
+def forget_key(reference: Reference) -> None:
+    """Make even the primary key of this instance raise ReferenceLost while its row is missing."""
+    reference.__dict__["_keeps_key"] = False
+
+
+def find_missing(references: Sequence[Reference]) -> list[int]:
+    """Return the positions of the references whose rows don't exist, without loading any instance."""
+    tables: defaultdict[tuple[str, str], dict[int, Any]] = defaultdict(dict)
+    for position, reference in enumerate(references):
+        if (unfetched := get_unfetched(reference)) is not None:
+            label, key, using = unfetched
+            tables[label, using][position] = key
+    missing: list[int] = []
+    for (label, using), keys in tables.items():
+        rows = get_model(label, using)._base_manager.using(using)
+        try:
+            keys = {position: _name_key(rows.model, key)["pk"] for position, key in keys.items()}
+            with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
+                if rows.filter(pk__in=keys.values()).count() < len(keys):
+                    missing += (each for each, key in keys.items() if not rows.filter(pk=key).exists())
+        except (ProgrammingError, ValidationError):
+            # The code may activate the table's tenant first. If not, it gets this error when it uses the row.
+            missing += keys
+    return missing
 
 
 def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
     """Return the label, primary key and database of a `Reference` that has not been used yet."""
     is_unfetched = type(value) is Reference and value.__dict__.get("_wrapped", empty) is empty
-    return value.__dict__["_reference"] if is_unfetched else None
+    return value._reference if is_unfetched else None
+
+
+def get_stored(value: Any) -> tuple[str, Any, str] | None:
+    """Work like `get_unfetched()`, but also for a `Reference` whose `delete()` has cleared its key."""
+    if type(value) is Reference and (get_unfetched(value) or (value.pk is None and not value._state.adding)):
+        return value._reference
+    return None
 
 
 class ReferencePickler(pickle.Pickler):
@@ -111,13 +180,13 @@ class ReferencePickler(pickle.Pickler):
 
     def reducer_override(self, value: Any) -> Any:
         reference = get_unfetched(value)
-        return NotImplemented if reference is None else (_load_reference, (list(reference),))
+        return NotImplemented if reference is None else (_create_reference, (*reference, value._keeps_key))
 
 
 def register() -> None:
     """Register the codecs for model instances, lazy strings and safe strings. This is idempotent."""
-    add_codec(Codec("model", models.Model, _dump_instance, _load_reference, (list,)))
-    add_codec(Codec("model.lazy", SimpleLazyObject, _dump_lazy, _load_reference, (list,)))
+    add_codec(Codec(INSTANCE_TAG, models.Model, _dump_instance, _load_reference, (list,)))
+    add_codec(Codec(REFERENCE_TAG, SimpleLazyObject, _dump_lazy, _load_reference, (list,)))
     add_codec(Codec("text.safe", SafeString, str.__str__, mark_safe, (str,)))
     # A lazy string is stored in the active language. It may evaluate to a safe string.
     add_codec(Codec("text.lazy", Promise, str, str, (str, SafeString)))
@@ -131,7 +200,7 @@ def _dump_instance(instance: models.Model) -> list[Any]:
 
 
 def _dump_lazy(value: Lazy) -> list[Any]:
-    if (reference := get_unfetched(value)) is not None:
+    if (reference := get_stored(value)) is not None:
         return list(reference)
     whole = value.__reduce__()[1][0]
     if not isinstance(whole, models.Model):
@@ -143,19 +212,46 @@ def _load_reference(stored: list[Any]) -> Reference:
     label, key, using = stored
     if type(label) is not str or type(using) is not str:
         raise TypeError("expected a model label, a primary key and a database alias")
-    reference = Reference(label, key, using)
+    if is_in_run.get():
+        get_model(label, using)  # Stop the run now, rather than halfway through a step that uses the row.
+    return _create_reference(label, key, using, is_in_run.get())
+
+
+def _create_reference(label: str, key: Any, using: str, keeps_key: bool) -> Reference:
+    reference = Reference(label, key, using, keeps_key)
     if (pending := _pending.get()) is not None:
-        pending.append(reference.look_up)
+        pending.append(reference)
     return reference
 
 
-def _reraise(lost: ReferenceLost) -> NoReturn:
-    raise lost
+def _name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
+    """Return the attributes of an instance that its primary key determines."""
+    fields = model._meta.pk_fields
+    if len(fields) > 1:
+        parts = {field.attname: field.to_python(part) for field, part in zip(fields, key, strict=True)}
+        return {**parts, "pk": tuple(parts.values())}
+    names = [each._meta.pk.attname for each in list_key_owners(model)]
+    return dict.fromkeys(["pk", *names], fields[0].to_python(key))
+
+
+def list_key_owners(model: type[models.Model]) -> list[type[models.Model]]:
+    """Return the concrete model, followed by the ancestors whose primary key it inherits."""
+    model = model._meta.concrete_model or model
+    parent = next((parent for parent, link in model._meta.parents.items() if link is model._meta.pk), None)
+    return [model, *(list_key_owners(parent) if parent else ())]
+
+
+def _reraise(error: Exception) -> NoReturn:
+    raise error
 
 
 def _fetch(label: str, key: Any, using: str) -> models.Model:
+    model = get_model(label, using)
     try:
-        found: models.Model = apps.get_model(label)._base_manager.using(using).get(pk=key)
-    except (LookupError, ConnectionDoesNotExist, ValidationError, models.ObjectDoesNotExist) as missing:
+        rows = model._base_manager.using(using).filter(pk=key)
+    except (TypeError, ValueError, ValidationError):
+        raise PayloadUnreadable(f"the primary key of {label} has another type than the stored one") from None
+    try:
+        return rows.get()
+    except models.ObjectDoesNotExist as missing:
         raise ReferenceLost(label, key) from missing
-    return found

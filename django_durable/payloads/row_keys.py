@@ -2,27 +2,34 @@
 
 The same primary key can mean another row in another database or for another tenant. The key of such a row
 starts with its place, as in "@archive/shop.order:7" or "acme/shop.order:7".
+
+A key has the label of the model through which the row was given. Lookups therefore also try the labels of its
+parent and child models, and the labels that these had before they were renamed.
 """
 
 from __future__ import annotations
 
 import re
 from base64 import b64encode
-from collections.abc import Iterable
+from collections.abc import Iterable, Iterator
+from contextlib import suppress
 from datetime import UTC, datetime, time, timedelta
 from decimal import Decimal
+from functools import cache
 from typing import Any
 
-from django.apps import apps
 from django.conf import settings
 from django.core.exceptions import ValidationError
 from django.db import DEFAULT_DB_ALIAS, connections, router
 from django.db.models import DecimalField, Field, ForeignKey, Func, Model, OuterRef, TextField
+from django.db.models.base import ModelState
 from django.utils.duration import duration_microseconds
 from django.utils.timezone import get_default_timezone, is_aware, make_aware
 
 from django_durable.core.validators import invalid
-from django_durable.payloads.model_references import get_unfetched
+from django_durable.exceptions import ReferenceLost, UnknownModel
+from django_durable.payloads.model_labels import find_model, list_labels
+from django_durable.payloads.model_references import get_stored, get_unfetched, list_key_owners
 
 KEY = re.compile(r"([\w@ /-]*/)?(?P<label>\w+\.\w+):(?P<pk>[^\0\ud800-\udfff]*)")
 EXPECTED = 'a saved model instance or a key such as "shop.order:7", or a list of them'
@@ -47,56 +54,158 @@ class RowKey(str):
 
 
 def build_row_keys(rows: Any, name: str = "about") -> tuple[RowKey, ...]:
-    """Return the keys of one or more rows, or raise InvalidOption. This never fetches a lazy instance."""
+    """Return the keys of one or more rows, or raise InvalidOption."""
     if rows is None:
         return ()
     is_one = (
         get_unfetched(rows) is not None or isinstance(rows, str | Model) or not isinstance(rows, Iterable)
     )
-    return tuple(dict.fromkeys(_build_key(row, name) for row in ([rows] if is_one else rows)))
+    return tuple(dict.fromkeys(key for row in ([rows] if is_one else rows) for key in _build_keys(row, name)))
 
 
-def build_prefix(model: type[Model], using: str | None) -> str:
-    """Return what precedes the primary key in the keys of a model's rows in the database `using`."""
+def build_key(model: type[Model], pk: Any, using: str) -> RowKey:
+    """Return the key of a row in the database `using`, which must not be a replica."""
+    return RowKey(_build_prefix(model, using) + _normalize(model, pk))
+
+
+def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
+    """Return all keys under which runs about these rows may be stored.
+
+    Without `parents`, the row of a child model doesn't stand for that of its parent.
+    """
+
+    @cache
+    def list_others(label: str) -> list[str]:
+        model = find_model(label)
+        return [] if model is None else _list_key_labels(list_key_owners(model)[-1 if parents else 0])
+
+    expanded = []
+    for key in keys:
+        expanded.append(key)
+        if match := KEY.fullmatch(key):
+            expanded += (f"{match[1] or ''}{label}:{match['pk']}" for label in list_others(match["label"]))
+    return list(dict.fromkeys(expanded))
+
+
+def list_prefixes(model: type[Model], using: str) -> list[str]:
+    """Return what may precede the primary key in the keys of the rows that are read from `using`."""
+    return expand_row_keys([_build_prefix(model, find_primary(model, using))])
+
+
+def list_keyed_models(model: type[Model]) -> list[type[Model]]:
+    """Return the concrete model, and the ancestors in which its rows have another primary key."""
     model = model._meta.concrete_model or model
-    # A router knows better, because the row may have been read from a replica.
-    routed = (each.db_for_write(model) for each in router.routers if hasattr(each, "db_for_write"))
-    alias = next(filter(None, routed), using or DEFAULT_DB_ALIAS)
-    database = "" if alias == DEFAULT_DB_ALIAS else f"@{alias}/"
-    return f"{database}{_get_tenant(model, alias)}{model._meta.label_lower}:"
+    by_root: dict[type[Model], type[Model]] = {}
+    for each in (model, *model._meta.get_parent_list()):
+        by_root.setdefault(list_key_owners(each)[-1], each)
+    return list(by_root.values())
+
+
+def iter_subclasses(model: type[Model]) -> Iterator[type[Model]]:
+    """Yield the model, its proxies and its descendants."""
+    yield model
+    for subclass in model.__subclasses__():
+        yield from iter_subclasses(subclass)
+
+
+def find_primary(model: type[Model], using: str | None, row: Any = None) -> str:
+    """Return the database of a row that was read from `using`, which routers may know to be a replica."""
+    model = model._meta.concrete_model or model
+    if using is not None and (row is None or get_unfetched(row) is not None):
+        row = _UnloadedRow(model, using, row)
+    hints = {} if row is None else {"instance": row}
+    with suppress(ReferenceLost):
+        for each in router.routers:
+            if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, **hints)):
+                return str(alias)
+    return using or DEFAULT_DB_ALIAS
+
+
+class _UnloadedRow:
+    """The `instance` hint for a row that isn't loaded. Most routers only ask where it was read from."""
+
+    def __init__(self, model: type[Model], using: str, reference: Model | None) -> None:
+        self._meta, self._state, self._reference = model._meta, ModelState(), reference
+        self._state.db, self._state.adding = using, False
+
+    @property  # type: ignore[misc]
+    def __class__(self) -> type[Any]:
+        return self._meta.model
+
+    def __getattr__(self, name: str) -> Any:
+        if not hasattr(self._meta.model, name):
+            raise AttributeError(name)
+        if self._reference is None:
+            raise ReferenceLost(self._meta.label, None)
+        return getattr(self._reference, name)
 
 
 def parse_row_key(key: str) -> tuple[type[Model], str] | None:
     """Return the model and the primary key in a key, or None if this project has no such model."""
-    try:
-        return (apps.get_model(match["label"]), match["pk"]) if (match := KEY.fullmatch(key)) else None
-    except LookupError:
-        return None
+    match = KEY.fullmatch(key)
+    return (model, match["pk"]) if match and (model := find_model(match["label"])) else None
 
 
-def _build_key(row: Any, name: str) -> RowKey:
-    model: type[Model]
+def check_stored_key(key: str) -> None:
+    """Raise UnknownModel if no row would find the runs that are stored under this key."""
+    if match := KEY.fullmatch(key):
+        model = find_model(match["label"])
+        if model is None or match["label"] not in _list_key_labels(list_key_owners(model)[0]):
+            raise UnknownModel(match["label"])
+        if key.startswith("@") and (using := key[1:].partition("/")[0]) not in connections:
+            raise UnknownModel(match["label"], using)
+
+
+def _list_key_labels(model: type[Model]) -> list[str]:
+    """List the current and former labels of a concrete model and of those that inherit its primary key."""
+    return [
+        _lower(label)
+        for each in iter_subclasses(model)
+        if not each._meta.abstract and model in list_key_owners(each)
+        for label in list_labels(each)
+        if not (each._meta.proxy and label == each._meta.label)
+    ]
+
+
+def _lower(label: str) -> str:
+    app_label, _, name = label.partition(".")
+    return f"{app_label}.{name.lower()}"
+
+
+def _build_prefix(model: type[Model], using: str) -> str:
+    model = model._meta.concrete_model or model
+    database = "" if using == DEFAULT_DB_ALIAS else f"@{using}/"
+    return f"{database}{_get_tenant(model, using)}{model._meta.label_lower}:"
+
+
+def _build_keys(row: Any, name: str) -> list[RowKey]:
+    """Return the key of one row, and its keys in any parent tables that number their rows separately."""
     if type(row) is RowKey:
-        return row
-    if (reference := get_unfetched(row)) is not None:
+        return [row]
+    if (reference := get_stored(row)) is not None:
         label, pk, using = reference
-        model = apps.get_model(label)
-        prefix = build_prefix(model, using)
+        if (model := find_model(label)) is None:
+            raise UnknownModel(label)
+        prefix = _build_prefix(model, using := find_primary(model, using, row))
     elif isinstance(row, Model):
         model, pk = row._meta.model, row.pk
-        prefix = build_prefix(model, row._state.db)
+        prefix = _build_prefix(model, using := find_primary(model, row._state.db, row))
     elif isinstance(row, str) and (parsed := parse_row_key(row)):
         model, pk = parsed
-        place = row.partition(":")[0].rpartition("/")[0]
-        prefix = build_prefix(model, None)
-        if place:
+        prefix = _build_prefix(model, using := find_primary(model, None))
+        if place := row.partition(":")[0].rpartition("/")[0]:
             prefix = f"{place}/{prefix.rpartition('/')[2]}"
     else:
         raise invalid(name, EXPECTED, row)
     try:
-        return RowKey(prefix + _normalize(model, pk))
+        keys = [RowKey(prefix + _normalize(model, pk))]
     except (ValidationError, ValueError):  # A binary field raises ValueError for invalid Base64.
         raise invalid(name, EXPECTED, f"{prefix}{pk}") from None
+    with suppress(ReferenceLost):
+        for parent in list_keyed_models(model)[1:]:
+            if (pk := getattr(row, parent._meta.pk.attname, None)) is not None:
+                keys.append(build_key(parent, pk, using))
+    return keys
 
 
 def _normalize(model: type[Model], pk: Any) -> str:

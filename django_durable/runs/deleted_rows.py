@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Sequence
+from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 
-from django.db import transaction
+from django.db import connections, transaction
 
 from django_durable.core.states import sources
 from django_durable.database import routing
@@ -19,10 +19,12 @@ from django_durable.runs import commands
 def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) -> None:
     """Cancel runs in the open transaction on `using`, and those in other databases once it has committed.
 
-    `caller` is the run that deletes the rows. It continues, and so do its ancestors, which may be waiting
-    for it.
+    `caller` is the run that deletes the rows. It continues, and so does its family, whose runs may be waiting
+    for each other.
     """
     for alias in routing.aliases():
+        if connections[alias].vendor != "postgresql":  # A project may run its tests on SQLite.
+            continue
         cancel = partial(_cancel, keys, alias, caller)
         if alias == using:
             cancel()
@@ -32,8 +34,11 @@ def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) ->
 
 def _cancel(keys: Sequence[str], using: str, caller: str | None) -> None:
     reason = f"{keys[0]} was deleted" if len(keys) == 1 else "a row that it is about was deleted"
-    runs = WorkflowStatus.objects.using(using).filter(is_about(keys), status__in=sources("cancel"))
-    seen = set(_list_lineage(caller, using))
+    # The keys include those of parent rows, unless the delete keeps them.
+    runs = WorkflowStatus.objects.using(using).filter(
+        is_about(keys, parents=False), status__in=sources("cancel")
+    )
+    seen: set[str] = set()
     # A run may start a child until it is cancelled, so look again afterwards.
     while found := dict(runs.values_list("pk", "headers__follows")):
         # Undos and failure handlers clean up, so they have to finish, and so do their children.
@@ -41,6 +46,8 @@ def _cancel(keys: Sequence[str], using: str, caller: str | None) -> None:
         ids = found.keys() - seen - set(follow_ups)
         if ids and follow_ups:
             ids -= commands.find_descendants(follow_ups, using)
+        if ids and caller is not None:
+            ids -= _find_relatives(caller, ids, using)
         if not ids:
             return
         seen |= ids
@@ -48,10 +55,22 @@ def _cancel(keys: Sequence[str], using: str, caller: str | None) -> None:
             commands.cancel(sorted(ids), reason=reason, using=using)
 
 
-def _list_lineage(run: str | None, using: str) -> Iterator[str]:
-    """Yield a run and its ancestors. A reused id can make a run its own ancestor."""
-    parents, seen = WorkflowStatus.objects.using(using).values_list("parent_id", flat=True), set()
-    while run is not None and run not in seen:
-        yield run
-        seen.add(run)
-        run = parents.filter(pk=run).first()
+def _find_relatives(caller: str, ids: set[str], using: str) -> set[str]:
+    """Return those of the runs that are in the same tree of parents and children as the caller."""
+    parents: dict[str, str] = {}
+    children = WorkflowStatus.objects.using(using).exclude(parent_id=None).values_list("pk", "parent_id")
+    generation = {caller, *ids}
+    while found := dict(children.filter(pk__in=generation)):
+        parents |= found
+        generation = set(found.values()) - parents.keys()
+    lineage = _get_lineage(caller, parents)
+    return {run for run in ids if lineage & _get_lineage(run, parents)}
+
+
+def _get_lineage(run: str, parents: Mapping[str, str]) -> set[str]:
+    """Return a run and its ancestors. A reused id can make a run its own ancestor."""
+    lineage = set()
+    while run not in lineage:
+        lineage.add(run)
+        run = parents.get(run, run)
+    return lineage

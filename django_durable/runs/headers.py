@@ -38,7 +38,7 @@ from django_durable.exceptions.messages import quoted
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
-from django_durable.payloads.row_keys import RowKey, build_row_keys
+from django_durable.payloads.row_keys import RowKey, build_row_keys, expand_row_keys
 from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, workflows
 
 FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
@@ -144,7 +144,7 @@ def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...
         return keys
     if keys:
         stored = serializer.decode_call(run.input, run.serialization)
-        replaced = find_row_keys(known.about, known.arguments(*stored))
+        replaced = expand_row_keys(find_row_keys(known.about, known.arguments(*stored)))
         keys = tuple(key for key in keys if key not in replaced)
     return build_row_keys([*find_row_keys(known.about, known.arguments(*call)), *keys])
 

@@ -7,17 +7,19 @@ See docs/adr/0011-turns.md.
 
 from __future__ import annotations
 
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from typing import Any
 
 from django.db import transaction
 
 from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.options import Options
+from django_durable.core.states import ACTIVE
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import run_in_transaction
 from django_durable.exceptions import Deduplicated, WorkflowCancelled
+from django_durable.models.queue import Turn
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads.errors import describe
 from django_durable.runs import commands, enqueue
@@ -81,6 +83,28 @@ def resolve_duplicate(
     while True:  # Each repetition means that another caller or a worker has made progress.
         if (result := run_in_transaction(write, using)) is not None:
             return result
+
+
+def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> tuple[str | None, str | None]:
+    """Choose one of a call's deduplication ids and one of its hashes: those in use, or else the first."""
+    used: set[str] = set()
+    if len(ids) > 1:
+        using = routing.for_enqueue(queue)
+        live = WorkflowStatus.objects.using(using).filter(
+            queue=queue, deduplication_id__isnull=False, status__in=ACTIVE
+        )
+        turns = {enqueue._build_turn_key(queue, each): each for each in (*ids, *hashes)}
+        found = (
+            live.filter(deduplication_id__in=ids)
+            .order_by()
+            .values_list("deduplication_id")
+            .union(
+                enqueue.with_call_hash(live).filter(call_hash__in=hashes).order_by().values_list("call_hash"),
+                Turn.objects.using(using).filter(key__in=turns).exclude(state="left").values_list("key"),
+            )
+        )
+        used = {turns.get(key, key) for (key,) in found}
+    return max(ids, key=used.__contains__, default=None), max(hashes, key=used.__contains__, default=None)
 
 
 def _lock_holder(workflow_id: str, using: str, *, skip_locked: bool = False) -> WorkflowStatus | None:

@@ -12,6 +12,7 @@ from typing import Any, NamedTuple
 
 from django_durable.exceptions import NotSerializable
 from django_durable.payloads import serializer
+from django_durable.payloads.model_references import Reference
 from django_durable.payloads.values import MAX_VALUES, ROOT, SCALARS, TOO_MANY
 from django_durable.tasks.contract import AnyTask, normalize_json
 
@@ -73,6 +74,9 @@ class _Normalizer:
     def _convert(self, value: Any) -> Any:
         """Convert a value. This uses loops, because a comprehension would take a second frame per level."""
         if type(value) in SCALARS:
+            return value
+        if type(value) is Reference and self.keeps_types:  # isinstance() would fetch its row.
+            self.is_json = False
             return value
         if id(value) in self._converted:
             return self._converted[id(value)][1]

@@ -45,21 +45,19 @@ from django_durable.tasks.contract import (
     task_started,
 )
 from django_durable.tasks.declaration import (
-    KEYS,
     OWN_OPTIONS,
     RETRIES,
     DurableTask,
-    build_deduplication_id,
     build_retry_policy,
     check_call,
     check_options,
     check_values,
     fill_key,
     get_limits,
-    hash_call,
     list_row_keys,
 )
 from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
+from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication_ids
 from django_durable.workflows.runtime.driver import perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
@@ -172,15 +170,14 @@ class DurableBackend(BaseBackend):
         from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
 
         call = self.prepare_call(task, args, kwargs)
-        is_unique_call = self.option(task, "unique") is True
-        if is_unique_call:  # Refuse arguments that can't be stored before they are hashed.
+        if (
+            self.option(task, "unique") is True
+        ):  # Refuse arguments that can't be stored before they are hashed.
             check_storable(call)
-        options = self.get_run_options(task, call.args, call.kwargs)
+        ids, hashes = self._identify_call(task, call.args, call.kwargs)
+        options = self._build_options(task, call.args, call.kwargs, ids)
         with unrecorded_in_task_transaction():
-            return perform(
-                "enqueue()",
-                lambda: storage.begin_enqueue(self, task, call, options, is_unique_call=is_unique_call),
-            )
+            return perform("enqueue()", lambda: storage.begin_enqueue(self, task, call, options, ids, hashes))
 
     aenqueue = twin(enqueue)
 
@@ -224,18 +221,29 @@ class DurableBackend(BaseBackend):
 
     def get_run_options(self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> Options:
         """Return the enqueue options for one call of the task."""
-        keys = {name: self.option(task, name) for name in KEYS}
-        for name, key in keys.items():
-            if isinstance(key, str) and "{" in key:
-                keys[name] = fill_key(key, task, args, kwargs)
-        unique = keys["unique"]
-        on_duplicate: OnDuplicate = self.option(task, "on_duplicate") or "return_existing"
-        own_call = (args, kwargs) if unique is True else (unique,)
-        if unique is True and on_duplicate in ("follow", "replace"):
+        return self._build_options(task, args, kwargs, self._identify_call(task, args, kwargs)[0])
+
+    def _identify_call(
+        self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]
+    ) -> tuple[list[str], list[str]]:
+        """Return the deduplication ids and the call hashes of a call, starting with those to store."""
+        unique = self._fill_key(task, "unique", args, kwargs)
+        if unique is not True:
+            return list_deduplication_ids(task, unique) if unique else [], []
+        hashes = list_call_hashes(task, args, kwargs)
+        if self.option(task, "on_duplicate") in ("follow", "replace"):
             # Equal calls must have one id to take turns. Other calls look it up by their CALL_HEADER.
-            deduplication_id: str | None = hash_call(task, args, kwargs)
-        else:
-            deduplication_id = build_deduplication_id(task, *own_call) if unique else None
+            return hashes, hashes
+        return list_deduplication_ids(task, args, kwargs), hashes
+
+    def _fill_key(self, task: AnyTask, name: str, args: list[Any], kwargs: dict[str, Any]) -> Any:
+        key = self.option(task, name)
+        return fill_key(key, task, args, kwargs) if isinstance(key, str) and "{" in key else key
+
+    def _build_options(
+        self, task: AnyTask, args: list[Any], kwargs: dict[str, Any], ids: list[str]
+    ) -> Options:
+        on_duplicate: OnDuplicate = self.option(task, "on_duplicate") or "return_existing"
         return Options(
             id=self._generate_id(),
             queue=task.queue_name,
@@ -246,10 +254,10 @@ class DurableBackend(BaseBackend):
             keep=self.option(task, "keep"),
             about=list_row_keys(task, args, kwargs) or None,
             timeout=self._get_run_timeout(task),
-            limit_key=keys["limit_key"],
-            partition_key=keys["partition_key"],
-            deduplication_id=deduplication_id,
-            on_duplicate=on_duplicate if unique else "return_existing",
+            limit_key=self._fill_key(task, "limit_key", args, kwargs),
+            partition_key=self._fill_key(task, "partition_key", args, kwargs),
+            deduplication_id=ids[0] if ids else None,
+            on_duplicate=on_duplicate if ids else "return_existing",
         )
 
     def _get_run_timeout(self, task: AnyTask) -> Any:

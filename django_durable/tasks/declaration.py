@@ -2,11 +2,9 @@
 
 from __future__ import annotations
 
-import json
 from collections.abc import Callable, Coroutine, Iterable, Mapping, Sequence
 from dataclasses import FrozenInstanceError, dataclass, fields, replace
 from datetime import datetime, timedelta
-from hashlib import sha256
 from inspect import BoundArguments
 from typing import (
     TYPE_CHECKING,
@@ -26,10 +24,9 @@ from typing import (
 
 from django_durable.core.options import OnDuplicate, Options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
-from django_durable.core.validators import MAX_BYTES, check_boolean, check_duration, check_template
+from django_durable.core.validators import check_boolean, check_duration, check_template
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
-from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.imports import find_loaded
 from django_durable.payloads.row_keys import RowKey, Rows, build_row_keys
 from django_durable.registry import (
@@ -407,52 +404,6 @@ def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, An
     bound = bind_call(task, args, kwargs)
     bound.apply_defaults()
     return template.format_map(bound.arguments)
-
-
-def build_deduplication_id(task: AnyTask, *call: Any) -> str:
-    """Build a deduplication id from the task's name and the call, hashing it if it is too long or secret."""
-    text = _describe_call(task, call, ensure_ascii=False)
-    is_readable = len(text.encode()) <= MAX_BYTES and not covers_errors()
-    return text if is_readable else sha256(text.encode()).hexdigest()
-
-
-def hash_call(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
-    """Hash a call so that it does not matter whether an argument is positional, a keyword or the default.
-
-    The deduplication id cannot be normalized in this way. It has to match the ids that earlier releases
-    stored, so it holds the call as it was written.
-    """
-    signature = get_signature(task.func)
-    call: object
-    try:
-        bound = bind_call(task, args, kwargs)
-    except TypeError:  # The run will fail with the same error.
-        call = args, kwargs
-    else:
-        given = bound.arguments.items()
-        call = {
-            name: value for name, value in given if not _is_default(value, signature.parameters[name].default)
-        }
-    return sha256(_describe_call(task, [call], ensure_ascii=True).encode()).hexdigest()
-
-
-def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> str:
-    """Return a string that is the same for equal calls of a task."""
-    name = get_run_name(task)
-    try:
-        return json.dumps([name, *call], sort_keys=True, ensure_ascii=ensure_ascii)
-    except TypeError:  # The arguments aren't JSON.
-        from django_durable.workflows.calls.enqueues import fingerprint_call  # This imports the models.
-
-        return json.dumps([name, fingerprint_call(name, None, (tuple(call), {}))], ensure_ascii=ensure_ascii)
-
-
-def _is_default(value: Any, default: Any) -> bool:
-    """Compare as JSON, where 1 differs from True and from 1.0."""
-    try:
-        return json.dumps(value, sort_keys=True) == json.dumps(default, sort_keys=True)
-    except (TypeError, ValueError):  # One of them isn't JSON, or the parameter has no default.
-        return type(value) is type(default) and (value == default) is True
 
 
 class TaskDecorator(Protocol):

@@ -25,6 +25,7 @@ from django_durable.registry import Call, workflows
 from django_durable.runs.enqueue import EnqueueResult
 from django_durable.runs.headers import build_handler_headers
 from django_durable.runs.tasks import find_task
+from django_durable.runs.turns import find_call_in_use
 from django_durable.tasks.arguments import TaskCall
 from django_durable.tasks.contract import (
     AnyTask,
@@ -41,7 +42,6 @@ from django_durable.tasks.declaration import (
     get_isolation_changes,
     get_limits,
     get_run_name,
-    hash_call,
 )
 from django_durable.tasks.results import create_result, update_result
 from django_durable.workflows.calls.children import enqueue_from_body, enqueue_unrecorded, inherit_rows
@@ -70,22 +70,32 @@ class TaskNotFound(ImportError):
 
 
 def begin_enqueue(
-    backend: BaseTaskBackend, task: AnyTask, call: TaskCall, options: Options, *, is_unique_call: bool
+    backend: BaseTaskBackend,
+    task: AnyTask,
+    call: TaskCall,
+    options: Options,
+    ids: list[str],
+    hashes: list[str],
 ) -> Operation:
     """Enqueue a task, as a recorded step in a workflow body and directly anywhere else, even in a task.
 
-    `is_unique_call` is true if the task's deduplication id is built from its arguments.
+    `ids` and `hashes` are the deduplication ids and call hashes that an equal call may have.
     """
     name, args, kwargs = get_run_name(task), call.args, call.kwargs
     headers = build_headers(task)
     if not call.is_json:
         headers[FORMAT_HEADER] = TYPES_FORMAT
-    if is_unique_call:
-        headers[CALL_HEADER] = hash_call(task, args, kwargs)
     extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
 
+    def identify() -> Options:
+        """Take the id and the hash of an equal call that is unfinished, so that the insert meets it."""
+        deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
+        if call_hash is not None:
+            headers[CALL_HEADER] = call_hash
+        return options.changed(deduplication_id=deduplication_id) if ids else options
+
     def enqueue_directly() -> TaskResult[..., Any]:
-        run = enqueue_unrecorded(name, options, (tuple(args), kwargs), **extra)
+        run = enqueue_unrecorded(name, identify(), (tuple(args), kwargs), **extra)
         return _announce(backend, task, call, run)
 
     context = current()
@@ -93,7 +103,7 @@ def begin_enqueue(
         return at_once(enqueue_directly)
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:
-        child = enqueue_from_body(context, number, name, inherit_rows(context, options), calls[0], **extra)
+        child = enqueue_from_body(context, number, name, inherit_rows(context, identify()), calls[0], **extra)
         return [_announce(backend, task, call, child).id]
 
     def get_result(run_id: str) -> TaskResult[..., Any]:

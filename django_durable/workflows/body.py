@@ -19,12 +19,13 @@ from asgiref.sync import async_to_sync
 from django_durable import compat
 from django_durable.exceptions import ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import fetch_eagerly
+from django_durable.payloads.model_references import collect_references, is_in_run
 from django_durable.registry import Call, WorkflowDeclaration
 from django_durable.runs.headers import restored
 from django_durable.workflows.calls.handle import decode_arguments
 from django_durable.workflows.faults import Fault, blame
-from django_durable.workflows.runtime import threads
+from django_durable.workflows.lost_rows import mark_lost_rows
+from django_durable.workflows.runtime import hosting, threads
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
@@ -41,7 +42,7 @@ class Body:
     restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the body.
     """
 
-    __slots__ = ("_delay", "argument_error", "context", "declaration")
+    __slots__ = ("_delay", "_token", "argument_error", "context", "declaration")
 
     def __init__(self, context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
         self.context = context
@@ -57,15 +58,18 @@ class Body:
         with self, running_workflow(context), restored(run.headers, run.id):
             args, kwargs = self._decode()
             sync_bodies[thread_id] = run
+            hosting.show_left_loop()
             try:
                 return self.declaration.function(*args, **kwargs)
             except BaseException as error:
+                hosting.hide_left_loop()
                 # Close the body's generators now. Outside the run, their final calls would not be recorded.
                 traceback.clear_frames(error.__traceback__)
                 if self.declaration.may_do_without_steps:
                     self._choose_retry_delay(error)
                 raise
             finally:
+                hosting.hide_left_loop()
                 sync_bodies.pop(thread_id, None)
                 context.is_over = True
                 # Outside a worker, each async step has its own loop, which has already joined its threads.
@@ -77,7 +81,7 @@ class Body:
         context, run = self.context, self.context.run
         with self, running_workflow(context), restored(run.headers, run.id):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
-            args, kwargs = self._decode() if is_plain else await threads.in_thread(self._decode_and_fetch)
+            args, kwargs = self._decode() if is_plain else await threads.in_thread(self._decode)
             context.threads.add(threading.get_ident())
             threads.track_temporary_loop()
             try:
@@ -111,6 +115,7 @@ class Body:
 
     def __enter__(self) -> None:
         watch_connections()
+        self._token = is_in_run.set(True)
 
     def __exit__(self, kind: object, error: BaseException | None, _: object) -> None:
         """Raise the error that ended the execution (`context.broken_by`), even if the body caught it.
@@ -119,6 +124,7 @@ class Body:
         any other exception, wait for that commit.
         """
         context = self.context
+        is_in_run.reset(self._token)
         for hook in after_bodies:
             hook(context, error)
         if context.unawaited:
@@ -141,18 +147,19 @@ class Body:
     def _decode(self) -> Call:
         run = self.context.run
         try:
-            args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
+            with collect_references() as references:
+                args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
             if not self.context.is_dry_run:
                 self.declaration.check_call(args, kwargs)
         except BaseException as error:
             self.argument_error = error
             raise
+        if references:
+            if self.declaration.is_async:  # Instances can't load lazily on an event loop.
+                for reference in references:
+                    reference.look_up()
+            mark_lost_rows(self.context, references)
         return args, kwargs
-
-    def _decode_and_fetch(self) -> Call:
-        """Decode the arguments and fetch their model instances, which can't load lazily on an event loop."""
-        with fetch_eagerly():
-            return self._decode()
 
     async def _cancel_branches(self) -> None:
         """Cancel the branches that outlived the body, and wait for them.

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager, suppress
+from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
-from functools import cache
+from functools import cache, partial
 from typing import Any, NamedTuple
 from uuid import uuid4
 
@@ -23,14 +23,18 @@ from django_durable.core.states import ACTIVE, Status
 from django_durable.database import clock, statements
 from django_durable.database.errors import is_read_only
 from django_durable.database.statements import aware
-from django_durable.models import StepOutput, Undo, WorkflowStatus
+from django_durable.models import Message, StepOutput, Undo, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, summary
+from django_durable.payloads.model_labels import get_model
+from django_durable.payloads.model_references import Selection, is_in_run
 from django_durable.payloads.redaction import redacted_failure, redacts
+from django_durable.payloads.row_keys import check_stored_key
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
-from django_durable.runs.headers import restored
+from django_durable.runs.enqueue import DROPPED_ARGUMENTS
+from django_durable.runs.headers import read_row_keys, restored
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
@@ -38,6 +42,7 @@ from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.calls.handle import Handle, decode_arguments
 from django_durable.workflows.calls.results import RunResult
+from django_durable.workflows.faults import is_deploy_error, is_row_missing
 from django_durable.workflows.follow_ups import load_undo
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import EndOfHistory
@@ -210,7 +215,7 @@ def replay(workflow_id: str, using: str) -> Replay:
         raise body.argument_error
     cause, details = _find_write(rejected, context) or _find_divergence(row, context, end) or Divergence("")
     if not cause and row.status in ACTIVE:
-        cause = _check_follow_ups(row, using)
+        cause = _check_follow_ups(row, using) or _check_messages(row, using)
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
     return Replay(
         workflow_id, row.name, count, min(context.calls, count), details or cause, stopped_at, cause
@@ -249,13 +254,34 @@ def _find_cause(row: Any, is_known: Callable[[str], bool], using: str) -> str:
     except Error:
         raise
     except Exception as error:
-        return f"loading the run raised {type(error).__name__}"
+        return _describe_deploy_error(error)
+
+
+@contextmanager
+def _decoding_as(row: WorkflowStatus) -> Iterator[None]:
+    """Decode payloads in the block as the run would: in its context, and only if their models exist."""
+    token = is_in_run.set(True)
+    try:
+        with restored(row.headers, row.id):
+            yield
+    finally:
+        is_in_run.reset(token)
 
 
 def _check_arguments(row: WorkflowStatus, using: str) -> str:
-    """Return why the function can't take the run's arguments, or else an empty string."""
-    with restored(row.headers, row.id):
-        args, kwargs = decode_arguments(row.input, row.serialization, row.headers.get(FOLLOWS_HEADER), using)
+    """Return why this code can't use the run's arguments or find its rows, or else an empty string."""
+    try:
+        with _decoding_as(row):
+            args, kwargs = decode_arguments(
+                row.input, row.serialization, row.headers.get(FOLLOWS_HEADER), using
+            )
+        for each in (*args, *kwargs.values()):
+            if type(each) is Selection:
+                get_model(each.model, each.using)
+        for key in read_row_keys(row.headers):
+            check_stored_key(key)
+    except exceptions.UnknownModel as error:
+        return error.reason
     try:
         workflows.get(row.name).arguments(args, kwargs)
     except TypeError as error:
@@ -273,14 +299,38 @@ def _check_undos(row: WorkflowStatus, using: str) -> str:
     if row.name != UNDO_WORKFLOW and UNDO_HEADER not in row.headers:
         return ""
     owner = row.headers.get(FOLLOWS_HEADER) if row.name == UNDO_WORKFLOW else row.id
-    with restored(row.headers, row.id):
-        for undo in Undo.objects.using(using).filter(workflow_id=owner).order_by("-id"):
+    undos = Undo.objects.using(using).filter(workflow_id=owner).order_by("-id")
+    return _check_loading(row, [partial(load_undo, undo) for undo in undos])
+
+
+def _check_messages(row: WorkflowStatus, using: str) -> str:
+    """Return why the run couldn't receive the messages in its mailbox, or else an empty string."""
+    unread = Message.objects.using(using).filter(workflow_id=row.id, consumed_step=None)
+    payloads = unread.exclude(topic=DROPPED_ARGUMENTS).values_list("payload", "serialization")
+    return _check_loading(row, [partial(serializer.decode, *payload) for payload in payloads])
+
+
+def _check_loading(row: WorkflowStatus, loaders: list[Callable[[], object]]) -> str:
+    """Call functions that load what the run has stored, and describe the first error of the deploy."""
+    for load in loaders:
+        with _decoding_as(row):
             try:
-                with suppress(exceptions.ReferenceLost):  # No deploy is to blame for a row that was deleted.
-                    load_undo(undo)
-            except exceptions.UnknownUndo as error:
-                return str(error)
+                load()
+            except BaseException as error:
+                if is_deploy_error(error, _build_run(row)):
+                    return _describe_deploy_error(error)
+                if not is_row_missing(error):
+                    raise
     return ""
+
+
+def _describe_deploy_error(error: BaseException) -> str:
+    """Describe an error without quoting a payload, as that of a serializer might."""
+    if isinstance(error, exceptions.UnknownModel):
+        return error.reason
+    if isinstance(error, exceptions.UnknownUndo):
+        return str(error)
+    return f"loading the run raised {type(error).__name__}"
 
 
 def _check_handler(headers: dict[str, Any], run: Handle) -> str:
@@ -315,11 +365,13 @@ def _find_divergence(row: WorkflowStatus, context: ReplayContext, end: BodyResul
     error = end.error
     if isinstance(error, exceptions.UnknownPatch) and error is context.broken_by:
         return Divergence(f"the history has patch({error.name!r}), but the code does not", str(error))
-    if isinstance(error, exceptions.UnknownUndo):
-        return Divergence(str(error))
+    if isinstance(error, exceptions.UnknownUndo | exceptions.UnknownModel):
+        return Divergence(_describe_deploy_error(error))
     if isinstance(error, exceptions.UnexpectedStep) and error is context.broken_by:
         instead = f"calls {error.called!r}" if error.called else "skips it"
         return Divergence(f"the history has {error.recorded!r}, but the code {instead}", str(error))
+    if error is context.broken_by and error is not None and serializer.is_unreadable(error):
+        return Divergence(_describe_deploy_error(error))
     if context.stopped_at is not None:
         return None if context.is_async else _find_skipped_call(context, f"calls {context.stopped_at.name!r}")
     ending = f"raises {type(error).__name__}" if isinstance(error, Exception) else "ends"

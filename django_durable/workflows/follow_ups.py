@@ -12,6 +12,8 @@ from contextlib import nullcontext, suppress
 from functools import cached_property
 from typing import Any
 
+from django.db.models import Q
+
 from django_durable import registry
 from django_durable.core.header_keys import FOLLOW_UPS_HEADER, HANDLER_HEADER, RESTARTS_HEADER, UNDO_HEADER
 from django_durable.core.options import Options
@@ -21,6 +23,7 @@ from django_durable.exceptions import Fail, NotSerializable, UnknownUndo
 from django_durable.models import Undo, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
+from django_durable.payloads.fingerprints import dump_call, iter_fingerprints
 from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
@@ -28,7 +31,6 @@ from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.headers import build_follow_up, build_handler_headers
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.base import add_headers
-from django_durable.workflows.calls.enqueues import fingerprint_call
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import build_idempotency_key, idempotency_key, replayed
@@ -57,7 +59,7 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
         "step_name": step.name,
         "name": step.check_undo(*call),
         # Each commit of an atomic step is a new effect. Any other step may be repeated for the same effect.
-        "key": None if step.atomic else _fingerprint(step, key, call),
+        "key": None if step.atomic else _fingerprint(context, step, key, call),
         "idempotency_key": key,
         "input": serializer.encode_call(*call, step.parameters),
         "serialization": serializer.own().tag,
@@ -66,11 +68,26 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
     return Change(context.fence, "insert_undo", params)
 
 
-def _fingerprint(step: StepDeclaration, key: str, call: Call) -> str:
+def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call: Call) -> str:
+    """Return the fingerprint under which an earlier execution stored this call's undo, or else a new one.
+
+    A retry of the run may pass other arguments with the same idempotency key. That call needs its own undo.
+    """
     try:
-        return fingerprint_call(step.name, key, call)  # A retry of the run may pass other arguments.
+        fingerprints = list(iter_fingerprints(step.name, key, dump_call(call)))
     except NotSerializable:  # Only the project's serializer can encode the arguments.
         return key
+    if UNDO_HEADER in json.loads(context.run.headers):
+        undos = Undo.objects.using(context.using).filter(workflow_id=context.run.id).exclude(key=None)
+        undos = undos.filter(Q(key__in=fingerprints) | Q(idempotency_key=key))
+        for row in retry_on_outage(lambda: list(undos), context.using):
+            if row.key in fingerprints:
+                return row.key
+            # Hash the stored arguments again, in case their SECRET_KEY was replaced without a fallback.
+            text = serializer.convert_to_json(row.input, row.serialization)
+            if text is not None and not set(fingerprints).isdisjoint(iter_fingerprints(step.name, key, text)):
+                return str(row.key)
+    return fingerprints[0]
 
 
 def build_owner_mark(context: WorkflowContext) -> str:

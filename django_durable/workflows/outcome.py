@@ -120,6 +120,7 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
     run, origin = context.run, context.get_failure_origin(error)
     # Another program may have enqueued the run with JSON that no code can read.
     is_new_json = is_in_arguments and not run.has_history and run.serialization == serializer.NATIVE
+    is_new_json &= not isinstance(error, exceptions.UnknownModel)
     # An error from the history, such as that of a child, is raised by every replay until a retry drops it.
     is_recorded = origin is not None and error is not context.broken_by
     if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json or is_recorded):

@@ -33,7 +33,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.runs.headers import read_keep
 from django_durable.tasks import task
 from tests.sent import texts
-from tests.testapp.models import Customer, Order, RushOrder
+from tests.testapp.models import Customer, Order, Place, Restaurant, RushOrder
 
 pytestmark = pytest.mark.django_db
 
@@ -444,3 +444,102 @@ def test_a_row_in_another_database_is_another_row_unless_it_is_a_replica(fulfil,
     assert not order.runs.exists()
     settings.DATABASE_ROUTERS = [Router()]
     assert order.runs.exists()
+
+
+@pytest.mark.parametrize(
+    "route",
+    [
+        lambda row: row._state.db.removesuffix("_replica") if isinstance(row, Order) else "default",
+        lambda row: "eu" if getattr(row, "customer_id", True) is None else "default",
+    ],
+    ids=["by database", "by field"],
+)
+def test_a_delete_spares_the_row_with_the_same_key_in_another_shard(fulfil, order, settings, drain, route):
+    class Router:
+        def db_for_write(self, model, instance=None, **hints):
+            return route(instance)
+
+    settings.DATABASE_ROUTERS = [Router()]
+    twin = Order(pk=order.pk)
+    twin._state.db = "eu_replica"
+    other = fulfil.using(about=twin).enqueue()
+    parent = workflow(name="parent")(lambda order: fulfil.enqueue(order).id).enqueue(order)
+    drain()
+    assert ids(Order.objects.get(Order.runs.exists()).runs) == {parent.result()}
+    assert ids(control.list_workflows(about=f"@eu/testapp.order:{order.pk}")) == {other.id}
+    twin.delete(using="default")
+    assert (order.runs.get().status, other.status) == (Status.CANCELLED, Status.WAITING)
+
+
+def test_a_run_that_deletes_its_row_spares_its_whole_family(fulfil, order, drain):
+    @step(atomic=True)
+    def remove():
+        Order.objects.all().delete()
+
+    @workflow
+    def branch():
+        fulfil()
+
+    @workflow
+    def remover():
+        child = branch.enqueue()
+        recv()
+        remove()
+        child.result()
+
+    @workflow
+    def parent():
+        remover.using(id="remover").enqueue()
+        branch()
+
+    parent.using(about=order).enqueue()
+    branch.using(about=order, id="other").enqueue()
+    drain()
+    send("remover", None)
+    drain()
+    assert ids(order.runs.filter(status=Status.CANCELLED)) == {"other", "other-1"}
+    assert order.runs.active().count() == 6
+
+
+def test_a_parent_and_a_child_model_share_their_runs(fulfil):
+    as_child, as_parent = Restaurant.objects.create(), Restaurant.objects.create()
+    runs = fulfil.enqueue(as_child), fulfil.enqueue(Place.objects.get(pk=as_parent.pk))
+    Restaurant.objects.create()
+    for model in (Place, Restaurant):
+        rows = model.objects.filter(model.runs.exists()).order_by("pk")
+        assert [row.runs.get().id for row in rows] == [run.id for run in runs]
+    Restaurant.objects.all().delete()
+    assert {run.status for run in runs} == {Status.CANCELLED}
+
+
+def test_a_delete_that_keeps_the_parent_row_keeps_its_runs(fulfil):
+    child, parent = fulfil.enqueue(Restaurant.objects.create()), fulfil.enqueue(Place.objects.get())
+    Restaurant.objects.get().delete(keep_parents=True)
+    assert (child.status, parent.status) == (Status.CANCELLED, Status.ENQUEUED)
+
+
+@isolate_apps("tests.testapp")
+def test_a_child_model_may_number_its_rows_separately(fulfil):
+    parent = create_table("Parent")
+
+    class Child(parent):
+        code = models.IntegerField(primary_key=True)
+
+        class Meta:
+            app_label = "testapp"
+
+    with connection.schema_editor() as editor:
+        editor.create_model(Child)
+    child, other = Child.objects.create(id=1, code=2), parent.objects.create(id=2)
+    runs = [fulfil.enqueue(parent.objects.get(id=1))]
+    assert Child.objects.get(Child.runs.exists()) == child
+    runs.append(fulfil.enqueue(child))
+    assert ids(child.runs) == ids(parent.objects.get(id=1).runs) == ids(runs)
+    assert not other.runs.exists()
+
+
+def test_a_delete_looks_for_runs_only_in_postgresql(order, monkeypatch):
+    with monkeypatch.context() as patch, CaptureQueriesContext(connection) as queries:
+        patch.setitem(vars(connections["default"]), "vendor", "sqlite")
+        order.delete()
+    assert [text.split()[0] for text in texts(queries)] == ["DELETE"]

@@ -14,16 +14,14 @@ from __future__ import annotations
 import json
 import threading
 from collections import Counter
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import AbstractContextManager, nullcontext
 from dataclasses import dataclass, field
 from functools import cached_property, partial
-from hashlib import sha256
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
 
 from django.db import connections
-from django.utils.crypto import salted_hmac
 
 from django_durable import compat
 from django_durable.core.header_keys import RESTARTS_HEADER
@@ -35,8 +33,8 @@ from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PE
 from django_durable.exceptions import NotSerializable
 from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.payloads.values import MARK, flat_call_to_json
-from django_durable.registry import Call, workflows
+from django_durable.payloads.fingerprints import LENGTH, dump_call, iter_fingerprints
+from django_durable.registry import Call
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import build_children
 from django_durable.runs.tasks import find_task
@@ -53,9 +51,6 @@ from django_durable.workflows.runtime.context import (
 )
 from django_durable.workflows.runtime.driver import wants_coroutine
 from django_durable.workflows.runtime.guards import warn_once
-
-LENGTH = 20  # hex digits
-SALT = "django_durable.fingerprints"
 
 OTHER_ARGUMENTS = (
     "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
@@ -88,33 +83,6 @@ class Fingerprints:
         return json.dumps({name: value for name, value in data.items() if value is not None})
 
 
-def fingerprint_call(name: str, workflow_id: str | None, call: Call) -> str:
-    """Hash a call of a workflow, with the id that the caller chose. This may raise NotSerializable."""
-    args, kwargs = call
-    text = flat_call_to_json(args, kwargs) or serializer.json_serializer.dumps(
-        {"args": [*args], "kwargs": kwargs}, "the arguments"
-    )
-    return fingerprint_input(name, workflow_id, text)
-
-
-def fingerprint_input(name: str, workflow_id: str | None, text: str) -> str:
-    """Hash encoded arguments. The order of dicts and sets is ignored, as it can differ between processes."""
-    if name in workflows:  # A renamed workflow keeps its fingerprints.
-        name = next(iter(workflows.get(name).aliases), name)
-    data = _ENCODER.encode([name, workflow_id, _DECODER.decode(text)])
-    if serializer.own() is serializer.json_serializer:
-        return sha256(data.encode()).hexdigest()[:LENGTH]
-    # The project's serializer may encrypt the arguments, and a plain hash would let readers guess them.
-    return salted_hmac(SALT, data, algorithm="sha256").hexdigest()[:LENGTH]
-
-
-def combine(fingerprints: list[str]) -> str:
-    """Return one fingerprint for all runs of a call."""
-    if len(fingerprints) == 1:
-        return fingerprints[0]
-    return sha256(" ".join(fingerprints).encode()).hexdigest()[:LENGTH]
-
-
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
     """Number repeated fingerprints, because a second call with the same arguments is a separate job."""
     keys = []
@@ -129,16 +97,6 @@ def are_same_calls(keys: list[str], others: list[str]) -> bool:
     return [key[:LENGTH] for key in keys] == [key[:LENGTH] for key in others]
 
 
-def _sort_set(value: dict[str, Any]) -> dict[str, Any]:
-    if value.get(MARK) in ("set", "frozenset"):
-        value["v"].sort(key=lambda member: json.dumps(member, sort_keys=True))
-    return value
-
-
-_DECODER = json.JSONDecoder(object_hook=_sort_set)
-_ENCODER = json.JSONEncoder(sort_keys=True)
-
-
 class Enqueue(NamedTuple):
     """One call that enqueues runs of the workflow `name`."""
 
@@ -149,13 +107,20 @@ class Enqueue(NamedTuple):
     options: Options | None = None  # those of a workflow's children
     is_awaited: bool = False  # whether the call also waits for the result
 
-    def fingerprint(self) -> list[str] | None:
-        """Return the fingerprint of each call, or None if only the project's serializer can encode them."""
-        chosen_id = None if self.options is None else self.options.id
+    def dump_calls(self) -> list[str] | None:
+        """Return each call as JSON, or None if only the project's serializer can encode them."""
         try:
-            return [fingerprint_call(self.name, chosen_id, call) for call in self.calls]
+            return list(map(dump_call, self.calls))
         except NotSerializable:
             return None
+
+    def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
+        """Return the fingerprint under which these calls were recorded, or else their current one."""
+        fingerprints = iter_fingerprints(self.name, None if self.options is None else self.options.id, *texts)
+        current = next(fingerprints)
+        if not recorded or current in recorded:
+            return current
+        return next((each for each in fingerprints if each in recorded), current)
 
     def get_value(self, ids: list[str]) -> Any:
         """Return the value of the call, given the ids of its runs."""
@@ -208,10 +173,11 @@ def mark_suspended(context: WorkflowContext) -> None:
 def _enqueue_in_workflow(
     context: WorkflowContext, enqueue: Enqueue, number: int, recorded: StoredCheckpoint | None
 ) -> Any:
-    fingerprints = enqueue.fingerprint()
-    keys = None if fingerprints is None else [combine(fingerprints)]
+    recorded_keys = None if recorded is None else Fingerprints.loads(recorded.fingerprints).keys
+    texts = enqueue.dump_calls()
+    keys = None if texts is None else [enqueue.fingerprint(texts, recorded_keys or ())]
     if recorded is not None:
-        return _replay(context, enqueue, recorded, Fingerprints.loads(recorded.fingerprints).keys, keys)
+        return _replay(context, enqueue, recorded, recorded_keys, keys)
     to_write = partial(_add_fingerprints, Fingerprints(keys))
     start = partial(_start_children, context, enqueue, number, to_write)
     return base.recording_errors(context, number, enqueue.step_name, start, to_write)
@@ -282,10 +248,9 @@ def _enqueue_in_task(
     state = _task_states.get(context)
     if state is None:  # Use setdefault(), because concurrent enqueues of an async task must share one state.
         state = _task_states.setdefault(context, TaskState(context.run, context.history, context.using))
-    fingerprints = enqueue.fingerprint()
-    if fingerprints is None:
+    if (texts := enqueue.dump_calls()) is None:
         return _enqueue_in_workflow(context, enqueue, number, recorded)
-    keys = state.add_enqueue(number, fingerprints)
+    keys = state.add_enqueue(number, [enqueue.fingerprint([text], state.recorded) for text in texts])
     # A retry makes its changes again, so it needs a run that starts after them.
     repeats = enqueue.options is not None and enqueue.options.follows_or_replaces
     if recorded is not None:
@@ -348,6 +313,9 @@ class TaskState:
         marked = [step for step, each in self.fingerprints.items() if each.suspended_seq == run.seq]
         self.suspended_after = max(marked, default=0)
         retry_on_outage(self._add_missing_keys, using)
+        self.recorded = {
+            key[:LENGTH] for each in self.fingerprints.values() for key in (*(each.keys or ()), *each.earlier)
+        }
 
     def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
         """Count an enqueue of this execution, and return the keys of its calls."""
@@ -417,7 +385,7 @@ class TaskState:
 
 def _fingerprint_run(run: WorkflowStatus) -> str:
     has_default_id = run.parent_id is None or run.id.startswith(f"{run.parent_id}-{run.parent_step}")
-    return fingerprint_input(run.name, None if has_default_id else run.id, run.input)
+    return next(iter_fingerprints(run.name, None if has_default_id else run.id, run.input))
 
 
 _task_states: WeakKeyDictionary[WorkflowContext, TaskState] = WeakKeyDictionary()

@@ -7,7 +7,6 @@ from contextlib import suppress
 from functools import cached_property
 from typing import Any
 
-from django.apps import apps
 from django.db.models import BinaryField, Model, QuerySet
 
 from django_durable import compat
@@ -16,6 +15,7 @@ from django_durable.exceptions import Fail, InvalidOption, PayloadUnreadable
 from django_durable.exceptions.messages import quoted
 from django_durable.models import StreamEntry
 from django_durable.payloads.imports import find_stored
+from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.model_references import Selection
 from django_durable.runs.checkpoints import Cursor
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -107,7 +107,7 @@ class SelectedRows:
     @cached_property
     def queryset(self) -> QuerySet[Any]:
         """All rows of the model, with the methods of the selected queryset, such as a soft `delete()`."""
-        model, name = apps.get_model(self.selection.model), self.selection.queryset_class
+        model, name = get_model(self.selection.model, self.using), self.selection.queryset_class
         kind = find_class(model, name) if name else type(model._default_manager.get_queryset())
         if kind is None:
             raise PayloadUnreadable(f"the rows were selected with the class {name}, which does not exist")

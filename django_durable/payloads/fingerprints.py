@@ -1,0 +1,116 @@
+"""Hashes calls, so that a repeated call is recognized.
+
+A hash depends on the serializer, on SECRET_KEY and on how the rows among the arguments are written. Stored
+hashes can't be recomputed, and earlier releases compare them too. A call is therefore stored under its
+current hash, and looked up under every hash that it may have had.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from contextlib import suppress
+from hashlib import sha256
+from itertools import chain, islice, product
+from typing import Any
+
+from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
+from django.db import connections
+from django.utils.crypto import salted_hmac
+
+from django_durable.payloads import serializer
+from django_durable.payloads.model_labels import find_model, list_labels
+from django_durable.payloads.model_references import INSTANCE_TAG, REFERENCE_TAG
+from django_durable.payloads.row_keys import find_primary
+from django_durable.payloads.values import DATA, MARK, flat_call_to_json
+from django_durable.registry import Call, workflows
+
+LENGTH = 20  # hex digits
+SALT = "django_durable.fingerprints"
+MAX_SPELLINGS = 256  # Their number grows exponentially with the different models in one call.
+
+Secret = str | bytes | None  # None stands for a hash without a key.
+Spelling = tuple[str, str, str]  # the tag, the model label and the database with which a row is written
+
+_ENCODER = json.JSONEncoder(sort_keys=True)
+
+
+def must_hide_arguments() -> bool:
+    """Return whether the serializer may encrypt arguments. A plain hash would let readers guess them."""
+    return serializer.own() is not serializer.json_serializer
+
+
+def iter_secrets() -> Iterator[Secret]:
+    """Yield the key of new hashes, and then those that stored hashes may have."""
+    if must_hide_arguments():
+        yield from (settings.SECRET_KEY, None)
+    else:
+        yield None
+        with suppress(ImproperlyConfigured):  # Without a serializer, a worker needs no SECRET_KEY.
+            yield settings.SECRET_KEY
+    yield from settings.SECRET_KEY_FALLBACKS
+
+
+def hash_text(text: str, secret: Secret) -> str:
+    if secret is None:
+        return sha256(text.encode()).hexdigest()
+    return salted_hmac(SALT, text, secret, algorithm="sha256").hexdigest()
+
+
+def dump_call(call: Call) -> str:
+    """Encode arguments as the default serializer does. This may raise NotSerializable."""
+    args, kwargs = call
+    return flat_call_to_json(args, kwargs) or serializer.json_serializer.dumps(
+        {"args": [*args], "kwargs": kwargs}, "the arguments"
+    )
+
+
+def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator[str]:
+    """Yield the fingerprint to store for one or more encoded calls, and then any that they may have had."""
+    if name in workflows:  # A renamed workflow keeps its fingerprints.
+        name = next(iter(workflows.get(name).aliases), name)
+    for calls in _iter_equal_calls(texts):
+        encoded = [_ENCODER.encode([name, chosen_id, call]) for call in calls]
+        for secret in iter_secrets():
+            hashes = [hash_text(each, secret)[:LENGTH] for each in encoded]
+            yield hashes[0] if len(hashes) == 1 else hash_text(" ".join(hashes), None)[:LENGTH]
+
+
+def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
+    """Parse the calls as they are written, and then with each other spelling of their rows."""
+    spellings: dict[Spelling, Spelling] = {}
+
+    def normalize(value: dict[str, Any]) -> dict[str, Any]:
+        tag = value.get(MARK)
+        if tag in ("set", "frozenset"):  # Their order differs between processes.
+            value[DATA].sort(key=_ENCODER.encode)
+        elif tag in (INSTANCE_TAG, REFERENCE_TAG):
+            label, key, using = value[DATA]
+            tag, label, using = spellings.setdefault((tag, label, using), (tag, label, using))
+            return {MARK: tag, DATA: [label, key, using]}
+        return value
+
+    parse = json.JSONDecoder(object_hook=normalize).decode
+    yield list(map(parse, texts))
+    written = list(spellings)
+    choices = [_list_spellings(*each) for each in written]
+    # Try the changes of a single model first, because the limit may cut off the combinations.
+    single = (
+        (*written[:index], other, *written[index + 1 :])
+        for index, others in enumerate(choices)
+        for other in others[1:]
+    )
+    for chosen in dict.fromkeys(chain(single, islice(product(*choices), 1, MAX_SPELLINGS))):
+        spellings.update(zip(written, chosen, strict=True))
+        yield list(map(parse, texts))
+
+
+def _list_spellings(tag: str, label: str, using: str) -> list[Spelling]:
+    """List the ways to write the same row, starting with the given one."""
+    spellings = [(tag, label, using)]
+    if (model := find_model(label)) is not None:
+        primary = find_primary(model, using)
+        copies = [alias for alias in connections if find_primary(model, alias) == primary]
+        spellings += product((INSTANCE_TAG, REFERENCE_TAG), list_labels(model), copies)
+    return list(dict.fromkeys(spellings))

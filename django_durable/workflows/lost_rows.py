@@ -1,0 +1,37 @@
+"""Remembers which of the rows in a run's arguments were already deleted when it started.
+
+A run can read the primary key of a row that has been deleted since, or it could never be replayed. If the row
+was gone from the start, even that raises ReferenceLost, in every replay. The header lists such rows by their
+position, because the arguments may be encrypted. Most runs have none, and write nothing.
+"""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Sequence
+
+from django_durable.core.header_keys import LOST_ROWS_HEADER
+from django_durable.models import WorkflowStatus
+from django_durable.payloads.model_references import Reference, find_missing, forget_key
+from django_durable.workflows.calls.base import add_headers, outside_body
+from django_durable.workflows.runtime.context import WorkflowContext
+
+
+def mark_lost_rows(context: WorkflowContext, references: Sequence[Reference]) -> None:
+    """Make every use of these arguments raise ReferenceLost if their rows were gone when the run started."""
+    run = context.run
+    round_key = str(run.restarts)  # continue_as_new() replaces the arguments.
+    lost = json.loads(run.headers).get(LOST_ROWS_HEADER, {}).get(round_key, [])
+    if not (run.has_history or context.is_dry_run):
+        with outside_body(context):
+            if missing := find_missing(references):
+                stored = WorkflowStatus.objects.using(context.using).filter(pk=run.id)
+                headers, executor, error = stored.values_list("headers", "last_executor", "error").get()
+                lost = headers.get(LOST_ROWS_HEADER, {}).get(round_key, [])
+                # An error that used no attempt comes from a worker that lacked the code to start the run.
+                has_started = context.history or run.attempt or (executor is not None and error is None)
+                if not has_started:
+                    lost = missing
+                    add_headers(context, {LOST_ROWS_HEADER: {round_key: lost}})
+    for position in set(lost).intersection(range(len(references))):
+        forget_key(references[position])

@@ -1,0 +1,193 @@
+"""A repeated call is recognized after a change of the serializer, the secret key or a model's label."""
+
+from __future__ import annotations
+
+import json
+from base64 import b64decode, b64encode
+from hashlib import sha256
+from types import SimpleNamespace
+
+import pytest
+
+from django_durable import Snooze, recv, send, step, workflow
+from django_durable.models import Undo, WorkflowStatus
+from django_durable.payloads.serializer import json_serializer
+from django_durable.tasks import task
+from django_durable.testing import drain, shift
+from tests.testapp.models import Ledger
+
+pytestmark = pytest.mark.django_db
+
+sealed = SimpleNamespace(
+    tag="sealed",
+    dumps=lambda value, where: b64encode(json_serializer.dumps(value, where).encode()).decode(),
+    loads=lambda text: json_serializer.loads(b64decode(text).decode()),
+)
+
+
+def seal(settings):
+    settings.DURABLE = {**settings.DURABLE, "SERIALIZER": f"{__name__}.sealed"}
+
+
+def add_serializer(settings):
+    yield
+    seal(settings)
+
+
+def rotate_key(settings):
+    seal(settings)
+    yield
+    settings.SECRET_KEY, settings.SECRET_KEY_FALLBACKS = "new", ["older", settings.SECRET_KEY]
+
+
+def replace_key(settings):
+    seal(settings)
+    yield
+    settings.SECRET_KEY = "new"
+
+
+def rename_model(settings):
+    settings.DURABLE = {**settings.DURABLE, "RENAMED_MODELS": {"testapp.Book": "testapp.Ledger"}}
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Ledger._meta, "object_name", "Book")
+        yield
+
+
+CHANGES = [add_serializer, rotate_key, rename_model]
+
+
+@pytest.fixture(params=CHANGES)
+def deploy(request, settings):
+    """Set up the state before a change, and return a function that makes the change."""
+    settings.DURABLE = getattr(settings, "DURABLE", {})
+    Ledger.objects.create()
+    change = request.param(settings)
+    next(change)
+    yield lambda: next(change, None)
+    change.close()
+
+
+@pytest.fixture
+def declare(settings, monkeypatch):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+
+    def declare(function, **options):
+        function.__qualname__ = function.__name__ = "job"
+        monkeypatch.setitem(globals(), "job", declared := task(**options)(function))
+        return declared
+
+    return declare
+
+
+@pytest.mark.parametrize("deploy", [*CHANGES, replace_key], indirect=True)
+@pytest.mark.parametrize(("amounts", "expected"), [([5, 5], [5]), ([5, 6], [6, 5])])
+def test_each_payment_is_refunded_once(deploy, amounts, expected):
+    attempts, refunds = [], []
+
+    @step
+    def refund(entry, amount):
+        refunds.append(amount)
+
+    @step(undo=refund)
+    def pay(entry, amount):
+        attempts.append(amount)
+        raise Snooze(3600)
+
+    run = workflow(name="buy")(lambda: pay(Ledger.objects.get(), amounts[len(attempts)])).enqueue()
+    drain()
+    deploy()
+    shift(3601)
+    drain()
+    run.cancel()
+    drain()
+    assert (attempts, refunds) == (amounts, expected)
+
+
+def test_an_undo_has_the_key_that_earlier_releases_compute():
+    @step
+    def refund(amount):
+        pass
+
+    @step(undo=refund, name="pay")
+    def pay(amount):
+        pass
+
+    workflow(name="buy")(lambda: [pay(5), recv()]).enqueue()
+    drain()
+    undo = Undo.objects.get()
+    text = json.dumps(["pay", undo.idempotency_key, {"args": [5], "kwargs": {}}])
+    assert undo.key == sha256(text.encode()).hexdigest()[:20]
+
+
+def test_a_retried_task_enqueues_only_new_calls(deploy, declare):
+    child, numbers = workflow(name="child")(lambda entry, number: None), [1, 2]
+
+    def fan_out():
+        for number in numbers:
+            child.enqueue(Ledger.objects.get(), number)
+        raise Snooze(3600)
+
+    declare(fan_out).enqueue()
+    drain()
+    deploy()
+    numbers.insert(0, 3)
+    shift(3601)
+    drain()
+    assert WorkflowStatus.objects.filter(name="child").count() == 3
+
+
+def test_a_replay_does_not_warn_about_other_arguments(deploy, caplog):
+    child = workflow(name="child")(lambda entry, number: None)
+
+    @workflow
+    def parent():
+        child.enqueue_many([((Ledger.objects.get(), number), {}) for number in range(2)])
+        return recv()
+
+    run = parent.enqueue()
+    drain()
+    deploy()
+    send(run, "done")
+    drain()
+    assert run.result() == "done"
+    assert "other arguments" not in caplog.text
+
+
+@pytest.mark.parametrize("get_value", [lambda: "Ada", lambda: Ledger.objects.get()], ids=["JSON", "row"])
+@pytest.mark.parametrize(
+    "options", [{"unique": True}, {"unique": "{value}"}, {"unique": True, "on_duplicate": "follow"}], ids=str
+)
+def test_a_unique_task_finds_its_duplicate(deploy, declare, get_value, options):
+    job = declare(lambda value: None, **options)
+    first = job.enqueue(get_value())
+    deploy()
+    assert job.enqueue(get_value()).id == job.enqueue(value=get_value()).id == first.id
+    assert job.enqueue("Grace").id != first.id
+
+
+def test_a_task_follows_a_duplicate_that_has_started(deploy, declare):
+    job = declare(lambda entry: recv(), unique=True, on_duplicate="follow")
+    job.enqueue(Ledger.objects.get())
+    drain()
+    deploy()
+    job.enqueue(Ledger.objects.get())
+    drain()
+    assert sorted(WorkflowStatus.objects.values_list("status", flat=True)) == ["DELAYED", "WAITING"]
+
+
+def test_a_row_that_a_run_passes_on_is_the_same_argument(declare):
+    job, entry = declare(lambda entry: recv(), unique=True), Ledger.objects.create()
+    first = job.enqueue(entry)
+    run = workflow(name="parent")(lambda entry: job.enqueue(entry).id).enqueue(entry)
+    drain()
+    assert run.result() == first.id
+
+
+@pytest.mark.parametrize("deploy", [replace_key], indirect=True)
+@pytest.mark.parametrize("unique", [True, "{value}"])
+def test_the_ids_of_encrypted_calls_depend_on_the_secret_key(deploy, declare, unique):
+    job = declare(lambda value: None, unique=unique)
+    first = job.enqueue("Ada Lovelace")
+    deploy()
+    assert job.enqueue("Ada Lovelace").id != first.id
+    assert "Lovelace" not in str(list(WorkflowStatus.objects.values()))

@@ -1,0 +1,151 @@
+"""A run that has stored an unknown model label waits until DURABLE["RENAMED_MODELS"] explains it."""
+
+from __future__ import annotations
+
+from contextlib import contextmanager, suppress
+from io import StringIO
+
+import pytest
+from django.core.management import CommandError, call_command
+
+from django_durable import Status, continue_as_new, control, in_batches, recv, send, step, workflow
+from django_durable.admin import enqueue_selection
+from django_durable.checks import check_settings
+from django_durable.testing import drain, shift
+from tests.testapp.models import Customer, Order
+
+pytestmark = pytest.mark.django_db
+
+RENAMED = {"testapp.Basket": "shop.Cart", "shop.Cart": "testapp.Order"}
+
+
+@pytest.fixture
+def order():
+    return Order.objects.create(customer=Customer.objects.create())
+
+
+@contextmanager
+def before_the_rename(settings):
+    settings.DURABLE = {"RENAMED_MODELS": RENAMED}
+    with pytest.MonkeyPatch.context() as patch:
+        patch.setattr(Order._meta, "object_name", "Basket")
+        patch.setattr(Order._meta, "model_name", "basket")
+        yield
+    settings.DURABLE = {}
+
+
+def check_deploy():
+    with suppress(CommandError):
+        call_command("durable_replay", "--unfinished", stdout=(output := StringIO()))
+        return ""
+    return output.getvalue()
+
+
+@pytest.mark.parametrize("place", ["argument", "result", "error", "message", "selection"])
+def test_a_run_waits_for_the_new_label_and_is_not_undone(order, settings, place):
+    refunds = []
+
+    @step
+    def refund():
+        refunds.append(1)
+
+    @step(undo=refund)
+    def charge():
+        if place == "error":
+            raise KeyError(order)
+        return order if place == "result" else None
+
+    @step
+    def ship(rows):
+        pass
+
+    @workflow
+    def fulfil(row):
+        try:
+            row = charge() or row
+        except KeyError as error:
+            [row] = error.args
+        row = recv() or row
+        with suppress(Exception):
+            return in_batches(row, ship) if place == "selection" else int(row == order)
+
+    with before_the_rename(settings):
+        if place == "selection":
+            run = enqueue_selection(fulfil, Order.objects.all())
+        else:
+            run = fulfil.enqueue(order if place == "argument" else None)
+        drain()
+        send(run, order if place == "message" else None)
+    assert "'testapp.Basket'" in check_deploy()
+    drain()
+    assert run.status == Status.DELAYED
+
+    settings.DURABLE = {"RENAMED_MODELS": RENAMED}
+    assert not check_deploy()
+    shift(3600)
+    drain()
+    assert (run.result(), refunds) == (1, [])
+
+
+def test_a_run_that_has_not_started_waits_too(order, settings):
+    with before_the_rename(settings):
+        run = workflow(name="read")(lambda order: order.pk).enqueue(order)
+    assert "RENAMED_MODELS" in check_deploy()
+    drain()
+    assert run.status == Status.DELAYED
+
+
+def test_a_run_waits_for_a_database_that_was_removed(order):
+    order._state.db = "archive"
+    run = workflow(name="read")(lambda order: order.pk).enqueue(order)
+    assert "'archive'" in check_deploy()
+    drain()
+    assert run.status == Status.DELAYED
+
+
+def test_the_check_reads_the_arguments_of_undos(order, settings):
+    @step
+    def refund(order):
+        pass
+
+    @step(undo=refund)
+    def charge(order):
+        pass
+
+    with before_the_rename(settings):
+        workflow(name="buy")(lambda: [charge(order), recv()]).enqueue()
+        drain()
+    assert "'testapp.Basket'" in check_deploy()
+
+
+def test_a_row_keeps_its_runs(order, settings):
+    with before_the_rename(settings):
+        run = workflow(name="wait")(lambda: recv()).using(about=order).enqueue()
+    assert "'testapp.basket'" in check_deploy()
+
+    settings.DURABLE = {"RENAMED_MODELS": RENAMED}
+    assert not check_deploy()
+    assert Order.objects.get(Order.runs.exists()).runs.get().id == run.id
+    assert len(control.list_workflows(about=f"testapp.basket:{order.pk}")) == 1
+    order.delete()
+    assert run.status == Status.CANCELLED
+
+
+def test_a_run_that_continues_with_another_row_drops_the_old_key(order, settings):
+    with before_the_rename(settings):
+        run = workflow(name="visit", about="order")(lambda order: continue_as_new(recv())).enqueue(order)
+    settings.DURABLE = {"RENAMED_MODELS": RENAMED}
+    send(run, order.customer)
+    drain()
+    assert (order.runs.count(), order.customer.runs.count()) == (0, 1)
+
+
+@pytest.mark.parametrize(
+    "renamed",
+    [["a.B"], {"B": "testapp.Order"}, {"a.B": "a.C", "a.C": "a.B"}, {"testapp.Customer": "testapp.Order"}],
+)
+def test_the_system_check_reports_mistakes_in_the_setting(settings, renamed):
+    settings.DURABLE = {"RENAMED_MODELS": renamed}
+    [error] = check_settings()
+    settings.DURABLE = {}
+    assert "RENAMED_MODELS" in error.msg

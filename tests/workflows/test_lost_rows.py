@@ -1,0 +1,124 @@
+"""A run can read the primary key of a deleted row, unless the row was already gone when it started."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import Status, arecv, control, recv, send, step, workflow
+from django_durable.exceptions import ReferenceLost
+from django_durable.testing import drain
+from tests.testapp.models import Customer, Restaurant
+
+pytestmark = pytest.mark.django_db
+
+
+def read(row, name="pk"):
+    try:
+        return getattr(row, name)
+    except ReferenceLost:
+        return "lost"
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize("messages", [1, 2], ids=["without history", "with history"])
+def test_every_replay_sees_the_keys_that_the_first_execution_saw(is_async, messages):
+    seen = []
+
+    def body(*rows):
+        seen.append(list(map(read, rows)))
+        for _ in range(messages):
+            recv()
+
+    async def async_body(*rows):
+        seen.append(list(map(read, rows)))
+        for _ in range(messages):
+            await arecv()
+
+    early, late = Customer.objects.create(), Customer.objects.create()
+    run = workflow(async_body if is_async else body).enqueue(early, late)
+    early.delete()
+    for _ in range(messages):
+        drain()
+        send(run, None)
+    Customer.objects.all().delete()
+    assert control.replay(run.id).fits
+    drain()
+    assert run.status == Status.SUCCESS
+    assert seen == [["lost", late.pk]] * (messages + 2)
+
+
+def test_a_row_that_was_gone_at_the_start_stays_lost_after_a_wait_and_a_retry():
+    run = workflow(name="late")(lambda row: [recv(), row.pk]).enqueue(Customer.objects.create())
+    Customer.objects.all().delete()
+    drain()
+    send(run, None)
+    for _ in range(2):
+        drain()
+        with pytest.raises(ReferenceLost):
+            run.result()
+        control.retry(run)
+
+
+def test_a_fork_from_the_beginning_is_a_new_job():
+    customer = Customer.objects.create()
+    run = workflow(name="read")(lambda row: read(row)).enqueue(customer)
+    drain()
+    Customer.objects.all().delete()
+    fork = run.fork()
+    drain()
+    assert (run.result(), fork.result()) == (customer.pk, "lost")
+
+
+def test_undos_and_handlers_read_the_key_under_all_its_names():
+    seen = []
+
+    def note(row):
+        seen.append([read(row, name) for name in ("pk", "id", "place_ptr_id", "place_ptr")])
+
+    @step
+    async def refund(row):
+        note(row)
+
+    @step(undo=refund)
+    def charge(row):
+        pass
+
+    @workflow
+    def handler(run):
+        note(run.arguments()["row"])
+
+    @workflow(about="row", on_failure=handler)
+    def book(row):
+        charge(row)
+        recv()
+
+    book.enqueue(row := Restaurant.objects.create())
+    drain()
+    Restaurant.objects.all().delete()
+    drain()
+    assert seen == [[row.pk, row.pk, row.pk, "lost"]] * 2
+
+
+def test_a_run_can_pass_on_the_instance_that_it_has_deleted():
+    @step
+    def create():
+        return Customer.objects.create()
+
+    @step
+    def erase(row):
+        row.delete()
+
+    @workflow(about="row")
+    def child(row):
+        return read(row)
+
+    @workflow
+    def parent():
+        row = create()
+        key = row.pk
+        erase(row)
+        return child(row), key is not None
+
+    run = parent.enqueue()
+    drain()
+    assert run.result() == ("lost", True)
