@@ -66,7 +66,7 @@ OTHER_ARGUMENTS = (
 NO_COLUMNS = dict.fromkeys(
     ("limit_keys", "partition_keys", "schedules", "own_headers", "starts"), text_array(())
 )
-INSERT_TRIES = 3
+INSERT_TRIES = 1000  # Each repetition means that a conflicting run has just ended, so others make progress.
 TURNS_FORMAT = 3  # Older workers would not pass the turn on.
 HOUR = timedelta(hours=1)
 
@@ -297,7 +297,7 @@ def enqueue_one(
             hold_until_commit(existing, using)
             return EnqueueResult(existing, None)
     raise RuntimeError(
-        f"run {workflow_id!r} was created and deleted {INSERT_TRIES} times during this enqueue"
+        f"Could not enqueue {name!r}: a conflicting run ended or was deleted {INSERT_TRIES} times in a row."
     )
 
 
