@@ -11,6 +11,7 @@ from django_durable import Cancel, Snooze, Status, control, workflow
 from django_durable.database import statements
 from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
+from django_durable.runs.enqueue import find_existing
 from tests.factories import QueueFactory
 from tests.testapp.workflows import echo, two_steps
 from tests.worker_jobs import claim_ready, end_delays, recover_all
@@ -249,3 +250,17 @@ def test_two_runs_with_one_key_are_not_moved_to_one_queue():
     with pytest.raises(Deduplicated):
         control.resume(runs, queue=target)
     assert control.resume(runs[0], queue=target) == [runs[0]]
+
+
+def test_an_enqueue_outlasts_a_series_of_holders_that_end_before_they_can_be_read(monkeypatch):
+    def replace_holder(*args, **kwargs):
+        control.cancel(holders[-1])
+        found = find_existing(*args, **kwargs)
+        if len(holders) < 10:
+            holders.append(once.enqueue("other"))
+        return found
+
+    holders = [once.enqueue("other")]
+    monkeypatch.setattr("django_durable.runs.enqueue.find_existing", replace_holder)
+    run = once.using(on_duplicate="return_existing").enqueue("mine")
+    assert (run.status, len(holders)) == (Status.ENQUEUED, 10)
