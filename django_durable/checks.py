@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
+from django.apps import apps
 from django.conf import settings as project
 from django.core.checks import CheckMessage, Error, Tags, Warning, register
 from django.core.exceptions import ImproperlyConfigured
@@ -55,7 +56,7 @@ def check_settings(**_: Any) -> list[CheckMessage]:
 def check_driver(**_: Any) -> list[CheckMessage]:
     """Report that psycopg 3 is missing, too old or cannot be loaded (E002)."""
     fault = get_driver_problem()
-    return [] if fault is None else [Error(fault, hint=REMEDY, id="durable.E002")]
+    return [] if fault is None or _is_switched_off() else [Error(fault, hint=REMEDY, id="durable.E002")]
 
 
 @register(TAG)
@@ -64,14 +65,29 @@ def check_database(**_: Any) -> list[CheckMessage]:
 
     Any database will do in settings that replace the task backends with those for tests.
     """
+    if _is_switched_off():
+        return []
     messages = [message for alias in _get_aliases() for message in _check_alias(alias)]
     return [each for each in messages if each.id != "durable.E001" or not _has_only_test_backends()]
 
 
-def _has_only_test_backends() -> bool:
+def _is_switched_off() -> bool:
+    """Return whether the package is installed only for the Celery adapter, which is off or in eager mode."""
+    return not (
+        getattr(apps.app_configs.get("durable_celery"), "needs_postgresql", True)
+        or any(path.startswith("django_durable.") for path in _list_task_backends())
+        or any(not each.origin.startswith("django_durable.") for each in workflows)
+    )
+
+
+def _list_task_backends() -> list[str]:
     # ImmediateBackend is also Django's default, which says nothing about the project's intentions.
     backends = project.TASKS.values() if project.is_overridden("TASKS") else ()  # type: ignore[misc]
-    names = {str(backend.get("BACKEND")).rpartition(".")[2] for backend in backends}
+    return [str(backend.get("BACKEND")) for backend in backends]
+
+
+def _has_only_test_backends() -> bool:
+    names = {path.rpartition(".")[2] for path in _list_task_backends()}
     return bool(names) and names <= {"DummyBackend", "ImmediateBackend"}
 
 
@@ -165,13 +181,34 @@ def check_listen_alias(**_: Any) -> list[CheckMessage]:
     ]
 
 
+@register(TAG)
+def check_cachalot(**_: Any) -> list[CheckMessage]:
+    """Warn if django-cachalot caches our tables (W009). It misses triggers and prepared statements."""
+    if (
+        not (apps.is_installed("cachalot") and getattr(project, "CACHALOT_ENABLED", True))
+        or _is_switched_off()
+    ):
+        return []
+    is_cachable = import_string("cachalot.utils.is_cachable")
+    models = [each._meta for each in apps.get_models() if each.__module__.startswith("django_durable.")]
+    if not (labels := sorted({each.app_label for each in models if is_cachable(each.db_table)})):
+        return []
+    return [
+        Warning(
+            "django-cachalot caches the tables of django_durable, so finished runs may look unfinished.",
+            hint=f"Add {labels} to CACHALOT_UNCACHABLE_APPS.",
+            id="durable.W009",
+        )
+    ]
+
+
 @register(TAG, deploy=True)
 def check_retention(**_: Any) -> list[CheckMessage]:
     """Warn if successful runs are never deleted (W007).
 
     Failed runs are not checked. There are few of them, and a project may want to keep them for inspection.
     """
-    if _catch(settings) or settings().retention.get("SUCCESS") is not None:
+    if _catch(settings) or settings().retention.get("SUCCESS") is not None or _is_switched_off():
         return []
     return [
         Warning(

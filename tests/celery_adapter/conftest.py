@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from contextlib import ExitStack
 from copy import deepcopy
 from unittest import mock
 
@@ -42,12 +43,12 @@ def _installed(django_db_setup, django_db_blocker):
 @pytest.fixture(autouse=True)
 def app(_installed, db):
     """The Celery app, whose settings a test may change."""
-    from django_durable.contrib.celery import attempts, beat, runs, transport, worker
+    from django_durable.contrib.celery import attempts, beat, channel, runs, worker
 
     for each in (beat.send_entry, runs.report_ending):
         workflows.add(each.declaration)
     cached = (runs.declare, worker.load_app, attempts._warn_about_threads)
-    for function in (*cached, transport._warn_about_events):
+    for function in (*cached, channel._warn_about_events):
         function.cache_clear()
     runs.forget_queues()  # The `flush` of the tests' project doesn't send post_migrate.
     project.calls.clear()
@@ -64,13 +65,14 @@ def app(_installed, db):
 @pytest.fixture
 def new_app(app):
     """Create another app with these settings, and make it the current one."""
+    with ExitStack() as apps:
 
-    def create(kind=Celery, **config):
-        created = kind("other", set_as_current=True)
-        created.conf.update(project.CONFIG | config)
-        return created
+        def create(kind=Celery, **config):
+            created = apps.enter_context(kind("other", set_as_current=True))
+            created.conf.update(project.CONFIG | config)
+            return created
 
-    return create
+        yield create
 
 
 @pytest.fixture

@@ -63,6 +63,36 @@ def test_a_crontab_with_both_kinds_of_day_needs_both(app):
     assert calls == [1]  # in June
 
 
+def test_a_crontab_is_skipped_after_its_starting_deadline(app, caplog):
+    app.conf.beat_cron_starting_deadline = 2.5 * 3600
+    now = datetime.now(UTC)
+    app.conf.beat_schedule = {"hourly": {"task": "echo", "schedule": crontab(now.minute), "args": [1]}}
+    migrate()
+    assert schedules.backfill("hourly", now - timedelta(hours=4.5), now - timedelta(hours=0.5)) == 4
+    drain()
+    assert (calls, caplog.text.count("beat_cron_starting_deadline")) == ([1, 1], 2)
+
+
+def test_an_entry_that_cannot_be_sent_fails_its_run(app):
+    app.conf.beat_schedule = {"no argument": {"task": "echo", "schedule": 90}}
+    migrate()
+    sender = schedules.run_now("no argument")
+    drain()
+    with pytest.raises(TypeError, match="value"):
+        sender.result()
+
+
+def test_a_client_of_another_service_does_not_take_over(app, new_app):
+    app.conf.beat_schedule = {"often": {"task": "echo", "schedule": 90, "args": ["tick"]}}
+    new_app(broker_transport=None, broker_url="memory://", result_backend=None)
+    assert check() == []
+    result = echo.delay(1)
+    migrate()
+    schedules.run_now("often")
+    drain()
+    assert (result.state, set(calls)) == ("SUCCESS", {1, "tick"})
+
+
 def test_celerys_own_beat_runs_only_with_a_custom_scheduler(app):
     app.conf.beat_schedule = {"often": {"task": "echo", "schedule": 90}}
     with pytest.raises(SystemExit, match="twice"):
@@ -106,8 +136,9 @@ def test_the_settings_and_the_app_of_the_guide_work(settings):
 
     settings.CELERY_DURABLE_QUEUES = ["mail"]
     exec(moving, given)
-    assert check() == []
-    assert retrieve(given["app"].send_task("echo", [1], queue="mail").id).status == "ENQUEUED"
+    with given["app"] as app:
+        assert check() == []
+        assert retrieve(app.send_task("echo", [1], queue="mail").id).status == "ENQUEUED"
 
 
 def test_a_plain_setup_passes_the_checks():
@@ -124,11 +155,11 @@ def test_a_plain_setup_passes_the_checks():
         ({"beat_schedule": {"odd": {"task": "echo", "schedule": Conditional(60)}}}, "E031"),
         ({"beat_scheduler": "shop.Scheduler"}, "W031"),
         ({"worker_send_task_events": True}, "W032"),
-        ({"worker_max_tasks_per_child": 1}, "W032"),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, dict) else value,
 )
-def test_what_would_not_work_is_reported_with_an_alternative(new_app, config, problem):
+def test_what_would_not_work_is_reported_with_an_alternative(app, new_app, config, problem):
+    app.conf.broker_transport = None  # Otherwise the adapter would fall back to this app.
     new_app(**config)
     (message,) = check()
     assert (message.id, bool(message.hint)) == (f"durable.{problem}", True)
@@ -158,8 +189,9 @@ def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, capl
 @pytest.mark.parametrize(
     ("call", "alternative"),
     [
-        (lambda app: app.control.inspect().active(), "durable_status"),
-        (lambda app: app.control.ping(), "durable_health"),
+        (lambda app: app.control.inspect().query_task("id"), "durable_status"),
+        (lambda app: app.control.broadcast("custom"), "durable_status"),
+        (lambda app: app.control.shutdown(), "TERM"),
         (lambda app: app.control.revoke_by_stamped_headers({"order": 7}), "django_durable.control"),
         (lambda app: app.control.purge(), "cancel"),
         (lambda app: app.amqp.TaskConsumer(app.connection()).consume(), "run_queues"),

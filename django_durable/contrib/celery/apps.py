@@ -6,6 +6,7 @@ from django.apps import AppConfig
 from django.core.checks import register
 from django.db.models.signals import post_migrate
 
+from django_durable.contrib.celery import project, transport
 from django_durable.signals import code_loaded, process_started, process_stopping
 
 
@@ -14,12 +15,22 @@ class CeleryConfig(AppConfig):
     label = "durable_celery"
     default_auto_field = "django.db.models.BigAutoField"
 
+    @property
+    def needs_postgresql(self) -> bool:
+        """Whether the adapter is switched on and stores tasks. The main app's checks read this."""
+        app = project.get_app()
+        return project.uses_adapter(app) and not app.conf.task_always_eager
+
     def ready(self) -> None:
+        from celery._state import connect_on_app_finalize
         from celery.signals import beat_init, task_prerun
 
         # These need the models.
         from django_durable.contrib.celery import beat, checks, replacements, runs, worker
 
+        for app in project.list_apps():
+            transport.ignore_broker_url(app)
+        connect_on_app_finalize(transport.ignore_broker_url)  # for apps that are created later
         register(checks.check_celery, "durable")
         post_migrate.connect(runs.forget_queues)
         code_loaded.connect(worker.load_project)

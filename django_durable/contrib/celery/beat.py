@@ -2,16 +2,19 @@
 
 from __future__ import annotations
 
+import logging
+from concurrent.futures import Future
 from datetime import UTC, datetime
 from hashlib import sha256
 from typing import Any
 
-from celery import current_app, schedules
+from celery import schedules
 from celery.app.defaults import DEFAULTS
-from celery.beat import BeatLazyFunc
+from celery.beat import ScheduleEntry, Scheduler, SchedulingError
 
-from django_durable import schedule, step, workflow
-from django_durable.contrib.celery import runs, transport
+from django_durable import retrieve, schedule, step, workflow, workflow_id
+from django_durable.contrib.celery import runs
+from django_durable.contrib.celery.project import get_app, has_transport
 from django_durable.schedules import occurrence
 
 CLEANUP = "celery.backend_cleanup"
@@ -21,11 +24,14 @@ SECOND_SCHEDULER = (
     "`run_queues` already starts the tasks of beat_schedule, so they would run twice. Stop `celery beat`, or "
     "set CELERY_BEAT_SCHEDULER to a scheduler of your own to leave all entries to it."
 )
+TOO_LATE = "Skipped the periodic task %r for %s, because beat_cron_starting_deadline has passed."
+
+logger = logging.getLogger("django_durable.celery")
 
 
 def replaces_beat(app: Any) -> bool:
     """Return whether `run_queues` fires the entries. A custom scheduler may have others, or change them."""
-    return transport.is_transport_of(app) and app.conf.beat_scheduler == DEFAULTS["beat_scheduler"]
+    return has_transport(app) and app.conf.beat_scheduler == DEFAULTS["beat_scheduler"]
 
 
 def refuse_second_scheduler(sender: Any, **_: Any) -> None:
@@ -54,7 +60,7 @@ def get_times(entry: dict[str, Any]) -> dict[str, Any] | None:
     ]
     if _has_both_days(when):
         fields[-1] = "*"
-    return {"cron": " ".join(fields), "timezone": str(current_app.timezone)}
+    return {"cron": " ".join(fields), "timezone": str(get_app().timezone)}
 
 
 def _has_both_days(when: Any) -> bool:
@@ -96,22 +102,49 @@ def _shorten(name: str) -> str:
     return text[:LONGEST_NAME].decode(errors="ignore") + suffix
 
 
+class _Sender(Scheduler):  # type: ignore[misc]
+    """Sends an entry through `apply_entry()`, which Sentry's cron monitors and other tools instrument."""
+
+    def send(self, entry: ScheduleEntry) -> Any:
+        self.outcome: Future[Any] = Future()
+        self.apply_entry(entry)
+        return self.outcome.result(timeout=0)
+
+    def apply_async(self, *args: Any, **kwargs: Any) -> None:
+        """Keep the result or the error, both of which `apply_entry()` would only log."""
+        try:
+            self.outcome.set_result(super().apply_async(*args, **kwargs))
+        except SchedulingError as error:  # The engine needs the original error to recognize an outage.
+            self.outcome.set_exception(error.__context__ or error)
+
+
 @step(name="send", atomic=True)
 def _send_entry(name: str) -> str | None:
-    entry = list_entries(current_app)[name]
-    weekday = (occurrence() or datetime.now(UTC)).astimezone(current_app.timezone).isoweekday() % 7
-    if _has_both_days(entry["schedule"]) and weekday not in entry["schedule"].day_of_week:
+    app = get_app()
+    entry = ScheduleEntry(**{**list_entries(app)[name], "name": name, "app": app})
+    if isinstance(entry.schedule, schedules.crontab) and not _is_crontab_due(entry):
         return None
-    args = [_evaluate(each) for each in entry.get("args") or ()]
-    kwargs = {key: _evaluate(value) for key, value in (entry.get("kwargs") or {}).items()}
-    options = dict(entry.get("options") or {})
-    options["headers"] = {**(options.get("headers") or {}), "celery_beat_task": True}
-    sent = current_app.signature(entry["task"]).apply_async(args, kwargs, **options)
+    headers = {
+        **(entry.options.get("headers") or {}),
+        "celery_beat_task": True,
+    }  # a copy, for Sentry to change
+    entry.options = {**entry.options, "headers": headers}
+    sent = _Sender(app, lazy=True).send(entry)
     return getattr(sent, "id", None)  # A task's own apply_async() may decide to send nothing.
 
 
-def _evaluate(argument: Any) -> Any:
-    return argument() if isinstance(argument, BeatLazyFunc) else argument
+def _is_crontab_due(entry: ScheduleEntry) -> bool:
+    """Apply the two rules of Celery's crontabs that a schedule can't express."""
+    due_at = (occurrence() or datetime.now(UTC)).astimezone(entry.app.timezone)
+    if _has_both_days(entry.schedule) and due_at.isoweekday() % 7 not in entry.schedule.day_of_week:
+        return False
+    if (deadline := entry.app.conf.beat_cron_starting_deadline) is None:
+        return True
+    fired_at = retrieve(workflow_id()).record.created_at  # The time in the queue doesn't count.
+    if fired_at.timestamp() - due_at.timestamp() > deadline:
+        logger.warning(TOO_LATE, entry.name, due_at, extra={"event": "celery_beat_skipped"})
+        return False
+    return True
 
 
 @workflow(name="celery.beat", keep=runs.KEEP_OWN_RUNS)

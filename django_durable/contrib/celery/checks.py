@@ -2,51 +2,80 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+import os
+from collections.abc import Iterator, Mapping
+from itertools import takewhile
 from typing import Any
 from weakref import ReferenceType
 
-from celery import current_app, signals
+from celery import Task, signals
+from celery.app import annotations, backends
+from celery.app.defaults import DEFAULTS
+from celery.backends.base import DisabledBackend
+from celery.backends.rpc import RPCBackend
+from celery.exceptions import ImproperlyConfigured
 from django.apps import apps
+from django.conf import settings
 from django.core.checks import CheckMessage, Error, Warning
+from kombu import Connection, Queue
 from kombu.common import Broadcast
+from kombu.transport.base import to_rabbitmq_queue_arguments
 
-from django_durable.contrib.celery import beat, gradual, transport
+from django_durable.contrib.celery import beat, gradual, project, results, support
 
-ON_START = "Use Celery's worker_process_init, or django_durable.signals.process_started."
-ON_STOP = "Use Celery's worker_process_shutdown, or django_durable.signals.process_stopping."
-UNSENT_SIGNALS = {
-    **dict.fromkeys(("celeryd_init", "celeryd_after_setup", "worker_init", "worker_ready"), ON_START),
-    **dict.fromkeys(("worker_shutting_down", "worker_shutdown"), ON_STOP),
-    **dict.fromkeys(("after_setup_logger", "after_setup_task_logger"), "Use Django's LOGGING setting."),
-    **dict.fromkeys(("task_unknown", "task_rejected"), "Such tasks are shown in the admin."),
-    "task_received": "Use task_prerun.",
-    "heartbeat_sent": "Use `run_queues --heartbeat-file`.",
-}
-UNUSED_SETTINGS = {
-    "task_send_sent_event": "Use the admin instead of events and Flower.",
-    "worker_send_task_events": "Use the admin instead of events and Flower.",
-    "worker_concurrency": "Use `run_queues --processes N --slots 1`.",
-    "worker_max_tasks_per_child": "Use `run_queues --max-tasks`.",
-    "worker_max_memory_per_child": "Use `run_queues --max-memory`.",
-}
-DEFAULT_REQUEST = "celery.worker.request:Request"
+BACKEND = f"{results.__name__}:Backend"
+# The receivers in these packages are known to be harmless if they aren't called.
+KNOWN_RECEIVERS = ("celery.", "django_durable.", "django_structlog.")
+
+Ignored = Iterator[tuple[str, str]]  # what is ignored, and a hint
 
 
 def check_celery(**_: Any) -> list[CheckMessage]:
     """Check the app as far as it is loaded. A worker checks again when it has imported the tasks."""
-    app = current_app
-    if transport.is_transport_of(app):
-        return [*_check_messages(app), *_check_beat(app), *_check_worker(app)]
-    moved = gradual.get_moved_queues(app)
+    app = project.get_app()
+    if app.conf.task_always_eager:
+        return []
+    if project.has_transport(app):
+        return [*_check_broker_urls(app), *_check_messages(app), *_check_beat(app), *_check_worker(app)]
+    moved = project.get_moved_queues(app)
     if moved and not isinstance(moved, str) and isinstance(app, gradual.Celery):
         return list(_check_worker(app))
+    if not _is_partly_configured(app):
+        return []
     hint = (
-        f"Set CELERY_BROKER_TRANSPORT = {gradual.TRANSPORT!r}, and import the app in your project's "
+        f"Set CELERY_BROKER_TRANSPORT = {project.TRANSPORT!r}, and import the app in your project's "
         "__init__.py. To move only the list CELERY_DURABLE_QUEUES, create the app with "
         "django_durable.contrib.celery.gradual.Celery."
     )
     return [Warning(f"The Celery app {app.main!r} sends no tasks to PostgreSQL.", hint, id="durable.W030")]
+
+
+def _is_partly_configured(app: Any) -> bool:
+    """Return whether any setting asks for the adapter. If none does, it is switched off."""
+    return bool(
+        project.get_moved_queues(app)
+        or issubclass(_get_backend_class(app), results.Backend)
+        or project.is_own_transport(getattr(settings, "CELERY_BROKER_TRANSPORT", None))
+        or getattr(settings, "CELERY_DURABLE_QUEUES", None)
+    )
+
+
+def _check_broker_urls(app: Any) -> Iterator[CheckMessage]:
+    """Refuse a URL that kombu prefers to the transport, because `celery call` would still use it."""
+    names = ("broker_write_url", "broker_read_url", "broker_url")  # The first two default to the last.
+    for name in {str(getattr(app.conf, name)): name for name in names}.values():
+        transport = Connection(getattr(app.conf, name), transport=project.TRANSPORT).transport_cls
+        if not project.is_own_transport(transport):
+            yield Error(
+                f"{_describe_source(name)} selects the transport {transport!r} instead of PostgreSQL.",
+                "Remove the URL. The adapter doesn't need one.",
+                id="durable.E032",
+            )
+
+
+def _describe_source(setting: str) -> str:
+    name = f"CELERY_{setting.upper()}"
+    return f"The environment variable {name}" if os.environ.get(name) else f"Celery's {setting} ({name})"
 
 
 def _check_messages(app: Any) -> Iterator[CheckMessage]:
@@ -83,18 +112,126 @@ def _check_beat(app: Any) -> Iterator[CheckMessage]:
 
 
 def _check_worker(app: Any) -> Iterator[CheckMessage]:
-    unused = {f"Celery's setting {name}": hint for name, hint in UNUSED_SETTINGS.items() if app.conf[name]}
-    for name, hint in UNSENT_SIGNALS.items():
-        for receiver in list_receivers(getattr(signals, name)):
-            if not (module := getattr(receiver, "__module__", "")).startswith("celery."):
-                unused[f"the receiver of Celery's signal {name} in {module}"] = hint
-    if any(app.steps.values()):
-        unused["Celery's bootsteps"] = ON_START
-    for name, task in app.tasks.items() if app.finalized else ():
-        if task.Request != DEFAULT_REQUEST:
-            unused[f"the Request class of the task {name}"] = "Use the task's on_failure()."
-    for what, hint in unused.items():
+    tasks = list(app.tasks.values()) if app.finalized else []
+    ignored = [
+        *_find_ignored_apps(app),
+        *_find_ignored_settings(app),
+        *_find_ignored_queue_arguments(app),
+        *_find_ignored_receivers(app),
+        *_find_ignored_bootsteps(app),
+        *_find_ignored_options(tasks),
+    ]
+    for what, hint in dict(ignored).items():
         yield Warning(f"`run_queues` ignores {what}.", hint, id="durable.W032")
+    yield from _check_backend(app)
+    yield from _check_locks(tasks)
+
+
+def _find_ignored_apps(app: Any) -> Ignored:
+    for other in project.list_apps():
+        if other is not app and other.set_as_current and project.uses_adapter(other):
+            hint = f"Tasks run in the app {app.main!r}. Create other apps with set_as_current=False."
+            yield f"the Celery app {other.main!r}", hint
+
+
+def _find_ignored_settings(app: Any) -> Ignored:
+    for name, entry in support.SETTINGS.items():
+        if name == "task_protocol":  # E030
+            continue
+        if project.is_set(app, name) and entry.reports(app.conf[name], DEFAULTS.get(name)):
+            yield f"Celery's setting {name}", entry.hint
+
+
+def _find_ignored_queue_arguments(app: Any) -> Ignored:
+    options = ("expires", "message_ttl", "max_length", "max_length_bytes", "max_priority")
+    queues = app.conf.task_queues or ()
+    if isinstance(queues, Mapping):
+        queues = [
+            each if isinstance(each, Queue) else Queue.from_dict(name, **each)
+            for name, each in queues.items()
+        ]
+    for queue in queues:
+        name = queue.name
+        if project.has_transport(app) or name in project.get_moved_queues(app):
+            given = {option: getattr(queue, option) for option in options}
+            for argument in to_rabbitmq_queue_arguments(queue.queue_arguments or {}, **given):
+                if argument in support.QUEUE_ARGUMENTS:
+                    yield (
+                        f"the argument {argument} of the queue {name!r}",
+                        support.QUEUE_ARGUMENTS[argument].hint,
+                    )
+
+
+def _find_ignored_receivers(app: Any) -> Ignored:
+    for name, entry in support.SIGNALS.items():
+        is_sent = entry.level != "reported" or (name == "beat_init" and not beat.replaces_beat(app))
+        for receiver in () if is_sent else list_receivers(getattr(signals, name)):
+            if not (module := getattr(receiver, "__module__", "")).startswith(KNOWN_RECEIVERS):
+                yield f"the receiver of Celery's signal {name} in {module}", entry.hint
+
+
+def _find_ignored_bootsteps(app: Any) -> Ignored:
+    for name in project.get_bootsteps(app):
+        if name not in support.BOOTSTEPS:
+            yield f"{name}, one of the app's bootsteps", support.ON_START
+
+
+def _find_ignored_options(tasks: list[Any]) -> Ignored:
+    for task in tasks:
+        for name, value in _get_own_options(task).items():
+            if (entry := support.TASK_OPTIONS.get(name)) and entry.reports(value, getattr(Task, name, None)):
+                yield f"the option {name} of the task {task.name}", entry.hint
+
+
+def _get_own_options(task: Any) -> dict[str, Any]:
+    """Return what the task's decorator, base classes and annotations have set, without the app's defaults."""
+    options: dict[str, Any] = {}
+    for base in reversed(task.__class__.__mro__):
+        if not base.__module__.startswith("celery."):
+            # Binding a task sets __bound__, and then copies the app's defaults to its class.
+            options.update(takewhile(lambda item: item[0] != "__bound__", vars(base).items()))
+    for annotation in annotations.resolve_all(task.app.annotations, task):
+        options.update(annotation)
+    return options
+
+
+def _check_backend(app: Any) -> Iterator[CheckMessage]:
+    backend = _get_backend_class(app)
+    if issubclass(backend, results.Backend | DisabledBackend):
+        return
+    if issubclass(backend, RPCBackend):
+        effect = "It needs a broker, so results can't be stored."
+    else:
+        effect = (
+            "With it, a chord may never send its body if a member is repeated after a crash or retried by an "
+            "operator, and get() inside atomic() waits until its timeout."
+        )
+    yield Warning(
+        f"{_describe_source('result_backend')} selects another result backend. {effect}",
+        f"Use {BACKEND!r}, or silence this check if you need neither chords nor get().",
+        id="durable.W033",
+    )
+
+
+def _get_backend_class(app: Any) -> type:
+    try:
+        backend: type = backends.by_url(app.backend_cls or app.conf.result_backend, app.loader)[0]
+    except (ImportError, ImproperlyConfigured):  # Celery raises this again when the backend is used.
+        return object
+    return backend
+
+
+def _check_locks(tasks: list[Any]) -> Iterator[CheckMessage]:
+    for task in tasks:
+        packages = {base.__module__.partition(".")[0] for base in task.__class__.__mro__}
+        for package in packages.intersection(support.LOCKING_PACKAGES):
+            yield Warning(
+                f"{package} locks the task {task.name} outside the database. A rollback discards the task "
+                "but keeps the lock, which then blocks later calls.",
+                "Send it with transaction.on_commit(lambda: task.delay(...)) and silence this check, or "
+                "rewrite it as a Django task with unique=True.",
+                id="durable.W034",
+            )
 
 
 def list_receivers(signal: Any) -> list[Any]:

@@ -13,12 +13,7 @@ import celery
 import kombu
 from celery.app import amqp, control
 
-TRANSPORT = "django_durable.contrib.celery.transport:Transport"
-
-
-def get_moved_queues(app: Any) -> Any:
-    """Return the setting CELERY_DURABLE_QUEUES."""
-    return app.conf.get("durable_queues") or ()
+from django_durable.contrib.celery.project import TRANSPORT, get_moved_queues
 
 
 class AMQP(amqp.AMQP):  # type: ignore[misc]

@@ -1,4 +1,4 @@
-"""Finds the project's Celery app. This module can be imported before Django has loaded the models.
+"""Finds the project's Celery app and reads its setup. This module doesn't need Django's models.
 
 Celery's `current_app` is the app that was created last, which may only be a client of another service.
 """
@@ -8,6 +8,8 @@ from __future__ import annotations
 from typing import Any
 
 from celery import _state
+from celery.app.utils import Settings
+from celery.utils.imports import qualname, symbol_by_name
 
 TRANSPORT = "django_durable.contrib.celery.transport:Transport"
 
@@ -43,3 +45,15 @@ def is_own_transport(transport: type | str | None) -> bool:
 def get_moved_queues(app: Any) -> Any:
     """Return the setting CELERY_DURABLE_QUEUES."""
     return app.conf.get("durable_queues") or ()
+
+
+def is_set(app: Any, name: str) -> bool:
+    """Return whether the project has set one of Celery's settings, even if only to its default."""
+    conf = app.conf.finalize()  # Before Celery 5.7, conf.value_set_for() overlooks the app's namespace.
+    return Settings({}, conf.maps[:-1], conf._keys, conf.prefix).get(name) is not None
+
+
+def get_bootsteps(app: Any) -> dict[str, Any]:
+    """Return the classes of the app's bootsteps by their dotted paths."""
+    classes = [symbol_by_name(step) for steps in app.steps.values() for step in steps]
+    return {qualname(each): each for each in classes}

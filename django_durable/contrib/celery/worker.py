@@ -7,30 +7,27 @@ import os
 from functools import cache
 from typing import Any
 
-from celery import current_app, signals
+from celery import signals
 from celery.fixups.django import DjangoFixup
 from celery.utils.nodenames import gethostname
 
-from django_durable.contrib.celery import beat, checks, limits, runs
+from django_durable.contrib.celery import beat, checks, limits, runs, support
+from django_durable.contrib.celery.project import get_app, get_bootsteps
 
 logger = logging.getLogger("django_durable.celery")
 
 
 def load_project(**_: Any) -> None:
-    load_app(current_app._get_current_object())
+    load_app(get_app())
 
 
 @cache
 def load_app(app: Any) -> None:
     """Import the app's tasks, and declare their workflows and schedules."""
     reported = checks.check_celery()
-    for receiver in checks.list_receivers(signals.import_modules):
-        # It would call django.setup() again, which resets the worker's logging, and repeat all checks.
-        if isinstance(getattr(receiver, "__self__", None), DjangoFixup):
-            signals.import_modules.disconnect(receiver, sender=app)
-            signals.import_modules.disconnect(receiver)
     app.set_default()  # The current app is local to a thread.
-    app.loader.init_worker()
+    import_tasks(app)
+    app.set_current()  # A module of tasks may have created another app.
     for name in list(app.tasks):
         runs.declare(name)
     if beat.replaces_beat(app):
@@ -40,8 +37,25 @@ def load_app(app: Any) -> None:
             logger.log(problem.level, "%s %s", problem.msg, problem.hint, extra={"event": "celery_check"})
 
 
+def import_tasks(app: Any) -> None:
+    for receiver in checks.list_receivers(signals.import_modules):
+        # It would call django.setup() again, which resets the worker's logging, and repeat all checks.
+        if isinstance(getattr(receiver, "__self__", None), DjangoFixup):
+            signals.import_modules.disconnect(receiver, sender=app)
+            signals.import_modules.disconnect(receiver)
+    app.loader.init_worker()
+
+
+@cache
+def _create_bootsteps(app: Any) -> list[Any]:
+    """Create the supported bootsteps. The cache keeps them alive, because signals refer to them weakly."""
+    return [step(None) for name, step in get_bootsteps(app).items() if name in support.BOOTSTEPS]
+
+
 def start_process(isolated: bool, **_: Any) -> None:
-    current_app.loader.init_worker_process()
+    app = get_app()
+    _create_bootsteps(app)
+    app.loader.init_worker_process()
     signals.worker_process_init.send(sender=gethostname())
     if not isolated:
         limits.write_rate_limits()

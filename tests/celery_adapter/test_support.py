@@ -1,0 +1,149 @@
+"""Each of Celery's features is honoured, irrelevant or reported."""
+
+from __future__ import annotations
+
+import inspect
+
+import pytest
+from celery import Celery, Task, signals
+from celery.app.defaults import DEFAULTS
+from celery.worker.control import Panel
+from django.core.checks import run_checks
+from kombu import Queue
+
+from django_durable import retrieve
+from django_durable.contrib.celery import support
+from tests.celery_adapter.project import CONFIG
+
+
+def check():
+    return "\n".join(str(each) for each in run_checks(tags=["durable"]) if each.id[-3:-1] == "03")
+
+
+def test_every_setting_is_classified():
+    names = {name for name in DEFAULTS if name.partition("_")[0] not in support.BACKEND_PREFIXES}
+    assert names - set(support.SETTINGS) == set()
+
+
+def test_every_task_option_is_classified():
+    names = {name for name, value in vars(Task).items() if name[0] != "_" and not inspect.isroutine(value)}
+    names -= {"app", "from_config", "request", "request_stack", "MaxRetriesExceededError", "OperationalError"}
+    assert (names | set(dict(Task.from_config))) - set(support.TASK_OPTIONS) == set()
+
+
+def test_every_signal_is_classified():
+    names = {name for name, value in vars(signals).items() if isinstance(value, signals.Signal)}
+    assert names - set(support.SIGNALS) == set()
+
+
+def test_every_remote_command_does_what_its_classification_says(app):
+    for name in Panel.data:
+        if support.COMMANDS[name].level == "honoured":
+            app.control.broadcast(name, {"task_id": "unknown"}, reply=True)
+        else:
+            with pytest.raises(NotImplementedError, match=name):
+                app.control.broadcast(name)
+
+
+@pytest.mark.parametrize(
+    ("name", "value", "is_reported"),
+    [
+        ("task_acks_late", False, True),
+        ("task_acks_late", True, False),
+        ("worker_pool", "gevent", True),
+        ("worker_pool", "prefork", False),
+        ("worker_direct", True, True),
+        ("worker_direct", False, False),
+        ("worker_hijack_root_logger", False, False),
+        ("worker_log_format", "%(message)s", True),
+        ("worker_prefetch_multiplier", 1, False),
+        ("broker_transport_options", {"priority_steps": [0, 1]}, True),
+        ("broker_transport_options", {"visibility_timeout": 60}, False),
+    ],
+)
+def test_a_setting_is_reported_only_if_its_value_is_not_followed(settings, name, value, is_reported):
+    for key, each in (CONFIG | {name: value}).items():
+        setattr(settings, f"CELERY_{key.upper()}", each)
+    with Celery("other") as app:
+        app.config_from_object("django.conf:settings", namespace="CELERY")
+        assert name in check() if is_reported else not check()
+
+
+@pytest.mark.parametrize(
+    "queues",
+    [[Queue("mail", message_ttl=5)], {"mail": {"queue_arguments": {"x-message-ttl": 5000}}}],
+    ids=["list", "dict"],
+)
+def test_the_arguments_of_queues_are_reported(new_app, queues):
+    new_app(task_queues=queues)
+    assert "x-message-ttl of the queue 'mail'" in check()
+
+
+def test_task_options_are_reported_wherever_the_project_has_set_them(new_app):
+    class AtMostOnce(Task):
+        acks_late = False
+
+    def nothing():
+        pass
+
+    app = new_app(task_annotations={"annotated": {"acks_late": False}})
+    for name, options in {
+        "decorated": {"acks_late": False},
+        "inherited": {"base": AtMostOnce},
+        "annotated": {},
+        "batched": {"Strategy": "shop:batches"},
+        "overridden": {"base": AtMostOnce, "acks_late": True},
+        "plain": {},
+    }.items():
+        app.task(name=name, shared=False, **options)(nothing)
+    app.finalize()
+    reported = {name for name in app.tasks if f"the task {name}." in check()}
+    assert reported == {"decorated", "inherited", "annotated", "batched"}
+
+
+@pytest.mark.parametrize("name", ["setup_logging", "beat_init", "worker_before_create_process"])
+def test_the_receiver_of_a_signal_that_is_not_sent_is_reported(name):
+    def receiver(**_):
+        pass
+
+    getattr(signals, name).connect(receiver)
+    messages = check()
+    getattr(signals, name).disconnect(receiver)
+    assert f"{name} in {__name__}" in messages
+
+
+def test_a_second_app_with_the_transport_is_reported(new_app):
+    new_app()
+    new_app()
+    assert "set_as_current=False" in check()
+
+
+@pytest.mark.parametrize(
+    "name", ["broker_url", "broker_write_url", "CELERY_BROKER_URL", "CELERY_BROKER_WRITE_URL"]
+)
+def test_a_leftover_broker_url_is_refused_and_takes_no_task(new_app, monkeypatch, name):
+    app = new_app()
+    if name.isupper():
+        monkeypatch.setenv(name, "memory+socket://")
+    else:
+        app.conf[name] = "memory+socket://"
+    assert retrieve(app.tasks["echo"].delay(1).id).status == "ENQUEUED"
+    assert check().count("durable.E032") == 1
+    assert name in check()
+
+
+def test_an_ordinary_broker_url_is_ignored(new_app):
+    app = new_app(broker_url="memory://first;memory://second")
+    assert (retrieve(app.send_task("echo", [1]).id).status, check()) == ("ENQUEUED", "")
+
+
+def test_a_result_backend_from_the_environment_is_reported(monkeypatch):
+    monkeypatch.setenv("CELERY_RESULT_BACKEND", "cache+memory://")
+    assert "(durable.W033) The environment variable CELERY_RESULT_BACKEND" in check()
+
+
+def test_the_adapter_is_silent_when_it_is_switched_off(app, settings):
+    app.conf.update(broker_transport=None, result_backend="cache+memory://", worker_direct=True)
+    assert check() == ""
+    settings.CELERY_BROKER_TRANSPORT = CONFIG["broker_transport"]  # which no app reads
+    assert "durable.W030" in check()
