@@ -39,6 +39,7 @@ from django_durable.database.errors import (
     is_own_timeout,
     is_unavailable,
 )
+from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
 
 R = TypeVar("R")
@@ -57,7 +58,7 @@ logger = logging.getLogger("django_durable.outages")
 # Writes that must survive the rollback of a step's transaction. They are made when the attempt has ended.
 after_attempt: ContextVar[list[Callable[[], None]] | None] = ContextVar("durable_after_attempt", default=None)
 
-_verdicts: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
+_outages: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
 
 
 def is_in_transaction(using: str) -> bool:
@@ -156,13 +157,12 @@ class UserCodeRetryState(RetryState):
     MAX_LOSSES, or a step that kills its own connection or exhausts the server's memory would be retried
     forever. They don't count while the worker's own statements fail too, as they do when a pooler restarts.
 
-    Conflicts are retried only if the code `is_atomic`.
+    This only counts and waits. `workflows.faults` decides whether an error is an outage or a conflict.
     """
 
-    def __init__(self, using: str, subject: str, *, is_atomic: bool = False) -> None:
+    def __init__(self, using: str, subject: str) -> None:
         super().__init__(using)
         self.subject = subject
-        self.is_atomic = is_atomic
         self._lost_at = math.inf
 
     def after_outage(self, error: BaseException) -> float | None:
@@ -184,16 +184,10 @@ class UserCodeRetryState(RetryState):
         )
         return delay
 
-    def after_conflict(self, error: BaseException) -> float | None:
-        return super().after_conflict(error) if self.is_atomic else None
 
-
-def retry_on_outage(action: Callable[[], R], using: str, *, subject: str = "") -> R:
-    """Call `action`, which must be a whole transaction, and retry it after outages and conflicts.
-
-    If the action is user code, name it as `subject`. Outages that it causes itself are then limited.
-    """
-    state = UserCodeRetryState(using, subject, is_atomic=True) if subject else RetryState(using)
+def retry_on_outage(action: Callable[[], R], using: str) -> R:
+    """Call `action`, which must be a whole transaction, and retry it after outages and conflicts."""
+    state = RetryState(using)
     while True:
         try:
             return action()
@@ -240,8 +234,8 @@ def is_outage(error: BaseException, using: str) -> bool:
     if is_stale(error):
         return True
     # Built-in exceptions don't support weak references.
-    if isinstance(error, Error) and error in _verdicts:
-        return _verdicts[error]
+    if isinstance(error, Error) and error in _outages:
+        return _outages[error]
     match classify_error(error):
         case ErrorKind.SERVER_FULL:
             return True
@@ -253,9 +247,9 @@ def is_outage(error: BaseException, using: str) -> bool:
 
 
 def remember_outage(error: BaseException, using: str) -> None:
-    """Cache `is_outage` for this error, which may be passed to a thread that has another connection."""
-    if is_unavailable(error):
-        _verdicts[error] = is_outage(error, using)
+    """Cache `is_outage` for the causes of an error, before it goes to a thread with another connection."""
+    for cause in filter(is_unavailable, walk_causes(error)):
+        _outages[cause] = is_outage(cause, using)
 
 
 def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:

@@ -194,9 +194,14 @@ def as_recorded(error: BaseException, text: str) -> BaseException:
     waiting = [(again, error)]
     for rebuilt, original in waiting:
         rebuilt.__traceback__ = original.__traceback__
-        vars(rebuilt).pop(RECORDED_TRACEBACK, None)
+        set_attribute(rebuilt, RECORDED_TRACEBACK, "")
         waiting += zip(_get_relatives(rebuilt), _get_relatives(original), strict=False)
     return again
+
+
+def is_recorded(error: BaseException) -> bool:
+    """Return whether the error was rebuilt from a record."""
+    return RECORDED_TRACEBACK in vars(error)
 
 
 def _get_relatives(error: BaseException) -> list[BaseException]:
@@ -281,8 +286,7 @@ def _rebuild(data: Data, *, in_body: bool) -> BaseException:
     lost_notes = [f"not stored with this error: {', '.join(lost)}"] if lost else []
     if notes := [*data.get("notes", []), *lost_notes]:
         set_attribute(error, "__notes__", [f"{note}" for note in notes])
-    if data.get("traceback"):
-        set_attribute(error, RECORDED_TRACEBACK, f"{data['traceback']}")
+    set_attribute(error, RECORDED_TRACEBACK, f"{data.get('traceback') or ''}")
     return error
 
 

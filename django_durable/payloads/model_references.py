@@ -107,20 +107,32 @@ class Reference(Lazy):
             return super().__getattr__(name)
         except ReferenceLost:
             label, key, using = self._reference
-            if self._keeps_key and name in (names := _name_key(get_model(label, using), key)):
-                return names[name]
+            model = get_model(label, using)
+            known = {"__class__": model, "_meta": model._meta, **_name_key(model, key)}
+            if self._keeps_key and name in known:
+                return known[name]
             raise
 
+    # isinstance(), comparisons and sets need only the model and the primary key.
+
     @property  # type: ignore[misc]
-    def __class__(self) -> type[Any]:
-        """Let `isinstance()` work for as long as the primary key does."""
+    def __class__(self) -> Any:
+        return self.__getattr__("__class__")
+
+    def __eq__(self, other: object) -> Any:
         try:
-            return super().__getattr__("__class__")  # type: ignore[no-any-return]
+            return super().__eq__(other)
         except ReferenceLost:
-            if not self._keeps_key:
-                raise
-            label, _, using = self._reference
-            return get_model(label, using)
+            return self.__class__.__eq__(self, other)
+
+    def __ne__(self, other: object) -> bool:
+        return not self == other
+
+    def __hash__(self) -> Any:
+        try:
+            return super().__hash__()
+        except ReferenceLost:
+            return hash(self.pk)
 
     def look_up(self) -> None:
         """Fetch the row now. If it or its model is missing, defer the error until the instance is used."""

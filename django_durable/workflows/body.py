@@ -17,7 +17,7 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
-from django_durable.exceptions import ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
+from django_durable.exceptions import ArgumentMismatch, ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import collect_references, is_in_run
 from django_durable.registry import Call, WorkflowDeclaration
@@ -150,7 +150,7 @@ class Body:
             with collect_references() as references:
                 args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
             if not self.context.is_dry_run:
-                self.declaration.check_call(args, kwargs)
+                self._check_call(args, kwargs)
         except BaseException as error:
             self.argument_error = error
             raise
@@ -160,6 +160,12 @@ class Body:
                     reference.look_up()
             mark_lost_rows(self.context, references)
         return args, kwargs
+
+    def _check_call(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
+        try:
+            self.declaration.check_call(args, kwargs)
+        except TypeError as mismatch:
+            raise ArgumentMismatch(str(mismatch)) from None
 
     async def _cancel_branches(self) -> None:
         """Cancel the branches that outlived the body, and wait for them.

@@ -1,25 +1,39 @@
-"""Decides whose fault an error is. Workflows, tasks, steps and batches all ask `blame()`."""
+"""Decides whose fault an error is. Workflows, tasks, steps and batches all ask `blame()`.
+
+An error is judged by its cause, however the code has wrapped it. Other modules only report facts, such as a
+lost connection, and act on the verdict.
+"""
 
 from __future__ import annotations
 
 import signal
 import threading
-from collections.abc import Iterator
 from concurrent.futures.process import BrokenProcessPool
 from enum import Enum, auto
 from subprocess import CalledProcessError
+from typing import NamedTuple
 
 from django.core.exceptions import ObjectDoesNotExist
 
 from django_durable import exceptions
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
-from django_durable.database.retry import is_outage, is_stale, retry_on_outage
+from django_durable.database.errors import is_own_timeout
+from django_durable.database.retry import is_conflict, is_outage, is_stale, retry_on_outage
+from django_durable.exceptions.causes import walk_causes
 from django_durable.payloads import serializer
+from django_durable.payloads.classes import get_class_path
+from django_durable.payloads.error_classes import is_class_missing
+from django_durable.payloads.errors import is_recorded
+from django_durable.registry import workflows
+from django_durable.workflows.runtime.context import WorkflowContext
 
 TERMINATED = (-signal.SIGTERM, 128 + signal.SIGTERM)  # the exit codes of a program and of a shell
 SIGNAL_DELAY = 1.0  # seconds by which the worker may notice a signal later than its child processes
 RETRY_AWAITED = "This is the error of the awaited run {!r}. Restore its code, and then retry it."
+CLASS_IS_MISSING = (
+    "the class {} of a recorded error no longer exists. If it was moved, import it in its old module"
+)
 
 
 class Fault(Enum):
@@ -27,27 +41,60 @@ class Fault(Enum):
 
     CODE = auto()  # It uses an attempt.
     INFRASTRUCTURE = auto()  # The work is repeated without using an attempt.
+    CONFLICT = auto()  # The transaction of an atomic step is repeated without using an attempt.
     DEPLOY = auto()  # It is never recorded and never starts an undo. Other code can continue the run.
 
 
+class Verdict(NamedTuple):
+    fault: Fault
+    cause: BaseException  # the error that decided it, which may be wrapped in the one that was raised
+
+
 def blame(error: BaseException, run: Run, using: str, stopping: threading.Event | None = None) -> Fault:
+    """Return just the fault of `judge()`, for callers that don't need the cause."""
+    return judge(error, run, using, stopping).fault
+
+
+def judge(
+    error: BaseException,
+    run: Run,
+    using: str,
+    stopping: threading.Event | None = None,
+    *,
+    is_atomic: bool = False,
+) -> Verdict:
     """Return whose fault an error of this run is. Asking changes nothing, so any caller may ask again.
 
-    `stopping` is set once the worker shuts down. This function may block, so don't call it on an event loop.
+    `stopping` is set once the worker shuts down. `is_atomic` says that the error has rolled back all the work
+    of the code. This function may block, so don't call it on an event loop.
     """
-    if is_deploy_error(error, run):
-        return Fault.DEPLOY
-    if isinstance(error, exceptions.WorkerStopping) or is_outage(error, using):
-        return Fault.INFRASTRUCTURE
-    if any(map(is_stale, walk_causes(error))):
-        return Fault.INFRASTRUCTURE  # The code would not have seen this error on a new connection.
+    if (cause := find_deploy_error(error, run)) is not None:
+        return Verdict(Fault.DEPLOY, cause)
+    causes = _list_causes(error)
+    for cause in causes:
+        if isinstance(cause, exceptions.WorkerStopping) or is_outage(cause, using):
+            return Verdict(Fault.INFRASTRUCTURE, cause)
+    # The worker itself is behind these two, so they overrule even Fail.
+    for cause in filter(is_stale, walk_causes(error)):
+        return Verdict(Fault.INFRASTRUCTURE, cause)  # The code would not have seen it on a new connection.
     if stopping is not None and _was_stopped_with_worker(error, stopping):
-        return Fault.INFRASTRUCTURE  # Platforms such as Heroku send TERM to every process.
-    return Fault.CODE
+        return Verdict(Fault.INFRASTRUCTURE, error)  # Platforms such as Heroku send TERM to every process.
+    for cause in causes if is_atomic else ():
+        if is_conflict(cause) or is_own_timeout(cause):
+            return Verdict(Fault.CONFLICT, cause)
+    return Verdict(Fault.CODE, error)
+
+
+def find_deploy_error(error: BaseException, run: Run) -> BaseException | None:
+    """The part of `blame()` that needs no connection, and is safe on an event loop."""
+    return next((cause for cause in _list_causes(error) if _comes_from_deploy(cause, run)), None)
 
 
 def is_deploy_error(error: BaseException, run: Run) -> bool:
-    """The part of `blame()` that needs no connection, and is safe on an event loop."""
+    return find_deploy_error(error, run) is not None
+
+
+def _comes_from_deploy(error: BaseException, run: Run) -> bool:
     if isinstance(error, exceptions.UnknownWorkflow):  # Any other name comes from the run's own code.
         return error.name == run.name
     is_mismatch = isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch)
@@ -55,6 +102,21 @@ def is_deploy_error(error: BaseException, run: Run) -> bool:
         error, exceptions.UnknownPatch | exceptions.UnknownUndo | exceptions.StepNotLoaded
     )
     return is_mismatch or lacks_code or serializer.is_unreadable(error)
+
+
+def find_mismatch(error: BaseException, context: WorkflowContext) -> Exception | None:
+    """Blame the deploy for an error that would fail the run at a point that its body had passed before."""
+    if not isinstance(error, Exception) or is_row_missing(error):
+        return None
+    origin = context.get_failure_origin(error)
+    if origin is not None and is_class_missing(error) and context.history.keys() >= set(origin.steps):
+        # No `except` clause could have named its class.
+        return exceptions.PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
+    if workflows.get(context.run.name).may_do_without_steps:  # A task needn't be deterministic.
+        return None
+    is_from_group = any(isinstance(each, BaseExceptionGroup) for each in walk_causes(error))
+    row = context.fit.find_later_call(is_from_group=is_from_group)
+    return None if row is None else exceptions.ReplayFailed(context.run.id, row.step, row.name, error)
 
 
 def is_row_missing(error: BaseException) -> bool:
@@ -95,17 +157,14 @@ def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) ->
     return False
 
 
-def walk_causes(error: BaseException) -> Iterator[BaseException]:
-    """Yield the error and all those that it wraps."""
-    pending, seen = [error], set()
-    while pending:
-        if id(each := pending.pop()) not in seen:
-            seen.add(id(each))
-            yield each
-            if (cause := each.__cause__ or each.__context__) is not None:
-                pending.append(cause)
-            if isinstance(each, BaseExceptionGroup):
-                pending += each.exceptions
+def _list_causes(error: BaseException) -> list[BaseException]:
+    """List the error and those of its causes that may excuse it.
+
+    With Fail, Cancel or Snooze, the code has decided for itself. A recorded error was judged when it
+    happened, so it excuses nothing that goes wrong while the body handles it.
+    """
+    causes = walk_causes(error, lambda each: isinstance(each, exceptions.ControlFlow) or is_recorded(each))
+    return [each for each in causes if each is error or not is_recorded(each)]
 
 
 def _has_undos(workflow_id: str, using: str) -> bool:

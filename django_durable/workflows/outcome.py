@@ -33,15 +33,19 @@ from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
-from django_durable.payloads.classes import get_class_path, type_name
-from django_durable.payloads.error_classes import is_class_missing
+from django_durable.payloads.classes import type_name
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.commands import reset_failed_steps
 from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidence
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
-from django_durable.workflows.faults import Fault, blame, is_row_missing, must_wait_for_deploy, walk_causes
+from django_durable.workflows.faults import (
+    Fault,
+    find_mismatch,
+    judge,
+    must_wait_for_deploy,
+)
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.guards import warn_once
 from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
@@ -51,9 +55,6 @@ SNOOZED_AFTER_REPLAY = (
     "Run %s %s snoozed again after it only replayed its steps. Recorded steps are not called again after "
     "Snooze, so if their results decide, it will snooze forever. Raise Snooze inside the step, or give the "
     "step max_attempts"
-)
-CLASS_IS_MISSING = (
-    "the class {} of a recorded error no longer exists. If it was moved, import it in its old module"
 )
 
 DEFERRALS_PER_SECOND = 50
@@ -94,22 +95,20 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     """Act on whose fault the error is. An outage that the body keeps causing ends up as its own error."""
     context, run = body.context, body.context.run
     is_in_arguments = error is body.argument_error
-    if is_in_arguments and type(error) is TypeError:
-        error = exceptions.ArgumentMismatch(str(error))
-    fault = blame(error, run, context.using, context.stopping)
+    fault, cause = judge(error, run, context.using, context.stopping)
     if fault is Fault.DEPLOY:
-        return _handle_deploy_error(context, error, is_in_arguments=is_in_arguments)
+        return _handle_deploy_error(context, cause, is_in_arguments=is_in_arguments)
     if fault is Fault.INFRASTRUCTURE:
         if context.stopping is not None and context.stopping.is_set():
             return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
-        if (delay := context.lost_connections.after_outage(error)) is not None:
+        if (delay := context.lost_connections.after_outage(cause)) is not None:
             time.sleep(delay)
-            check_writable(context, error)
+            check_writable(context, cause)
             return None
     elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
     outcome = _handle_error(error, body)
-    mismatch = _find_mismatch(body, error) if isinstance(outcome, Failed) else None
+    mismatch = find_mismatch(error, context) if isinstance(outcome, Failed) else None
     if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
         raise mismatch from error
     return outcome
@@ -126,22 +125,6 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
     if must_wait_for_deploy(error, run, context.using, may_fail=is_new_json or is_recorded):
         raise error
     return Failed(_encode(error, origin), error)
-
-
-def _find_mismatch(body: Body, error: BaseException) -> Exception | None:
-    """Return an error of the deploy if the body failed at a point that it had passed before."""
-    context = body.context
-    if not isinstance(error, Exception) or is_row_missing(error):
-        return None
-    origin = context.get_failure_origin(error)
-    if origin is not None and is_class_missing(error) and context.history.keys() >= set(origin.steps):
-        # No `except` clause could have named its class.
-        return exceptions.PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
-    if body.declaration.may_do_without_steps:  # A task needn't be deterministic.
-        return None
-    is_from_group = any(isinstance(each, BaseExceptionGroup) for each in walk_causes(error))
-    row = context.fit.find_later_call(is_from_group=is_from_group)
-    return None if row is None else exceptions.ReplayFailed(context.run.id, row.step, row.name, error)
 
 
 def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outcome | None:

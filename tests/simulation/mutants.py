@@ -233,7 +233,7 @@ MUTANTS = {
         in_every_statement("extract(epoch FROM l.window)", "0"), "started within .* the key", ("rate",)
     ),
     "outage-costs-attempt": Mutant(
-        in_source(faults.blame, "or is_outage(", "or '.tasks.' not in run.name and is_outage("),
+        in_source(faults.judge, "or is_outage(", "or '.tasks.' not in run.name and is_outage("),
         "is at attempt . after",
         ("task",),
     ),
@@ -286,7 +286,7 @@ MUTANTS = {
         in_python(faults, "_has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
     ),
     "broken-replay-starts-undo": Mutant(
-        in_python(outcome, "_find_mismatch", lambda *_: None), "undone because of a deploy", ("deploy",)
+        in_python(outcome, "find_mismatch", lambda *_: None), "undone because of a deploy", ("deploy",)
     ),
     "no-retry-after-rollback": Mutant(
         in_python(outcome, "SHORTEST_DEFERRAL", outcome.LONGEST_DEFERRAL),

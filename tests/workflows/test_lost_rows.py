@@ -122,3 +122,18 @@ def test_a_run_can_pass_on_the_instance_that_it_has_deleted():
     run = parent.enqueue()
     drain()
     assert run.result() == ("lost", True)
+
+
+def test_a_deleted_row_can_stay_in_a_set():
+    @workflow
+    def body(rows, row):
+        recv()
+        return row in rows and isinstance(row, Customer)
+
+    row = Customer.objects.create()
+    run = body.enqueue({row}, row)
+    drain()
+    row.delete()
+    send(run, None)
+    drain()
+    assert run.result() is True

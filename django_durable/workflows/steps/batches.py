@@ -27,7 +27,7 @@ from django_durable.core.record_names import CURSOR
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.core.validators import check_integer
 from django_durable.database.querysets import filter_by_keys
-from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.retry import UserCodeRetryState, retry_on_outage, transaction
 from django_durable.exceptions import DeadlinePassed, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.models import Queue
@@ -38,6 +38,7 @@ from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import add_headers, outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
+from django_durable.workflows.faults import Fault, judge
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.records import Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
@@ -174,7 +175,21 @@ class BatchLoop:
         ((self.is_queue_paused,),) = write(Change(self.context.fence, "insert_cursor", params, evidence))
 
     def _query(self, query: Callable[[], R]) -> R:
-        return retry_on_outage(query, self.context.using, subject="in_batches()")
+        """Make one of the project's queries between two batches. It only reads, so it can be repeated."""
+        context = self.context
+        retries = UserCodeRetryState(context.using, "in_batches()")
+        while True:
+            try:
+                return query()
+            except Exception as error:
+                fault, cause = judge(error, context.run, context.using, is_atomic=True)
+                if fault is Fault.INFRASTRUCTURE:
+                    delay = retries.after_outage(cause)
+                else:
+                    delay = retries.after_conflict(cause) if fault is Fault.CONFLICT else None
+                if delay is None:
+                    raise
+            time.sleep(delay)
 
     def _ask(self, pause_while: Callable[[], object]) -> object:
         with outside_body(self.context):  # A replay doesn't repeat it, so its calls must not be recorded.

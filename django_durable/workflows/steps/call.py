@@ -27,7 +27,7 @@ from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
-from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.faults import Fault, blame, judge
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
@@ -162,7 +162,7 @@ class RecordedStepCall(StepCall):
     @cached_property
     def _retries(self) -> UserCodeRetryState:
         subject = f"{self.step.title} of run {self.context.run.id}"
-        return UserCodeRetryState(self.context.using, subject, is_atomic=self.step.atomic)
+        return UserCodeRetryState(self.context.using, subject)
 
     def recover(self, error: BaseException) -> Operation:
         """Wait out a snooze, an outage or a conflict of an atomic step. None of them counts as an attempt."""
@@ -170,22 +170,22 @@ class RecordedStepCall(StepCall):
         if isinstance(error, exceptions.Snooze):
             yield from self._snooze(error)
             return True
-        fault = blame(error, context.run, context.using, context.stopping)
+        fault, cause = judge(error, context.run, context.using, context.stopping, is_atomic=self.step.atomic)
         is_stopping = context.stopping is not None and context.stopping.is_set()
         if fault is Fault.DEPLOY or (fault is Fault.INFRASTRUCTURE and is_stopping):
-            ending = error if fault is Fault.DEPLOY else exceptions.WorkerStopping()
+            ending = cause if fault is Fault.DEPLOY else exceptions.WorkerStopping()
             record_loss(ending, context)
             raise ending
         retries = self._retries
         if fault is Fault.INFRASTRUCTURE:
-            if delay := retries.after_outage(error):
+            if delay := retries.after_outage(cause):
                 yield Pause(delay)
-                check_writable(context, error)
+                check_writable(context, cause)
                 if self.step.limit_key is not None:  # The wait for the next start may suspend the run.
                     self._record_attempts(until=0.0)
             check_run(context)
             return delay is not None
-        if (delay := retries.after_conflict(error)) is None:
+        if fault is Fault.CODE or (delay := retries.after_conflict(cause)) is None:
             retries.conflicts = 0
             return False
         yield Pause(delay)

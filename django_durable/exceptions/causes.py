@@ -1,0 +1,24 @@
+"""Finds the errors that another error wraps."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Iterator
+
+
+def walk_causes(
+    error: BaseException, stop_at: Callable[[BaseException], bool] = lambda error: False
+) -> Iterator[BaseException]:
+    """Yield the error, and then its causes, contexts and group members, the nearest first.
+
+    An error for which `stop_at` returns True is yielded, but not the errors behind it.
+    """
+    pending, seen = [error], set()
+    for each in pending:
+        if id(each) not in seen:
+            seen.add(id(each))
+            yield each
+            if not stop_at(each):
+                members = each.exceptions if isinstance(each, BaseExceptionGroup) else ()
+                pending += (
+                    inner for inner in (*members, each.__cause__, each.__context__) if inner is not None
+                )
