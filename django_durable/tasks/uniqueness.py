@@ -1,7 +1,7 @@
 """Builds the deduplication ids of tasks that have `unique`.
 
 Each function lists the id to store, followed by those that an equal call may have been stored with under
-other settings or by an earlier release. See `payloads.fingerprints`.
+other settings or by an earlier release. See `runs.fingerprints`.
 """
 
 from __future__ import annotations
@@ -12,14 +12,14 @@ from typing import Any, NoReturn
 
 from django_durable.core.validators import MAX_BYTES
 from django_durable.payloads.configured import covers_errors
-from django_durable.payloads.fingerprints import (
+from django_durable.registry import get_signature
+from django_durable.runs.fingerprints import (
     dump_call,
     hash_text,
     iter_fingerprints,
     iter_secrets,
     must_hide_arguments,
 )
-from django_durable.registry import get_signature
 from django_durable.tasks.contract import AnyTask
 from django_durable.tasks.declaration import bind_call, get_run_name
 

@@ -23,11 +23,11 @@ from django_durable.exceptions import Fail, NotSerializable, UnknownUndo
 from django_durable.models import Undo, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
-from django_durable.payloads.fingerprints import dump_call, iter_fingerprints
 from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
+from django_durable.runs.fingerprints import dump_call, iter_fingerprints
 from django_durable.runs.headers import build_follow_up, build_handler_headers
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.base import add_headers

@@ -33,10 +33,10 @@ from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PE
 from django_durable.exceptions import NotSerializable
 from django_durable.models import Message, WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.payloads.fingerprints import LENGTH, dump_call, iter_fingerprints
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import build_children
+from django_durable.runs.fingerprints import LENGTH, dump_call, iter_fingerprints
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
 from django_durable.signals import workflow_enqueued
