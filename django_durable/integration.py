@@ -2,7 +2,248 @@
 
 from __future__ import annotations
 
+import json
+import time
+from collections.abc import Callable, Iterator, Mapping
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from typing import Any
+
+from django.conf import settings as django_settings
+from django.utils import timezone, translation
+
 from django_durable.conf import settings
+from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
+from django_durable.core.record_names import SLEEP
+from django_durable.core.run import Deferred
+from django_durable.database.connections import close_all, discard_connection
+from django_durable.database.errors import is_own_timeout, is_unavailable
+from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict, remember_outage, transaction
+from django_durable.database.statements import fetch, text_array
+from django_durable.decorators import Enqueuer, Step
+from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
+from django_durable.instrumentation import Span, report
+from django_durable.logs import mark_as_expected
+from django_durable.payloads import serializer
+from django_durable.payloads.serializer import decode_call, encode_error
+from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.enqueue import encoded, enqueue_one
+from django_durable.runs.headers import capture, inheriting_context
+from django_durable.runs.ownership import still_owned
+from django_durable.runs.writes import CommittedBefore, Deferral
+from django_durable.workflows.calls.results import read_results
+from django_durable.workflows.calls.sleep import database_time, start_timer, to_seconds
+from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.replay.history import read_step
+from django_durable.workflows.replay.records import Operation, raised, replayed
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    enclosing_workflow,
+    required,
+    step_context,
+    step_here,
+)
+from django_durable.workflows.runtime.driver import perform
+from django_durable.workflows.steps.call import RecordedStepCall
 from django_durable.workflows.steps.fork_server import is_supported as can_fork
 
-__all__ = ["can_fork", "settings"]
+__all__ = [
+    "OUTAGE_BACKOFF",
+    "OwnCheckpoint",
+    "call_self_recording",
+    "can_fork",
+    "close_all",
+    "decode_call",
+    "default_locale",
+    "discard_connection",
+    "encode_error",
+    "fetch",
+    "get_run_context",
+    "insert_run",
+    "is_owned",
+    "is_repeated",
+    "is_transient",
+    "omitting_locale",
+    "read_error",
+    "retry_later",
+    "settings",
+    "text_array",
+    "transaction",
+]
+
+LOCALE_HEADERS = (LANGUAGE_HEADER, TIMEZONE_HEADER)
+
+
+def get_run_context() -> WorkflowContext:
+    if (context := enclosing_workflow()) is None:
+        raise OutsideWorkflow("get_run_context()")
+    return context
+
+
+def is_owned() -> bool:
+    """Return whether the current run has been neither cancelled nor taken over by another worker."""
+    context = get_run_context()
+    return bool(still_owned({context.fence}, context.using))
+
+
+def is_repeated(error: BaseException) -> bool:
+    """Return whether the engine would repeat the current step if it raised this error."""
+    context = get_run_context()
+    remember_outage(error, context.using)  # The engine must get the same answer.
+    return blame(error, context.run, context.using, context.stopping) is not Fault.CODE
+
+
+def is_transient(error: BaseException) -> bool:
+    """Return whether the same database work may succeed later."""
+    return is_unavailable(error) or is_conflict(error) or is_own_timeout(error)
+
+
+def read_error(run_id: str) -> BaseException | None:
+    """Return the error that `result()` would raise for a run, or None unless it has ended badly."""
+    found = read_results([run_id], get_run_context().using).get(run_id)
+    return found.failure(WorkflowCancelled) if found is not None and found.has_ended else None
+
+
+def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
+    """Enqueue a run from a step whose transaction has already checked that it owns its own run."""
+    name = job.declaration.name
+    enqueue_one(name, job.options, encoded(name, ((), kwargs)))
+
+
+def omitting_locale() -> AbstractContextManager[None]:
+    """Enqueue the block's runs without the caller's language and time zone."""
+    return inheriting_context({key: value for key, value in capture().items() if key not in LOCALE_HEADERS})
+
+
+@contextmanager
+def default_locale() -> Iterator[None]:
+    """Ignore the language and time zone that the current run has inherited, if any."""
+    headers = json.loads(get_run_context().run.headers)
+    with ExitStack() as stack:
+        if LANGUAGE_HEADER in headers:
+            stack.enter_context(translation.override(django_settings.LANGUAGE_CODE))
+        if TIMEZONE_HEADER in headers:
+            stack.enter_context(timezone.override(None))
+        yield
+
+
+class OwnCheckpoint:
+    """The checkpoint of the current step, which the step writes itself. See `call_self_recording()`."""
+
+    def __init__(self, value: Any, error: BaseException | None, seconds: float) -> None:
+        self._context, step = get_run_context(), step_context()
+        run, title = self._context.run, f"the result of step {step.name!r}"
+        self._params: dict[str, Any] = {
+            "id": run.id,
+            "token": run.token,
+            "step": int(step.number or 0),
+            "name": step.name,
+            "output": serializer.encode(value, title, run.serialization) if error is None else None,
+            "error": None if error is None else encode_error(error),
+            "serialization": run.serialization,
+            "seconds": seconds,
+        }
+
+    def write(self, statement: str = "insert_own_step", more: Mapping[str, Any] = {}) -> bool:
+        """Insert the checkpoint and lock the run. Return False if an earlier call has committed it.
+
+        Raise Superseded if the run is no longer ours, and CommittedBefore if the step has another outcome.
+        """
+        context, params = self._context, self._params
+        if not (rows := fetch(statement, {**params, **more}, context.using)):
+            raise Superseded(context.fence)
+        if rows[0][0]:
+            return True
+        stored = read_step(context.run.id, params["step"], context.using)
+        if (stored.output, stored.error) != (params["output"], params["error"]):
+            raise CommittedBefore
+        return False
+
+
+def call_self_recording(
+    step: Step[..., Any],
+    argument: Any,
+    *,
+    on_error: Callable[..., Any],
+    expected: tuple[type[BaseException], ...],
+) -> Any:
+    """Call a step that may write an `OwnCheckpoint`. That is then its outcome, whatever happens afterward.
+
+    If it fails without one, `on_error` is called with the error and the step's arguments. It may return a
+    value to record instead. Errors that are `expected` are logged as information.
+    """
+    context, declaration = required("call_self_recording()"), step.declaration
+    if context.is_dry_run or context.numbering.next in context.history:
+        return step(argument)
+
+    def begin() -> Operation:
+        number, _ = context.begin_call(declaration.name, declaration.title)
+        call = _SelfRecordingCall(context, number, declaration, (argument,), {})
+        call.on_error, call.expected = on_error, expected
+        return call.execute()
+
+    try:
+        return perform(declaration.title, begin)
+    except expected as error:  # This is a copy of the step's error.
+        mark_as_expected(error)
+        raise
+
+
+class _SelfRecordingCall(RecordedStepCall):
+    on_error: Callable[..., Any]
+    expected: tuple[type[BaseException], ...]
+    _stored: StoredCheckpoint | None = None
+
+    def recover(self, error: BaseException) -> Operation:
+        remember_outage(error, self.context.using)  # The lookup may replace the connection.
+        if rows := self.context.commit(self.build_lookup()):
+            self._stored = StoredCheckpoint(*rows[0])
+            return False
+        return (yield from super().recover(error))
+
+    def _report(self, error: BaseException, delay: float | None) -> None:
+        """Leave the report to `finish()`, because the error may not be the step's outcome."""
+
+    def finish(self, value: Any, error: BaseException | None) -> Any:
+        if error is None:
+            return super().finish(value, None)
+        stored, (args, kwargs) = self._stored, self.arguments
+        if stored is None:
+            token = step_here.set(self.build_context())
+            try:
+                value = self.on_error(error, *args, **kwargs)
+            finally:
+                step_here.reset(token)
+            if value is not None:
+                self.failures = 0
+                return super().finish(value, None)
+        if isinstance(error, self.expected):
+            mark_as_expected(error)
+        super()._report(error, None)
+        if stored is None:
+            return super().finish(None, error)
+        return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
+
+
+def retry_later(step: str, seconds: float, error: str | None) -> None:
+    """Sleep as a run that is retrying after this encoded error, and then join the back of the queue.
+
+    The history gets the record of a plain `sleep()`. A replay doesn't wait for the rest of it, because an
+    operator may have started the run early, unless a crash has prevented the delay.
+    """
+    context = required("retry_later()")
+    run, number = context.run, context.take_number()
+    is_replay = number in context.history
+    until = start_timer(context, number, SLEEP, to_seconds("the delay of a retry", seconds))
+    if is_replay:
+        if not run.crashes or context.is_dry_run or context.numbering.next in context.history:
+            return
+        if (seconds := until - database_time(context)) <= 0:
+            return
+    elif error is not None:
+        facts = {"step": step, "attempt": run.attempt + 1, "max_attempts": None, "next_in": seconds}
+        cause = serializer.decode_error(error)
+        report(Span("step.failed", facts | {"id": run.id, "workflow": run.name}, 0.0, cause))
+    if not context.in_worker and seconds <= settings().suspend_after:  # drain() waits for a short sleep.
+        time.sleep(seconds)
+        seconds = 0.0
+    raise Deferral(Deferred(seconds, failures=int(error is not None), forgiven=run.claims, error=error))

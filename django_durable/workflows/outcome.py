@@ -36,7 +36,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.classes import type_name
 from django_durable.runs.checkpoints import FailureOrigin
 from django_durable.runs.commands import reset_failed_steps
-from django_durable.runs.writes import Change, ChildrenRejected, Ending, Evidence
+from django_durable.runs.writes import Change, ChildrenRejected, Deferral, Ending, Evidence
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
@@ -81,6 +81,8 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
             error = unserializable
     if isinstance(error, ChildrenRejected):
         return None
+    if isinstance(error, Deferral):
+        return error.outcome
     try:
         if isinstance(error, exceptions.Suspended):
             return _suspend(context, error)

@@ -4,8 +4,11 @@ from __future__ import annotations
 
 import asyncio
 import pickle
+from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from decimal import Decimal
+from importlib import import_module
+from io import StringIO
 from uuid import uuid4
 
 import pytest
@@ -15,16 +18,19 @@ from django.core.management import call_command
 from django.core.management.commands import flush
 from django.db import transaction
 from django.db.models.functions import Now
+from django.utils import timezone, translation
 from kombu import Exchange, Queue
 from kombu.exceptions import ContentDisallowed
 
 from django_durable import control, retrieve, step, workflow
 from django_durable.exceptions import StepTimeout
+from django_durable.instrumentation import subscribe
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
 from tests.celery_adapter import project
 from tests.celery_adapter.project import add, calls, count_down, echo, fail, flaky
+from tests.crashes import die
 
 
 def runs(name):
@@ -391,3 +397,74 @@ def test_async_code_can_send_a_task_and_read_its_state():
     result, state = asyncio.run(view())
     drain()
     assert (state, result.get()) == ("PENDING", 1)
+
+
+def test_a_task_that_waits_for_its_retry_is_retrying_and_can_be_started_early(admin_client):
+    with recording_step_failures() as failures:
+        result = flaky.delay(2)
+        drain()
+    assert ([run.id for run in control.list_workflows(status="retrying")], failures) == ([result.id], [60])
+    assert "Retry now" in admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
+    call_command("durable_runs", "show", result.id, stdout=(shown := StringIO()))
+    assert "ConnectionError: no route" in shown.getvalue()
+    for _ in range(2):
+        control.set_delay(result.id, delay=0)
+        drain()
+    assert result.get() == 2
+
+
+@contextmanager
+def recording_step_failures():
+    """Collect the delays after the failed attempts that metrics and logs are told about."""
+    delays = []
+    unsubscribe = subscribe(
+        lambda span: span.name == "step.failed" and delays.append(round(span.facts["next_in"], -1))
+    )
+    try:
+        yield delays
+    finally:
+        unsubscribe()
+
+
+def test_a_crash_does_not_skip_the_countdown_of_a_retry(monkeypatch):
+    monkeypatch.setattr("django_durable.integration.report", die)
+    result = flaky.delay(1)
+    drain()
+    assert (result.state, retrieve(result.id).status) == ("RETRY", "DELAYED")
+    control.set_delay(result.id, delay=0)
+    drain()
+    assert result.get() == 1
+
+
+@pytest.mark.parametrize("countdown", [0, 0.01])
+def test_a_retry_lets_queued_tasks_go_first(app, monkeypatch, countdown):
+    @app.task(name=f"poll_{countdown}", bind=True, shared=False)
+    def poll(self, countdown):
+        if len(calls) < 3:
+            raise self.retry(countdown=countdown)
+        return self.request.retries
+
+    monkeypatch.setattr("django_durable.testing.draining.SLOTS", 1)
+    result = poll.delay(countdown)
+    for number in range(3):
+        echo.delay(number)
+    drain()
+    assert result.get() == 1
+
+
+def test_a_task_starts_with_the_default_time_zone_and_language(app, settings):
+    @app.task(name="locale", shared=False)
+    def locale():
+        calls.append((timezone.get_current_timezone_name(), translation.get_language()))
+
+    with timezone.override("Pacific/Auckland"), translation.override("de"):
+        sent = retrieve(locale.delay().id)
+        # Version 0.4.0 stored both with the run.
+        import_module(f"{project.ADAPTER}.runs").declare("locale").enqueue(**sent.arguments())
+        drain()
+    assert calls == [(settings.TIME_ZONE, settings.LANGUAGE_CODE)] * 2
+
+
+def test_a_shadow_name_is_an_attribute_of_the_run():
+    result = echo.apply_async([1], shadow="greeting")
+    assert [run.id for run in control.list_workflows(attributes={"shadow": "greeting"})] == [result.id]

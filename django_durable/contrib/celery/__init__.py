@@ -1,5 +1,7 @@
 """Runs a project's Celery tasks on `run_queues`, with PostgreSQL as the broker and the result backend.
 
-Celery still builds, routes and traces its messages. `transport` turns each one into a run, `runs` executes it
-with a step for each attempt, `results` stores what `AsyncResult` reads, and `beat` declares the schedules.
+Celery still builds, routes and traces its messages. `channel` turns each one into a run, `runs` executes it
+with a step for each attempt, and `outcomes` records how an attempt has ended before Celery acts on that.
+`results` stores what `AsyncResult` reads, `beat` declares the schedules, `remote` answers `ping()` and
+`inspect()`, and `support` classifies Celery's features for the checks.
 """

@@ -6,100 +6,104 @@ import logging
 from asyncio import CancelledError
 from collections.abc import Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar
-from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from functools import cache
-from itertools import count
+from functools import cache, partial
 from typing import Any, NoReturn
 from uuid import NAMESPACE_OID, uuid5
 
-from celery import current_app, states
+from celery import states
 from celery.app import trace
 from celery.app.task import Context
-from celery.exceptions import Reject, TimeLimitExceeded, WorkerLostError
+from celery.exceptions import Reject, Retry, TimeLimitExceeded, WorkerLostError
 
 from django_durable import Cancel, step
-from django_durable.contrib.celery import revocations
+from django_durable.contrib.celery import limits, outcomes, redelivery, revocations
+from django_durable.contrib.celery.context import Attempt, Ending, describe_retry, executing, keep_trying
 from django_durable.contrib.celery.messages import Message
-from django_durable.contrib.celery.models import is_in_transaction
+from django_durable.contrib.celery.models import Result
+from django_durable.contrib.celery.project import get_app
+from django_durable.contrib.celery.results import Backend
+from django_durable.exceptions import StepProcessDied, StepTimeout
 
+STEP_NAME = "attempt"
 EXPIRED = "expired"
+LOST = "lost"  # the state of a task that has raised an exception that would end a process of Celery's
 REQUEUE_DELAY = 1.0  # seconds until a task that raised Reject(requeue=True) starts again
 SHARED_POOLS = ("threads", "gevent", "eventlet")
 SHARED_PROCESS = (
-    "Celery tasks are running as threads of one process, which is not Celery's default. Start the worker "
-    "with `--processes N --slots 1`, or set CELERY_WORKER_POOL = 'threads' if your tasks are thread-safe."
+    "Celery tasks are running as threads of one process, which is not Celery's default. Set "
+    "CELERY_WORKER_POOL = 'prefork' to give each slot a process, or 'threads' if your tasks are thread-safe. "
+    "With `--slots 1`, neither is needed."
 )
 
 logger = logging.getLogger("django_durable.celery")
 
-
-@dataclass
-class Attempt:
-    """The attempt that is executing, and what it has sent so far."""
-
-    message: Message
-    key: str  # the same if the attempt is repeated after a crash
-    began_in_transaction: bool = field(default_factory=is_in_transaction)  # as in a TestCase
-    retry: Message | None = None
-    replacement: list[Message] | None = None  # while replace() is sending it
-
-    @property
-    def has_opened_transaction(self) -> bool:
-        return not self.began_in_transaction and is_in_transaction()
+_tracing: list[None] = []  # one item for each task that is running in this process
 
 
-current_attempt: ContextVar[Attempt | None] = ContextVar("durable_celery_attempt", default=None)
-_executing: list[None] = []  # one item for each attempt in this process
-
-
-@step(name="attempt")
-def make_attempt(message: Message, idempotency_key: str = "") -> dict[str, Any]:
+@step(name=STEP_NAME)
+def make_attempt(message: Message, idempotency_key: str = "") -> Ending:
     """Execute the task. Return its state, with the result or with the message of the next attempt."""
-    task = current_app.tasks[message.name]
-    if revocations.is_revoked(message.id):
+    with executing(create_attempt(message, idempotency_key)) as attempt:
+        _check_may_start(attempt)
+        request = build_request(attempt)
+        following = [request.get("callbacks"), (request.get("chain") or [])[-1:]]
+        attempt.successors = {options.get("task_id") for options in _walk_options(following)}
+        with _counting_threads():
+            state, value = _trace(attempt.task, request)
+        return _conclude(attempt, request, state, value)
+
+
+def create_attempt(message: Message, key: str) -> Attempt:
+    task = get_app().tasks[message.name]
+    outcomes.TaskBackend.install(task)
+    return Attempt(task, message, message.envelope.get("key", key))
+
+
+def build_request(attempt: Attempt) -> dict[str, Any]:
+    """Decode the message. Linked tasks get their ids here, so that a repeated attempt sends the same ones."""
+    request = attempt.message.build_request()
+    for number, options in enumerate(_walk_options([request.get("callbacks"), request.get("errbacks")])):
+        options.setdefault("task_id", str(uuid5(NAMESPACE_OID, f"{attempt.key}/{number}")))
+    return request
+
+
+def _walk_options(value: Any) -> Iterator[Any]:
+    """Yield the options of each task in these signatures."""
+    if isinstance(value, list | tuple):
+        for each in value:
+            yield from _walk_options(each)
+    elif isinstance(value, dict) and value.get("subtask_type"):
+        yield from _walk_options([value["kwargs"].get(part) for part in ("tasks", "header", "body")])
+    elif isinstance(value, dict):
+        yield value.setdefault("options", {})
+
+
+def _check_may_start(attempt: Attempt) -> None:
+    """Raise Cancel if the task is revoked or has expired. The same query looks for a stored state."""
+    message, backend = attempt.message, attempt.task.backend
+    note = revocations.PREFIX + message.id
+    key = backend.get_key_for_task(message.id) if isinstance(backend, Backend) else None
+    found = keep_trying(partial(Result.read, [note, key] if key else [note]))
+    if note in found:
         raise Cancel(revocations.REASON)
     if (expires := message.get_time("expires")) and expires < datetime.now(UTC):
         raise Cancel(EXPIRED)
-    try:
-        request = message.build_request()
-    except Exception as error:
-        task.backend.mark_as_failure(message.id, error)
-        raise
-    links = [request.get("callbacks"), request.get("errbacks")]
-    _assign_ids(links, (str(uuid5(NAMESPACE_OID, f"{idempotency_key}/{number}")) for number in count()))
-    with _executing_as(Attempt(message, idempotency_key)) as attempt:
-        return _conclude(attempt, task, request, *_trace(task, request))
-
-
-def _conclude(attempt: Attempt, task: Any, request: dict[str, Any], state: str, value: Any) -> dict[str, Any]:
-    """Do what a Celery worker does after its tracer. Raise the task's error if it has failed."""
-    if attempt.retry is not None:
-        eta = attempt.retry.get_time("eta")
-        return _describe_retry(value, attempt.retry, (eta - datetime.now(UTC)).total_seconds() if eta else 0)
-    if state == states.FAILURE:
-        raise value
-    if state == states.REJECTED and value.requeue:
-        attempt.message.envelope["redelivered"] = True
-        return _describe_retry(value, attempt.message, REQUEUE_DELAY)
-    if state == states.REJECTED:
-        _fail(task, request, value)
-    is_shown = state == states.SUCCESS and not (request.get("ignore_result") or task.ignore_result)
-    return {"state": state, "result": value if is_shown else None}
+    attempt.missing_key = None if key in found else key
 
 
 def _trace(task: Any, request: dict[str, Any]) -> tuple[str, Any]:
-    """Return the state in which the task has ended, and its exception or a description of its result."""
-    app = current_app._get_current_object()
+    """Return the state in which the task has ended, and its exception or its result."""
+    app = get_app()
     _set_up_tracing(app)
+    call = (request["id"], request["args"], request["kwargs"], request)
     try:
-        traced = trace.trace_task(task, request["id"], request["args"], request["kwargs"], request, app=app)
+        traced = trace.trace_task(task, *call, app=app, Info=outcomes.TraceInfo)
     except Reject as rejection:  # from one of the task's hooks
         return states.REJECTED, rejection
     except (SystemExit, KeyboardInterrupt, CancelledError) as error:  # The tracer lets these through.
-        _fail(task, request, WorkerLostError(f"The task raised {error!r}."))
-    return (states.SUCCESS, traced.retstr) if traced.info is None else (traced.info.state, traced.info.retval)
+        return LOST, WorkerLostError(f"The task raised {error!r}.")
+    return (states.SUCCESS, traced.retval) if traced.info is None else (traced.info.state, traced.info.retval)
 
 
 @cache
@@ -107,54 +111,72 @@ def _set_up_tracing(app: Any) -> None:
     trace.setup_worker_optimizations(app)  # Without this, a task with its own __call__() has no request.
 
 
-def _describe_retry(reason: Any, message: Message, delay: float) -> dict[str, Any]:
-    error = repr(getattr(reason, "exc", None) or reason)
-    return {"state": states.RETRY, "error": error, "delay": max(delay, 0), "next": message.as_arguments()}
+def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any) -> Ending:
+    """Do what a Celery worker does after its tracer. Raise the task's error if it has failed."""
+    if isinstance(attempt.outcome, BaseException):
+        raise attempt.outcome
+    if attempt.outcome is not None:
+        return attempt.outcome
+    if state == states.SUCCESS:
+        ending = outcomes.describe_success(attempt, value)
+    elif attempt.retry is not None:
+        ending = describe_retry(value, attempt.retry)
+    elif state == LOST:
+        return redelivery.choose_next_attempt(attempt, value) or _fail(attempt, request, value)
+    elif state == states.REJECTED and value.requeue:
+        attempt.message.envelope["redelivered"] = True
+        return describe_retry(value, attempt.message, REQUEUE_DELAY)
+    elif state == states.REJECTED:
+        _fail(attempt, request, value)
+    elif state == states.IGNORED or isinstance(value, Retry):
+        ending = {"state": state, "result": None}
+    else:
+        raise value  # Celery has not been told, because the engine may repeat the attempt.
+    if attempt.held:  # The task itself has sent its successors.
+        outcomes.commit(attempt, ending, writes=attempt.held)
+    return ending
 
 
-def _assign_ids(value: Any, ids: Iterator[str]) -> None:
-    """Give an id to each linked task that has none, so that a repeated attempt sends the same tasks."""
-    if isinstance(value, list | tuple):
-        for each in value:
-            _assign_ids(each, ids)
-    elif isinstance(value, dict) and value.get("subtask_type"):
-        _assign_ids([value["kwargs"].get(part) for part in ("tasks", "header", "body")], ids)
-    elif isinstance(value, dict):
-        value.setdefault("options", {}).setdefault("task_id", next(ids))
+def _fail(attempt: Attempt, request: dict[str, Any], error: Exception) -> NoReturn:
+    outcomes.commit_failure(attempt, error)
+    outcomes.report_failure(attempt.task, Context(request, called_directly=False), error)
+    raise error
+
+
+def handle_error(error: BaseException, message: Message, idempotency_key: str) -> Ending | None:
+    """In the worker, decide about an attempt that has raised an error without recording an outcome.
+
+    Return an ending that repeats it, or None if it has failed.
+    """
+    with executing(create_attempt(message, idempotency_key)) as attempt:
+        if (loss := translate_loss(error)) is not None:
+            # Without a limit, a task runs again whether its own process dies or the worker's.
+            has_limit = any(limits.get_time_limits(attempt.task, message.headers.get("timelimit")))
+            if ending := redelivery.choose_next_attempt(attempt, loss, by_default=not has_limit):
+                return ending
+        outcomes.note_unreported(attempt)
+    return None
+
+
+def translate_loss(error: BaseException) -> Exception | None:
+    """Return Celery's exception if the error says that an attempt's process has died or was killed."""
+    if not (isinstance(error, StepTimeout | StepProcessDied) and error.step == STEP_NAME):
+        return None
+    kind: type[Exception] = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
+    return kind(str(error))
 
 
 @contextmanager
-def _executing_as(attempt: Attempt) -> Iterator[Attempt]:
-    if _executing and current_app.conf.worker_pool not in SHARED_POOLS:
+def _counting_threads() -> Iterator[None]:
+    if _tracing and get_app().conf.worker_pool not in SHARED_POOLS:
         _warn_about_threads()
-    _executing.append(None)
-    token = current_attempt.set(attempt)
+    _tracing.append(None)
     try:
-        yield attempt
+        yield
     finally:
-        current_attempt.reset(token)
-        _executing.pop()
+        _tracing.pop()
 
 
 @cache
 def _warn_about_threads() -> None:
     logger.warning(SHARED_PROCESS, extra={"event": "celery_threads"})
-
-
-def report_failure(task: Any, request: dict[str, Any], error: Exception) -> None:
-    """Handle an error that the tracer hasn't seen as it would: store it, and call the hooks and errbacks."""
-    context = Context(request, called_directly=False)
-    task.request_stack.push(context)
-    try:
-        raise error
-    except Exception:
-        trace.TraceInfo(states.FAILURE, error).handle_error_state(task, context)
-        if isinstance(error, TimeLimitExceeded):
-            task.after_return(states.FAILURE, error, context.id, context.args, context.kwargs, None)
-    finally:
-        task.request_stack.pop()
-
-
-def _fail(task: Any, request: dict[str, Any], error: Exception) -> NoReturn:
-    report_failure(task, request, error)
-    raise error

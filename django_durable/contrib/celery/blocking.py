@@ -9,7 +9,7 @@ from contextvars import copy_context
 from functools import partial, wraps
 from typing import ParamSpec, TypeVar
 
-from django.db import connections
+from django_durable import integration
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -22,7 +22,7 @@ def call_on_thread(function: Callable[[], R]) -> R:
         try:
             return function()
         finally:
-            connections.close_all()
+            integration.close_all()
 
     with ThreadPoolExecutor(1) as thread:
         return thread.submit(copy_context().run, call_and_disconnect).result()

@@ -6,10 +6,10 @@ import math
 from collections.abc import Sequence
 from typing import Any
 
-from celery import current_app
 from celery.utils.time import rate
 
 from django_durable import control
+from django_durable.contrib.celery.project import get_app
 from django_durable.models import Limit
 
 
@@ -18,19 +18,19 @@ def get_time_limits(
 ) -> tuple[float | None, float | None]:
     """Return the hard and the soft limit. Those `given` to a call precede the task's and the app's."""
     hard, soft = given or (None, None)
-    hard = hard or getattr(task, "time_limit", None) or current_app.conf.task_time_limit or None
-    soft = soft or getattr(task, "soft_time_limit", None) or current_app.conf.task_soft_time_limit or None
+    hard = hard or getattr(task, "time_limit", None) or get_app().conf.task_time_limit or None
+    soft = soft or getattr(task, "soft_time_limit", None) or get_app().conf.task_soft_time_limit or None
     return hard, soft if soft and soft < (hard or math.inf) else None
 
 
 def get_limit_key(task: Any) -> str | None:
     """Return the limit key of the task's attempts, if it has a rate limit."""
-    is_limited = rate(task.rate_limit) and not current_app.conf.worker_disable_rate_limits
+    is_limited = rate(task.rate_limit) and not get_app().conf.worker_disable_rate_limits
     return f"celery:{task.name}" if is_limited else None
 
 
 def write_rate_limits() -> None:
-    for task in list(current_app.tasks.values()):
+    for task in list(get_app().tasks.values()):
         if key := get_limit_key(task):
             per_second = rate(task.rate_limit)
             starts = max(int(per_second), 1)  # Celery spreads the starts evenly, so the window must be short.

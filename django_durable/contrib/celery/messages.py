@@ -3,19 +3,25 @@
 from __future__ import annotations
 
 import json
+import re
 from base64 import b64decode, b64encode
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property
 from typing import Any, Self
 
-from celery import current_app
 from celery.utils.nodenames import gethostname
+from celery.utils.saferepr import saferepr
 from celery.utils.time import maybe_iso8601, maybe_make_aware
 from kombu.compression import decompress
 from kombu.serialization import loads, prepare_accept_content
 from kombu.utils import json as typed_json
 from kombu.utils.encoding import ensure_bytes
+
+from django_durable.contrib.celery.project import get_app
+
+DESCRIPTIONS = {"args": "argsrepr", "kwargs": "kwargsrepr"}
+PUNCTUATION = re.compile(r"[][(),'\"]")  # JSON turns tuples into lists, and keys into strings.
 
 
 @dataclass
@@ -32,10 +38,13 @@ class Message:
 
     @classmethod
     def from_kombu(cls, published: dict[str, Any], queue: str) -> Self:
-        # Celery turns each option that it doesn't know into a property, and RabbitMQ accepts any value.
-        properties = json.loads(json.dumps(published["properties"], default=str))
-        envelope = {**published, "body": None, "properties": properties, "queue": queue}
-        envelope = json.loads(typed_json.dumps(envelope))
+        envelope = {**published, "body": None, "queue": queue}
+        try:
+            envelope = json.loads(json.dumps(envelope))
+        except TypeError:
+            # Celery turns each option that it doesn't know into a property, and RabbitMQ accepts any value.
+            envelope["properties"] = json.loads(json.dumps(published["properties"], default=str))
+            envelope = json.loads(typed_json.dumps(envelope))
         headers, body = envelope["headers"], published["body"]
         if envelope["content-type"] == "application/json" and not headers.get("compression"):
             args, kwargs, canvas = json.loads(body)
@@ -70,11 +79,28 @@ class Message:
     def get_time(self, header: str) -> datetime | None:
         """Return the header "eta" or "expires"."""
         given = self.headers.get(header)
-        return maybe_make_aware(maybe_iso8601(given), current_app.timezone) if given else None
+        return maybe_make_aware(maybe_iso8601(given), get_app().timezone) if given else None
 
     def is_retry_of(self, other: Message) -> bool:
         is_same = (self.id, self.name) == (other.id, other.name)
         return is_same and self.headers["retries"] > other.headers["retries"]
+
+    def find_descriptions(self) -> dict[str, str]:
+        """Return the headers `argsrepr` and `kwargsrepr`, unless they are just what Celery makes itself."""
+        headers, found = self.envelope["headers"], {}
+        for part, header in DESCRIPTIONS.items():
+            if (given := headers.get(header)) is not None and not _is_default(
+                given, getattr(self, part), header
+            ):
+                found[header] = given
+        return found
+
+    def copy_descriptions(self, other: Message) -> None:
+        """Keep the descriptions that the caller gave an earlier attempt, because retry() drops them."""
+        own = self.find_descriptions() if self.envelope["body"] is None else {}
+        self.envelope["headers"] |= other.find_descriptions() | own
+        if self.envelope["body"] is not None:
+            self.args, self.kwargs = map(self.envelope["headers"].get, DESCRIPTIONS.values())
 
     def build_request(self) -> dict[str, Any]:
         """Decode the message for Celery's tracer. Raise an error unless `accept_content` allows its type."""
@@ -85,7 +111,7 @@ class Message:
             body = b64decode(envelope["body"])
             if compression := self.headers.get("compression"):
                 body = decompress(body, compression)
-        accept = prepare_accept_content(current_app.conf.accept_content)
+        accept = prepare_accept_content(get_app().conf.accept_content)
         args, kwargs, canvas = loads(body, envelope["content-type"], envelope["content-encoding"], accept)
         delivery = {"priority": properties.get("priority"), "redelivered": envelope.get("redelivered", False)}
         return {
@@ -99,3 +125,41 @@ class Message:
             "hostname": gethostname(),
             "delivery_info": properties["delivery_info"] | delivery,
         }
+
+
+def _is_default(description: Any, arguments: Any, header: str) -> bool:
+    decoded, size = typed_json.loads(json.dumps(arguments)), getattr(get_app().amqp, f"{header}_maxsize")
+    default = saferepr(decoded, size, maxlevels=get_app().conf.get("task_repr_maxlevels", 3))
+    return PUNCTUATION.sub("", str(description)) == PUNCTUATION.sub("", default) and not isinstance(
+        arguments, str
+    )
+
+
+def hide_described(value: Any) -> Any:
+    """Return a stored value for display, with the arguments that a caller has described replaced."""
+    if isinstance(value, dict) and value.get("state") == "RETRY" and "next" in value:
+        shown = {key: each for key, each in value.items() if key != "exception"}  # The run shows that.
+        return shown | {"next": hide_described(value["next"])}
+    is_message = isinstance(value, dict) and value.keys() == {"args", "kwargs", "envelope"}
+    if not (is_message and isinstance(envelope := value["envelope"], dict) and "content-type" in envelope):
+        return value
+    if envelope["body"] is not None:  # It is merely encoded, and its arguments are descriptions already.
+        return value | {"envelope": envelope | {"body": "…"}}
+    hidden = _replace_arguments(value, Message(**value).find_descriptions())
+    return hidden | {"envelope": _hide_in_signatures(envelope)}
+
+
+def _hide_in_signatures(value: Any) -> Any:
+    if isinstance(value, list):
+        return list(map(_hide_in_signatures, value))
+    if not isinstance(value, dict):
+        return value
+    copy = {key: _hide_in_signatures(each) for key, each in value.items()}
+    return _replace_arguments(copy, copy["options"]) if isinstance(copy.get("options"), dict) else copy
+
+
+def _replace_arguments(call: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
+    """Put each description under its own name, so that a REDACT function that masks it still does."""
+    return call | {
+        part: {name: given[name]} for part, name in DESCRIPTIONS.items() if given.get(name) is not None
+    }

@@ -9,20 +9,27 @@ from typing import Any, TypeVar
 from django.db import connections, models, router
 from django.db.models.functions import Now
 
-from django_durable import control
+from django_durable import control, integration
 
 M = TypeVar("M", bound=models.Model)
 
 
+def get_results_alias() -> str:
+    """Return the primary database. A replica may not have the latest state of a task."""
+    return router.db_for_write(Result)
+
+
 def get_rows(model: type[M]) -> models.QuerySet[M]:
-    """Return the rows on the primary database. A replica may not have the latest state of a task."""
-    return model._default_manager.using(router.db_for_write(Result))
+    return model._default_manager.using(get_results_alias())
+
+
+def get_aliases() -> set[str]:
+    """Return the databases that hold results or queues."""
+    return {get_results_alias(), *control.databases()}
 
 
 def is_in_transaction() -> bool:
-    """Return whether a transaction is open on a database that holds results or queues."""
-    aliases = (router.db_for_write(Result), *control.databases())
-    return any(connections[alias].in_atomic_block for alias in aliases)
+    return any(connections[alias].in_atomic_block for alias in get_aliases())
 
 
 def expires_after(seconds: float | None) -> Any:
@@ -30,7 +37,7 @@ def expires_after(seconds: float | None) -> Any:
 
 
 class Result(models.Model):
-    """The state of a task, a saved group, or the note that a task is revoked."""
+    """The state of a task, a saved group, or a note that a task is revoked or its failure unreported."""
 
     key = models.TextField(primary_key=True)
     value = models.BinaryField()
@@ -44,8 +51,13 @@ class Result(models.Model):
 
     @classmethod
     def read(cls, keys: Sequence[str]) -> dict[str, bytes]:
-        rows = get_rows(cls).filter(key__in=keys).exclude(expires_at__lt=Now())
-        return {key: bytes(value) for key, value in rows.values_list("key", "value")}
+        using = get_results_alias()
+        if connections[using].vendor == "postgresql":
+            rows = integration.fetch("select_celery_results", {"keys": integration.text_array(keys)}, using)
+        else:  # An eager task may store its state in a test on SQLite.
+            live = get_rows(cls).filter(key__in=keys).exclude(expires_at__lt=Now())
+            rows = list(live.values_list("key", "value"))
+        return {key: bytes(value) for key, value in rows}
 
     @classmethod
     def write(cls, keys: Sequence[str], value: bytes, seconds: float | None) -> None:
@@ -70,10 +82,6 @@ class Chord(models.Model):
 
     def __str__(self) -> str:
         return self.id
-
-    @property
-    def is_complete(self) -> bool:
-        return self.size is not None and self.arrived >= self.size + self.added
 
 
 class ChordMember(models.Model):

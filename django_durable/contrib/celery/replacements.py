@@ -3,13 +3,16 @@
 from __future__ import annotations
 
 from collections.abc import Callable
+from functools import partial
 from typing import Any
 
+from celery import states
+from celery.exceptions import Ignore
 from django.db import transaction
 
 from django_durable import control
-from django_durable.contrib.celery import runs
-from django_durable.contrib.celery.attempts import current_attempt
+from django_durable.contrib.celery import outcomes, runs
+from django_durable.contrib.celery.context import current_attempt, keep_trying
 from django_durable.contrib.celery.messages import Message
 
 IN_TRANSACTION = "Call replace() outside atomic(). It raises Ignore, which would roll the replacement back."
@@ -33,18 +36,24 @@ def _send_once(on_replace: Hook) -> Hook:
         if attempt.has_opened_transaction:
             raise RuntimeError(IN_TRANSACTION)
         messages = attempt.replacement = []
+        enqueue = partial(_enqueue, messages, f"{attempt.key}, replaced")
         try:
             return on_replace(task, signature)
+        except Ignore:
+            outcomes.commit(attempt, {"state": states.IGNORED, "result": None}, writes=[enqueue])
+            messages.clear()
+            raise
         finally:
             attempt.replacement = None
-            if messages:
-                _enqueue(messages, f"{attempt.key}, replaced")
+            keep_trying(enqueue)  # A task with its own hook may go on.
 
     return replace
 
 
 def _enqueue(messages: list[Message], sender: str) -> None:
     """Enqueue all the messages, unless the sender has already enqueued a replacement."""
+    if not messages:
+        return
     alias = runs.get_database(messages[0].queue)
     with control.use_database(alias), transaction.atomic(alias):
         if not control.list_workflows(attributes={"sent_by": sender}, limit=1):

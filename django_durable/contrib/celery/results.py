@@ -3,30 +3,43 @@
 from __future__ import annotations
 
 import logging
+import time
 from collections.abc import Callable, Iterable, Sequence
+from contextlib import nullcontext
+from contextvars import ContextVar
+from functools import partial
 from typing import Any
 
-from celery import states
+from celery import exceptions, states
 from celery.backends.base import KeyValueStoreBackend
 from celery.exceptions import ChordError
 from celery.result import GroupResult, allow_join_result
-from django.db import transaction
+from django.db import connections, transaction
 from django.db.models import F
 from django.db.models.functions import Now
 from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
-from django_durable.contrib.celery.attempts import current_attempt
+from django_durable import integration
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
+from django_durable.contrib.celery.context import (
+    current_attempt,
+    is_interruption,
+    keep_trying,
+    own_transaction,
+)
 from django_durable.contrib.celery.models import (
     Chord,
     ChordMember,
     Result,
     expires_after,
+    get_results_alias,
     get_rows,
     is_in_transaction,
 )
 
-POLL_INTERVAL = 0.1  # seconds. Code that was written for Redis expects a result without Celery's half second.
+# Code that was written for Redis expects a result at once. The pause between two reads is therefore a share
+# of the time that has passed, between these numbers of seconds.
+SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_SHARE = 0.001, 0.1, 0.25
 CLEANUP_BATCH = 1000
 WAIT_IN_TRANSACTION = (
     "Don't wait for a task inside a transaction, because a task that was sent in it can't start before the "
@@ -35,14 +48,31 @@ WAIT_IN_TRANSACTION = (
 
 logger = logging.getLogger("django_durable.celery")
 
+_unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwritten", default=None)
+
 
 def _commit_at_once(write: Callable[[], object]) -> None:
     """Write outside a transaction that a task has opened, or nobody would see its progress until the end."""
     attempt = current_attempt.get()
     if attempt is not None and attempt.has_opened_transaction:
-        call_on_thread(write)
+        call_on_thread(partial(keep_trying, write))
     else:
-        write()
+        keep_trying(write)
+
+
+def _build_pause(timeout: float | None, on_interval: Callable[[], object] | None) -> Callable[[], None]:
+    """Return the function to call between two reads of a wait, in place of Celery's fixed sleep."""
+    began = time.monotonic()
+
+    def pause() -> None:
+        if on_interval is not None:
+            on_interval()
+        waited = time.monotonic() - began
+        if timeout is not None and waited >= timeout:
+            raise exceptions.TimeoutError("The operation timed out.")
+        time.sleep(min(max(waited * PAUSE_SHARE, SHORTEST_PAUSE), LONGEST_PAUSE))
+
+    return pause
 
 
 class Backend(KeyValueStoreBackend):  # type: ignore[misc]
@@ -53,19 +83,44 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     supports_result_compression = True
 
     def get(self, key: str) -> bytes | None:
+        attempt = current_attempt.get()
+        if attempt is not None and attempt.missing_key == key and _unwritten.get() is not None:
+            return None
         return self.mget([key])[0]
 
     @allow_on_event_loop
     def mget(self, keys: Sequence[str]) -> list[bytes | None]:
-        return list(map(Result.read(keys).get, keys))
+        return list(map(keep_trying(partial(Result.read, keys)).get, keys))
 
     @allow_on_event_loop
     def set(self, key: str, value: str | bytes) -> None:
-        _commit_at_once(lambda: Result.write([key], ensure_bytes(value), self.expires))
+        attempt = current_attempt.get()
+        if attempt is not None and attempt.missing_key == key:
+            attempt.missing_key = None
+        if (row := _unwritten.get()) is not None and row["key"] == key:
+            row.update(value=ensure_bytes(value), expires=self.expires or None)
+        else:
+            _commit_at_once(lambda: Result.write([key], ensure_bytes(value), self.expires))
+
+    def build_success(self, request: Any, value: Any) -> dict[str, Any] | None:
+        """Return the row that Celery would store for this result, or None if it would keep an earlier one."""
+        token = _unwritten.set(row := {"key": self.get_key_for_task(request.id)})
+        try:
+            self.store_result(request.id, value, states.SUCCESS, request=request)
+        finally:
+            _unwritten.reset(token)
+        return row if "value" in row else None
 
     @allow_on_event_loop
     def delete(self, key: str) -> None:
         _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
+
+    def exception_safe_to_retry(self, exc: Exception) -> bool:
+        """Celery asks this if `result_backend_always_retry` is set."""
+        if not integration.is_transient(exc) or is_in_transaction():
+            return False
+        allow_on_event_loop(integration.discard_connection)(get_results_alias())
+        return True
 
     def cleanup(self) -> None:
         """Delete what has expired. Celery's task `celery.backend_cleanup` calls this once a day."""
@@ -83,7 +138,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         on_interval: Callable[[], object] | None = None,
     ) -> Any:
         self._check_may_wait([task_id])
-        meta = super().wait_for(task_id, timeout, min(interval, POLL_INTERVAL), no_ack, on_interval)
+        meta = super().wait_for(task_id, None, 0, no_ack, _build_pause(timeout, on_interval))
         if meta["status"] != states.SUCCESS and on_interval is not None:
             on_interval()  # This raises the error of a failed parent, however early that has failed.
         return meta
@@ -96,7 +151,8 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         **kwargs: Any,
     ) -> Any:
         self._check_may_wait(task_ids := list(task_ids))
-        return super().get_many(task_ids, timeout, min(interval or POLL_INTERVAL, POLL_INTERVAL), **kwargs)
+        kwargs["on_interval"] = _build_pause(timeout, kwargs.get("on_interval"))
+        return super().get_many(task_ids, None, 0, **kwargs)
 
     def _check_may_wait(self, task_ids: Iterable[str]) -> None:
         if is_in_transaction() and any(self.get_state(each) not in states.READY_STATES for each in task_ids):
@@ -105,17 +161,23 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     @allow_on_event_loop
     def apply_chord(self, header_result_args: tuple[str, Any], body: Any, **kwargs: Any) -> None:
         group_id, members = header_result_args
-        get_rows(Chord).filter(id=group_id, arrived=F("size") + F("added")).delete()  # It is sent again.
+        # A chord that has ended may be sent again.
+        keep_trying(get_rows(Chord).filter(id=group_id, arrived=F("size") + F("added")).delete)
         # A lazy header is a subclass of list, and must not be consumed here.
         if type(members) in (list, tuple) and any(isinstance(each, GroupResult) for each in members):
             self.app.GroupResult(group_id, members).save(backend=self)  # The body needs the nested results.
 
     @allow_on_event_loop
     def set_chord_size(self, group_id: str, chord_size: int) -> None:
-        get_rows(Chord).update_or_create(id=group_id, defaults={"size": chord_size})
+        options: dict[str, Any] = {
+            "update_conflicts": True,
+            "unique_fields": ["id"],
+            "update_fields": ["size"],
+        }
+        keep_trying(lambda: get_rows(Chord).bulk_create([Chord(id=group_id, size=chord_size)], **options))
 
     def add_to_chord(self, chord_id: str, result: Any) -> None:
-        get_rows(Chord).get_or_create(id=chord_id)
+        keep_trying(lambda: get_rows(Chord).get_or_create(id=chord_id))
         get_rows(Chord).filter(id=chord_id).update(added=F("added") + 1)
 
     def on_chord_part_return(self, request: Any, state: str, result: Any, **kwargs: Any) -> None:
@@ -123,36 +185,42 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         if not (request.group and request.id):
             return
         value = self.encode({"status": state, "result": self.encode_result(result, state)})
-        with transaction.atomic(get_rows(Chord).db):
-            chord, _ = get_rows(Chord).select_for_update().get_or_create(id=request.group)
-            if chord.is_sent:
-                return
-            _, is_new = get_rows(ChordMember).update_or_create(
-                chord=chord,
-                task_id=request.id,
-                defaults={"position": request.group_index, "value": ensure_bytes(value)},
-            )
-            chord.arrived += is_new
-            if chord.is_complete:
-                # A chord that has failed can still succeed, if its failed members are retried.
-                self._finish_chord(chord, self.app.signature(request.chord), reports_failure=is_new)
-            chord.save()
+        member = {"task": request.id, "position": request.group_index, "value": ensure_bytes(value)}
+        keep_trying(partial(self._count_member, request, member))
 
-    def _finish_chord(self, chord: Chord, body: Any, *, reports_failure: bool) -> None:
-        chord.expires_at = expires_after(self.expires)
-        members = get_rows(ChordMember).filter(chord=chord)
+    def _count_member(self, request: Any, member: dict[str, Any]) -> None:
+        with own_transaction(using := get_results_alias()):
+            rows = integration.fetch("insert_chord_member", {"chord": request.group, **member}, using)
+            is_due, is_new = rows[0] if rows else (False, False)
+            if is_due:
+                # A chord that has failed can still succeed, if its failed members are retried.
+                is_sent = self._send_body(request.group, self.app.signature(request.chord), is_new)
+                expires_at = expires_after(getattr(self, "chord_expires", self.expires))  # since Celery 5.7
+                get_rows(Chord).filter(id=request.group).update(is_sent=is_sent, expires_at=expires_at)
+
+    def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
+        """Send the body of a complete chord, or fail it. Return whether it was sent."""
+        members = get_rows(ChordMember).filter(chord=chord_id)
         try:
             with allow_join_result(), transaction.atomic(members.db):
                 results = [self._read_member(each) for each in members.order_by("position", "id")]
-                nested = self.restore_group(chord.id)
+                nested = self.restore_group(chord_id)
                 body.delay(results if nested is None else nested.join())
                 members.delete()
         except Exception as error:
+            if is_interruption(error):
+                raise
             if reports_failure or not isinstance(error, ChordError):
-                logger.exception("Chord %s has failed", chord.id, extra={"event": "chord_failed"})
+                logger.exception("Chord %s has failed", chord_id, extra={"event": "chord_failed"})
                 self.chord_error_from_stack(body, error)
-        else:
-            chord.is_sent = True
+            return False
+        return True
+
+    def _call_task_errbacks(self, *args: Any) -> None:
+        """Use a savepoint, so that a failed query in an errback doesn't break a chord's transaction."""
+        using = get_results_alias()
+        with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
+            super()._call_task_errbacks(*args)
 
     def _read_member(self, member: ChordMember) -> Any:
         meta = self.decode_result(bytes(member.value))

@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 from contextlib import suppress
 
-from celery import current_app, states
+from celery import states
 from celery.backends.base import DisabledBackend
 from celery.worker.state import REVOKE_EXPIRES
 from django.db.models.functions import Now
@@ -14,6 +14,7 @@ from django_durable import Status, control
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.limits import get_time_limits
 from django_durable.contrib.celery.models import Result, get_rows
+from django_durable.contrib.celery.project import get_app
 from django_durable.exceptions import TransitionRefused
 
 PREFIX = "revoked-"
@@ -36,12 +37,15 @@ def revoke(task_ids: object, *, terminate: bool) -> None:
     # With another result backend, nothing else would delete the old notes.
     get_rows(Result).filter(key__startswith=PREFIX, expires_at__lt=Now()).delete()
     Result.write([PREFIX + each for each in ids], b"", REVOKE_EXPIRES)
-    backend = current_app.backend
+    backend = get_app().backend
     for task_id in ids:
         running = [_cancel_runs(task_id, alias, terminate=terminate) for alias in control.databases()]
-        if any(running) or isinstance(backend, DisabledBackend):
+        if (any(running) and not terminate) or isinstance(backend, DisabledBackend):
             continue
-        if backend.get_state(task_id) in (states.PENDING, states.RETRY):
+        state = backend.get_state(task_id)
+        if any(running) and state not in states.READY_STATES:
+            backend.mark_as_revoked(task_id, TERMINATED)
+        elif state in (states.PENDING, states.RETRY):
             backend.mark_as_revoked(task_id, REASON)
 
 
@@ -57,13 +61,9 @@ def _cancel_runs(task_id: str, alias: str, *, terminate: bool) -> bool:
             with suppress(TransitionRefused):
                 control.cancel(running, reason=TERMINATED)
     for run in running:
-        if terminate and not any(get_time_limits(current_app.tasks.get(run.name))):
+        if terminate and not any(get_time_limits(get_app().tasks.get(run.name))):
             logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})
     return bool(running)
-
-
-def is_revoked(task_id: str) -> bool:
-    return bool(Result.read([PREFIX + task_id]))
 
 
 def forget(task_id: str) -> None:

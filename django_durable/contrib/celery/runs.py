@@ -2,28 +2,30 @@
 
 from __future__ import annotations
 
+import logging
+from collections.abc import Callable
 from contextlib import suppress
 from datetime import timedelta
 from functools import cache, lru_cache, partial
 from typing import Any
 from uuid import NAMESPACE_OID, uuid4, uuid5
 
-from celery import current_app, signals
+from celery import signals
 from celery.app.task import Context
-from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
+from celery.exceptions import SoftTimeLimitExceeded, WorkerLostError
 from celery.utils.time import maybe_timedelta
 from django.db import connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
-from django_durable import continue_as_new, control, sleep, step, workflow
-from django_durable.contrib.celery import attempts, limits, revocations
+from django_durable import continue_as_new, control, integration, step, workflow
+from django_durable.contrib.celery import attempts, limits, outcomes, revocations
+from django_durable.contrib.celery.context import Attempt, Ending, current_attempt, executing, keep_trying
 from django_durable.contrib.celery.messages import Message
-from django_durable.decorators import Step, Workflow
+from django_durable.contrib.celery.project import get_app
+from django_durable.decorators import Enqueuer, Step, Workflow
 from django_durable.exceptions import (
     ConflictingWorkflow,
     Fail,
-    StepProcessDied,
-    StepTimeout,
     UnknownWorkflow,
     WorkflowCancelled,
     WorkflowIDInUse,
@@ -35,24 +37,30 @@ from django_durable.workflows.calls.handle import Handle
 HIGHEST_PRIORITY = 100
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
 KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its end
+NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
+
+logger = logging.getLogger("django_durable.celery")
 
 _known_queues: set[str] = set()
 
 
 def send(message: Message) -> None:
     """Enqueue a message that Celery has published, or leave that to the attempt that sends it."""
-    attempt = attempts.current_attempt.get()
+    attempt = current_attempt.get()
     if attempt is None:
         enqueue(message, None)
     elif message.is_retry_of(attempt.message):
+        message.copy_descriptions(attempt.message)
         attempt.retry = message  # The run takes it over, so it survives a rollback of the task's transaction.
     elif attempt.replacement is not None:
         attempt.replacement.append(message)
+    elif attempt.outcome is None and message.id in attempt.successors:
+        attempt.held.append(partial(enqueue, message, attempt.key, integration.insert_run))
     else:
-        enqueue(message, attempt.key)
+        keep_trying(partial(enqueue, message, attempt.key))
 
 
-def enqueue(message: Message, sender: str | None) -> str:
+def enqueue(message: Message, sender: str | None, insert: Callable[..., object] = Enqueuer.enqueue) -> str:
     """Enqueue a run, and return its id. `sender` is the key of the attempt that sends the message.
 
     The run gets the task's id if that is free. An attempt that is repeated after a crash finds the run that
@@ -60,22 +68,29 @@ def enqueue(message: Message, sender: str | None) -> str:
     """
     create_queue(message.queue)
     sent_by = {} if sender is None else {"sent_by": sender}
-    job = declare(message.name).using(
-        queue=message.queue,
-        priority=clamp_priority(message.priority),
-        run_at=message.get_time("eta"),
-        expires_at=message.get_time("expires"),
-    )
+    attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.headers.get("shadow")) else {})
+
+    def insert_as(run_id: str, **options: Any) -> str:
+        job = declare(message.name).using(
+            id=run_id,
+            queue=message.queue,
+            priority=clamp_priority(message.priority),
+            run_at=message.get_time("eta"),
+            expires_at=message.get_time("expires"),
+            **options,
+        )
+        with integration.omitting_locale():
+            insert(job, **message.as_arguments())
+        return run_id
+
     with suppress(WorkflowIDInUse, ConflictingWorkflow):  # Celery lets tasks share an id, as replace() does.
-        first = job.using(id=message.id, attributes=sent_by, on_conflict="reject")
-        return first.enqueue(**message.as_arguments()).id
+        return insert_as(message.id, attributes=attributes, on_conflict="reject")
     if sent_by:
         with control.use_database(get_database(message.queue)):
             if control.list_workflows(ids=message.id, queue=message.queue, attributes=sent_by):
                 return message.id
     suffix = uuid5(NAMESPACE_OID, f"{sender} to {message.queue}") if sent_by else uuid4()
-    another = job.using(id=f"{message.id}:{suffix.hex[:12]}", attributes={"task_id": message.id, **sent_by})
-    return another.enqueue(**message.as_arguments()).id
+    return insert_as(f"{message.id}:{suffix.hex[:12]}", attributes={"task_id": message.id, **attributes})
 
 
 def get_database(queue: str) -> str:
@@ -107,7 +122,7 @@ def forget_queues(**_: Any) -> None:
 @cache
 def declare(name: str) -> Workflow[..., Any]:
     """Declare the workflow of a task. Its successful runs are kept for as long as its results."""
-    expires = maybe_timedelta(current_app.conf.result_expires)
+    expires = maybe_timedelta(get_app().conf.result_expires)
     keep = max(expires, timedelta(minutes=1)) if expires else None
     return workflow(name=name, on_failure=report_ending, keep=keep)(run_task)
 
@@ -115,16 +130,18 @@ def declare(name: str) -> Workflow[..., Any]:
 def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
     """Make attempts until the task stops retrying. Each can have other arguments and time limits."""
     message = Message(args, kwargs, envelope)
-    if (task := current_app.tasks.get(message.name)) is None:
+    if (task := get_app().tasks.get(message.name)) is None:
         raise UnknownWorkflow(message.name)  # The run waits for a worker that has the task.
     for _ in range(RECORDED_ATTEMPTS):
-        ending = _get_step(task, message)(message)
+        ending = integration.call_self_recording(
+            _get_step(task, message), message, on_error=attempts.handle_error, expected=tuple(task.throws)
+        )
         if "next" not in ending:
             return ending["result"]
         message = Message(**ending["next"])
         if message.queue != envelope["queue"]:
             return _move(message)
-        sleep(ending["delay"])
+        integration.retry_later(attempts.STEP_NAME, ending["delay"], ending.get("exception"))
     continue_as_new(**message.as_arguments())
 
 
@@ -134,14 +151,17 @@ def _move(message: Message, idempotency_key: str = "") -> str:
     return f"retried as {enqueue(message, idempotency_key)}"
 
 
-def _get_step(task: Any, message: Message) -> Step[..., dict[str, Any]]:
+def _get_step(task: Any, message: Message) -> Step[..., Ending]:
     """Return the step for an attempt. With a time limit it needs a process, which can be interrupted."""
     hard, soft = limits.get_time_limits(task, message.headers.get("timelimit"))
     return _configure_step(hard, soft, limits.get_limit_key(task))
 
 
 @lru_cache
-def _configure_step(hard: float | None, soft: float | None, key: str | None) -> Step[..., dict[str, Any]]:
+def _configure_step(hard: float | None, soft: float | None, key: str | None) -> Step[..., Ending]:
+    if (hard or soft) and not integration.can_fork():
+        logger.warning(NO_TIME_LIMITS, extra={"event": "celery_no_time_limits"})
+        hard = soft = None
     return attempts.make_attempt.using(
         isolated=bool(hard or soft),
         timeout=hard,
@@ -152,54 +172,60 @@ def _configure_step(hard: float | None, soft: float | None, key: str | None) -> 
 
 
 @step(name="report")
-def _report_ending(run: Handle) -> None:
-    error = _read_error(run)
+def _report_ending(run: Handle, idempotency_key: str = "") -> None:
+    if (error := integration.read_error(run.id)) is None:  # An operator has retried the run.
+        return
+    key, message = outcomes.find_unreported(run.id), read_last_message(run)
+    loss = attempts.translate_loss(error)  # Version 0.4.0 left no note for these.
+    if key is None and loss is None and _has_outcome(run):
+        return
+    if isinstance(error, WorkflowParked | Fail):
+        loss = WorkerLostError(str(error))
     if isinstance(error, WorkflowCancelled):
-        _report_revoked(read_last_message(run), error.reason)
-    elif isinstance(error, StepTimeout | StepProcessDied | WorkflowParked | Fail):
-        message = read_last_message(run)
-        kind = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
-        if (task := current_app.tasks.get(message.name)) is None:
-            current_app.backend.mark_as_failure(message.id, kind(str(error)))
-        else:
-            attempts.report_failure(task, _build_request(message), kind(str(error)))
+        _report_revoked(message, error.reason, idempotency_key)
+    elif message.name not in get_app().tasks:
+        get_app().backend.mark_as_failure(message.id, loss or error)
+    else:
+        with executing(attempts.create_attempt(message, key or idempotency_key)) as attempt:
+            request = _build_context(message, partial(attempts.build_request, attempt))
+            outcomes.report_failure(attempt.task, request, loss or error)
+    outcomes.forget_unreported(run.id)
 
 
 @workflow(name="celery.report_ending", priority=HIGHEST_PRIORITY, keep=KEEP_OWN_RUNS)
 def report_ending(run: Handle) -> None:
-    """Tell Celery about an end that its tracer can't see: a cancel, expiry, a time limit or a crash."""
+    """Tell Celery about an end that no attempt has reported, such as a cancel, a time limit or a crash."""
     _report_ending(run)
 
 
-def _read_error(run: Handle) -> BaseException | None:
-    try:
-        run.result(timeout=0)
-    except (Exception, Fail) as error:
-        return error
-    return None
+def _has_outcome(run: Handle) -> bool:
+    """Return whether the run's last attempt has succeeded or failed, and has not asked for another."""
+    made = [each for each in run.steps() if each.name == attempts.STEP_NAME]
+    return bool(made) and (made[-1].failed or "next" not in made[-1].value())
 
 
 def read_last_message(run: Handle) -> Message:
     """Return the message of the run's last attempt. Each retry has its own, perhaps with other arguments."""
-    finished = [each for each in run.steps() if each.name == "attempt" and not each.failed]
+    finished = [each for each in run.steps() if each.name == attempts.STEP_NAME and not each.failed]
     if finished and (arguments := finished[-1].value().get("next")):
         return Message(**arguments)
     declare(run.record.name)  # This worker may not know the task.
     return Message(**run.arguments())
 
 
-def _report_revoked(message: Message, reason: str) -> None:
-    task, request = current_app.tasks.get(message.name), Context(_build_request(message))
+def _report_revoked(message: Message, reason: str, key: str) -> None:
+    task, request = get_app().tasks.get(message.name), _build_context(message, message.build_request)
     is_stored = task is None or not message.headers.get("ignore_result") or task.store_errors_even_if_ignored
     expired, terminated = reason == attempts.EXPIRED, reason == revocations.TERMINATED
     reason = reason if expired or terminated else revocations.REASON
-    (task or current_app).backend.mark_as_revoked(message.id, reason, request, is_stored)
-    revocations.forget(message.id)
-    signals.task_revoked.send(task, request=request, terminated=terminated, signum=None, expired=expired)
+    with executing(Attempt(task, message, key)):
+        (task or get_app()).backend.mark_as_revoked(message.id, reason, request, is_stored)
+        keep_trying(partial(revocations.forget, message.id))
+        signals.task_revoked.send(task, request=request, terminated=terminated, signum=None, expired=expired)
 
 
-def _build_request(message: Message) -> dict[str, Any]:
+def _build_context(message: Message, build_request: Callable[[], dict[str, Any]]) -> Context:
     try:
-        return message.build_request()
+        return Context(build_request(), called_directly=False)
     except (SerializationError, SerializerNotInstalled):  # The task's state can still be stored.
-        return message.headers
+        return Context(message.headers, args=(), kwargs={})

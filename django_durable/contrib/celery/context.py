@@ -1,0 +1,137 @@
+"""The attempt that is executing, and how the adapter uses the database during it."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+from datetime import UTC, datetime
+from itertools import count
+from typing import Any, TypeVar
+
+from celery import states
+from celery.exceptions import SoftTimeLimitExceeded
+from django.db import connections
+
+from django_durable import integration
+from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.models import get_aliases, is_in_transaction
+
+R = TypeVar("R")
+Ending = dict[str, Any]  # what an attempt's step records: its state, and its result or the next message
+
+INTERRUPTED = "A query on behalf of task %s was interrupted, and will be repeated: %s"
+
+logger = logging.getLogger("django_durable.celery")
+
+
+class TransactionLost(Exception):
+    """The connection was lost during one of the adapter's transactions."""
+
+
+@dataclass
+class Attempt:
+    """One execution of a task: what it has sent so far, and its outcome once that is decided."""
+
+    task: Any
+    message: Message
+    key: str  # the same if the attempt is repeated after a crash
+    started: float = field(default_factory=time.monotonic)
+    began_in_transaction: bool = field(default_factory=is_in_transaction)  # as in a TestCase
+    missing_key: str | None = None  # the key of its result, for as long as nothing is stored under it
+
+    retry: Message | None = None
+    replacement: list[Message] | None = None  # while replace() is sending it
+    successors: set[str] = field(default_factory=set)  # the ids of the tasks that follow a success
+    held: list[Callable[[], object]] = field(default_factory=list)  # their enqueues, which await the outcome
+
+    is_concluding: bool = False  # whether the task's own code has ended
+    outcome: Ending | BaseException | None = None
+
+    @property
+    def has_opened_transaction(self) -> bool:
+        return not self.began_in_transaction and _transaction_on.get() is None and is_in_transaction()
+
+
+current_attempt: ContextVar[Attempt | None] = ContextVar("durable_celery_attempt", default=None)
+_transaction_on: ContextVar[str | None] = ContextVar("durable_celery_transaction", default=None)
+
+
+@contextmanager
+def executing(attempt: Attempt) -> Iterator[Attempt]:
+    token = current_attempt.set(attempt)
+    try:
+        with integration.default_locale():  # Version 0.4.0 stored the caller's.
+            yield attempt
+    finally:
+        current_attempt.reset(token)
+
+
+def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> Ending:
+    """Return the ending of an attempt that `message` follows, by default at the time that it names."""
+    if delay is None:
+        eta = message.get_time("eta")
+        delay = max((eta - datetime.now(UTC)).total_seconds(), 0) if eta else 0
+    cause = getattr(reason, "exc", None)
+    error = cause if isinstance(cause, BaseException) else reason
+    return {
+        "state": states.RETRY,
+        "error": repr(error),
+        "delay": delay,
+        "next": message.as_arguments(),
+        "exception": integration.encode_error(error),
+    }
+
+
+def is_interruption(error: BaseException) -> bool:
+    """Return whether an error has merely interrupted the adapter's own work."""
+    if isinstance(error, SoftTimeLimitExceeded):
+        attempt = current_attempt.get()
+        return attempt is not None and attempt.is_concluding
+    return isinstance(error, TransactionLost) or integration.is_transient(error)
+
+
+def keep_trying(action: Callable[[], R]) -> R:
+    """Call `action`. During an attempt, repeat it after an outage, so that the task doesn't fail of that.
+
+    Inside a transaction the error is raised, because only the whole transaction can be repeated.
+    """
+    attempt = current_attempt.get()
+    for failures in count():
+        try:
+            return action()
+        except Exception as error:
+            if attempt is None or not is_interruption(error) or is_in_transaction():
+                raise
+            logger.warning(INTERRUPTED, attempt.message.id, error, extra={"event": "celery_interrupted"})
+        for alias in get_aliases():
+            integration.discard_connection(alias)
+        try:
+            time.sleep(integration.OUTAGE_BACKOFF.delay(failures))
+        except SoftTimeLimitExceeded as error:
+            if not is_interruption(error):
+                raise
+    raise AssertionError("unreachable")
+
+
+@contextmanager
+def own_transaction(using: str) -> Iterator[None]:
+    """Open a transaction that stored states are part of, unlike one that a task has opened."""
+    if _transaction_on.get() == using:
+        yield
+        return
+    token = _transaction_on.set(using)
+    try:
+        with integration.transaction(using):
+            raw = connections[using].connection
+            try:
+                yield
+            except Exception as error:
+                if raw.closed:  # Celery may have caught the error that said so.
+                    raise TransactionLost(error) from error
+                raise
+    finally:
+        _transaction_on.reset(token)

@@ -1,0 +1,214 @@
+"""Gives an attempt one outcome, which is recorded in its step before Celery acts on it.
+
+A success is committed together with the result, the next tasks and the count of a chord. A failure can't be,
+because Celery calls some errbacks in place. It is recorded first, and a note says that it is unreported until
+Celery has stored it and sent the errbacks. `runs.report_ending` reports a failure whose note is left.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Callable
+from contextlib import nullcontext
+from functools import partial
+from typing import Any
+
+from billiard.einfo import ExceptionInfo
+from celery import signals, states
+from celery.app import trace
+from celery.app.task import Context
+from celery.backends.base import DisabledBackend
+from celery.exceptions import Retry, TimeLimitExceeded
+from celery.local import Proxy
+from celery.utils.saferepr import saferepr
+
+from django_durable import integration
+from django_durable.contrib.celery.blocking import allow_on_event_loop
+from django_durable.contrib.celery.context import (
+    Attempt,
+    Ending,
+    current_attempt,
+    describe_retry,
+    keep_trying,
+    own_transaction,
+)
+from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
+from django_durable.contrib.celery.results import Backend
+from django_durable.exceptions import Superseded
+
+UNREPORTED = "unreported-"  # followed by the run's id. The note's value is the key of the attempt.
+
+
+def commit(
+    attempt: Attempt,
+    outcome: Ending | BaseException,
+    *,
+    result: dict[str, Any] | None = None,
+    writes: list[Callable[[], object]] | None = None,
+) -> None:
+    """Record the outcome, in one transaction with the row of a `result` and with other `writes`."""
+    context, seconds = integration.get_run_context(), time.monotonic() - attempt.started
+    value, error = (None, outcome) if isinstance(outcome, BaseException) else (outcome, None)
+    checkpoint = integration.OwnCheckpoint(value, error, seconds)
+
+    def write() -> None:
+        with own_transaction(context.using) if writes else nullcontext():
+            if checkpoint.write("insert_own_step_and_result", result) if result else checkpoint.write():
+                for each in writes or ():
+                    each()
+        attempt.outcome = outcome
+
+    keep_trying(write)
+
+
+def describe_success(attempt: Attempt, value: Any) -> Ending:
+    if attempt.retry is not None:  # The task has called retry(throw=False).
+        return describe_retry(Retry(), attempt.retry)
+    task = attempt.task
+    is_ignored = attempt.message.headers.get("ignore_result") or task.ignore_result
+    return {
+        "state": states.SUCCESS,
+        "result": None if is_ignored else saferepr(value, task.resultrepr_maxsize),
+    }
+
+
+def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, store_result: bool) -> None:
+    ending, writes, result = describe_success(attempt, value), list(attempt.held), None
+    store_result = store_result and not isinstance(backend, DisabledBackend)
+    if not (store_result or writes or request.chord or request.errbacks):
+        attempt.outcome = ending  # Nothing depends on it, so the worker records it in its next batch.
+        return
+    attempt.is_concluding = True
+    context = integration.get_run_context()
+    if isinstance(backend, Backend) and get_results_alias() == context.using:
+        if store_result:
+            result = backend.build_success(request, value)
+        if request.chord:
+            writes.append(partial(backend.on_chord_part_return, request, states.SUCCESS, value))
+    elif store_result or request.chord:  # These writes can't be part of the transaction.
+        if not keep_trying(integration.is_owned):
+            raise Superseded(context.fence)
+        keep_trying(partial(backend.mark_as_done, request.id, value, request, store_result))
+    commit(attempt, ending, result=result, writes=writes)
+
+
+def commit_failure(attempt: Attempt, error: BaseException) -> None:
+    attempt.is_concluding = True
+    note_unreported(attempt)
+    commit(attempt, error)
+
+
+def note_unreported(attempt: Attempt) -> None:
+    key = UNREPORTED + integration.get_run_context().run.id
+    keep_trying(partial(Result.write, [key], attempt.key.encode(), None))
+
+
+def find_unreported(run_id: str) -> str | None:
+    """Return the key of the run's attempt whose failure Celery has not been told about, if there is one."""
+    return next((value.decode() for value in Result.read([UNREPORTED + run_id]).values()), None)
+
+
+def forget_unreported(run_id: str) -> None:
+    keep_trying(get_rows(Result).filter(key=UNREPORTED + run_id).delete)
+
+
+class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
+    """Lets the tracer act on an error only if that is the attempt's outcome."""
+
+    def handle_failure(self, task: Any, req: Any, *args: Any, **kwargs: Any) -> Any:
+        attempt = current_attempt.get()
+        if attempt is not None:
+            if attempt.outcome is not None:  # A hook has failed, which the tracer has warned about.
+                return None
+            if attempt.retry is not None or integration.is_repeated(self.retval):
+                self.state = states.RETRY
+                return None
+            commit_failure(attempt, self.retval)
+        return super().handle_failure(task, req, *args, **kwargs)
+
+
+class TaskBackend(Proxy):  # type: ignore[misc]
+    """Stands in for a task's result backend, whichever that is, and ties its writes to the attempt."""
+
+    @staticmethod
+    def install(task: Any) -> None:
+        given, app = task.backend, task.app
+        if type(given) is not TaskBackend:  # The app has a backend for each thread.
+            task.backend = TaskBackend((lambda: app.backend) if given is app.backend else (lambda: given))
+
+    def mark_as_done(
+        self,
+        task_id: str,
+        result: Any,
+        request: Any = None,
+        store_result: bool = True,
+        *args: Any,
+        **kwargs: Any,
+    ) -> None:
+        backend, attempt = self._get_current_object(), _find_attempt(request)
+        if attempt is None or args or kwargs:
+            backend.mark_as_done(task_id, result, request, store_result, *args, **kwargs)
+        elif attempt.outcome is None:
+            _commit_success(attempt, backend, result, request, store_result and not request.ignore_result)
+
+    def mark_as_failure(self, *args: Any, **kwargs: Any) -> None:
+        keep_trying(partial(self._get_current_object().mark_as_failure, *args, **kwargs))
+        if _find_attempt(kwargs.get("request")) is not None:
+            run = integration.get_run_context().run
+            forget_unreported(run.follows or run.id)
+
+    def mark_as_retry(self, *args: Any, **kwargs: Any) -> Any:
+        if (attempt := _find_attempt(kwargs.get("request"))) is not None:
+            attempt.is_concluding = True
+        return _store_if_owned(partial(self._get_current_object().mark_as_retry, *args, **kwargs))
+
+    def store_result(self, *args: Any, **kwargs: Any) -> Any:
+        return _store_if_owned(partial(self._get_current_object().store_result, *args, **kwargs))
+
+
+def _find_attempt(request: Any) -> Attempt | None:
+    """Return the current attempt if this is its request, and not that of a task that it calls."""
+    attempt = current_attempt.get()
+    if attempt is None or request is None or request.id != attempt.message.id or request.is_eager:
+        return None
+    return attempt
+
+
+@allow_on_event_loop
+def _store_if_owned(store: Callable[[], Any]) -> Any:
+    """Store a state, unless the task has been terminated and its code merely runs on."""
+    if current_attempt.get() is None or keep_trying(integration.is_owned):
+        return keep_trying(store)
+    return None
+
+
+def stores_errors(task: Any, request: Any) -> bool:
+    return not (request.ignore_result or task.ignore_result) or bool(task.store_errors_even_if_ignored)
+
+
+def report_failure(task: Any, request: Context, error: BaseException) -> None:
+    """Do what Celery's worker does about an error that the tracer hasn't handled."""
+    call = (request.id, request.args, request.kwargs)
+    task.request_stack.push(request)
+    try:
+        raise error
+    except type(error):
+        info = ExceptionInfo()
+        is_stored = stores_errors(task, request)
+        task.backend.mark_as_failure(
+            request.id, error, info.traceback, request=request, store_result=is_stored
+        )
+        task.on_failure(error, *call, info)
+        if isinstance(error, TimeLimitExceeded):
+            task.after_return(states.FAILURE, error, *call, None)
+        signals.task_failure.send(
+            task,
+            task_id=request.id,
+            exception=error,
+            args=request.args,
+            kwargs=request.kwargs,
+            traceback=error.__traceback__,
+            einfo=info,
+        )
+    finally:
+        task.request_stack.pop()

@@ -1,0 +1,326 @@
+"""An attempt has one outcome, which its run, its result, its errbacks and the next tasks all follow."""
+
+from __future__ import annotations
+
+import logging
+from contextlib import suppress
+from itertools import count
+
+import pytest
+from celery import chord, signals
+from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
+from django.db import DataError, OperationalError, connection, transaction
+from django.test.utils import CaptureQueriesContext
+
+from django_durable import retrieve
+from django_durable.core.retry import Backoff
+from django_durable.exceptions import StepProcessDied, StepTimeout
+from django_durable.testing import drain, fail_step
+from tests.celery_adapter.project import Hooked, add, calls, echo, fail, total
+from tests.crashes import die
+
+commits = pytest.mark.django_db(transaction=True)
+DEATH, TIMEOUT = StepProcessDied("attempt", -9), StepTimeout("attempt", 1)
+
+
+@pytest.fixture
+def task(app):
+    """Declare a task for this test only."""
+    before = set(app.tasks)
+    yield lambda **options: app.task(shared=False, lazy=False, **options)
+    for name in set(app.tasks) - before:
+        app.tasks.unregister(name)
+
+
+@pytest.fixture
+def once(request):
+    """Call a function the next time that a signal is sent."""
+
+    def connect(signal, function):
+        def receive(**_):
+            signal.disconnect(receive)
+            function()
+
+        signal.connect(receive, weak=False)
+        request.addfinalizer(lambda: signal.disconnect(receive))
+
+    return connect
+
+
+@pytest.fixture
+def attempt_step():
+    from django_durable.contrib.celery.attempts import make_attempt
+
+    return make_attempt
+
+
+@pytest.fixture(autouse=True)
+def _no_pauses(monkeypatch):
+    monkeypatch.setattr("django_durable.database.retry.LOSS_BACKOFF", Backoff(0.001, 0.001))
+
+
+def lose_connection():
+    connection.ensure_connection()
+    with suppress(connection.Database.OperationalError):
+        connection.connection.execute("SELECT pg_terminate_backend(pg_backend_pid())")
+
+
+def place_order(charge):
+    """Send a chain with an errback, and return the result of its first task."""
+    return (charge.si() | echo.si("ship")).on_error(echo.si("refund")).delay().parent
+
+
+def get_states(result):
+    return result.state, retrieve(result.id).status
+
+
+CANVASES = {
+    "chain": (lambda: echo.si(1) | echo.si("body"), [1, "body"]),
+    "chord": (lambda: chord([echo.s(1), echo.s(2)], echo.si("body")), [1, 2, "body"]),
+    "failed chain": (lambda: fail.s() | echo.si("body"), ["errback"]),
+    "failed chord": (lambda: chord([fail.s(), echo.s(1)], echo.si("body")), [1, "errback"]),
+}
+
+
+@commits
+@pytest.mark.slow
+@pytest.mark.filterwarnings("ignore:task_allow_error_cb_on_chord_header")
+@pytest.mark.parametrize("is_executed", [False, True], ids=["request", "response"])
+@pytest.mark.parametrize("name", CANVASES)
+def test_any_query_of_the_adapter_can_be_lost(name, is_executed):
+    from django_durable.contrib.celery.context import current_attempt
+
+    def lose_one(execute, *query):
+        nonlocal left
+        if current_attempt.get() is not None and (left := left - 1) == 0:
+            if is_executed:
+                execute(*query)
+            lose_connection()
+        return execute(*query)
+
+    build, expected = CANVASES[name]
+    for number in count(1):
+        calls.clear()
+        result, left = build().on_error(echo.si("errback")).delay(), number
+        with connection.execute_wrapper(lose_one):
+            drain()
+        assert (calls, result.successful(), result.ready()) == (expected, "body" in expected, True), number
+        if left > 0:
+            break
+    assert number > 4
+
+
+@commits
+@pytest.mark.parametrize(
+    ("losses", "effects", "states"),
+    [
+        (1, [("on_success", None), "ship"], ("SUCCESS", "SUCCESS")),
+        (99, [("on_failure", OperationalError), "refund"], ("FAILURE", "ERROR")),
+    ],
+)
+def test_an_outage_in_a_task_is_reported_only_if_the_task_is_not_repeated(task, losses, effects, states):
+    @task(base=Hooked)
+    def charge():
+        with transaction.atomic():
+            if calls.count("__call__") <= losses:
+                connection.cursor().execute("SELECT pg_terminate_backend(pg_backend_pid())")
+
+    result = place_order(charge)
+    drain()
+    assert ([each for each in calls if each != "__call__"], get_states(result)) == (effects, states)
+
+
+@pytest.mark.parametrize(
+    ("signal", "failing", "effects"),
+    [
+        ("after_task_publish", 2, ["charge", "charge", "refund"]),
+        ("task_postrun", 2, ["charge", "ship"]),
+        ("before_task_publish", 1, ["charge", "refund"]),
+        ("after_task_publish", 1, ["charge", "refund"]),
+        ("task_postrun", 1, ["charge", "refund"]),
+    ],
+)
+def test_a_crash_does_not_give_a_task_a_second_outcome(task, once, signal, failing, effects):
+    @task()
+    def charge():
+        calls.append("charge")
+        if len(calls) == failing:
+            raise ValueError("declined")
+
+    result = place_order(charge)
+    once(getattr(signals, signal), die)
+    drain()
+    assert calls == effects
+    assert get_states(result) == (("SUCCESS", "SUCCESS") if "ship" in calls else ("FAILURE", "ERROR"))
+
+
+@pytest.mark.parametrize("error", [DEATH, TIMEOUT], ids=["death", "timeout"])
+@pytest.mark.parametrize(
+    ("charge", "effect"), [(add.si(1, 1), "ship"), (fail.si(), "refund")], ids=["ok", "bad"]
+)
+def test_losing_the_process_in_a_hook_changes_nothing(monkeypatch, error, charge, effect):
+    from django_durable.contrib.celery import attempts
+
+    def trace_and_fail(*arguments, trace=attempts._trace):
+        trace(*arguments)
+        raise error
+
+    monkeypatch.setattr(attempts, "_trace", trace_and_fail)
+    result = (charge.clone() | echo.si("ship")).on_error(echo.si("refund")).delay().parent
+    drain()
+    assert calls == [effect]
+    assert get_states(result) == (("SUCCESS", "SUCCESS") if effect == "ship" else ("FAILURE", "ERROR"))
+
+
+@commits
+def test_a_soft_time_limit_does_not_fail_a_task_that_has_returned():
+    def interrupt(execute, sql, *rest):
+        if calls == [1]:
+            calls.append("interrupted")
+            raise SoftTimeLimitExceeded
+        return execute(sql, *rest)
+
+    result = echo.delay(1)
+    with connection.execute_wrapper(interrupt):
+        drain()
+    assert (calls, result.get()) == ([1, "interrupted"], 1)
+
+
+def test_a_result_that_cannot_be_stored_does_not_continue_the_chain(task):
+    @task()
+    def charge():
+        return object()
+
+    result = place_order(charge)
+    drain()
+    assert (calls, get_states(result)) == (["refund"], ("FAILURE", "ERROR"))
+
+
+@pytest.mark.parametrize("ending", ["return", "raise", "retry"])
+def test_a_terminated_task_stays_revoked_although_its_code_runs_on(app, task, ending):
+    @task(bind=True)
+    def charge(self):
+        app.control.revoke(self.request.id, terminate=True)
+        self.update_state(state="PROGRESS")
+        calls.append(self.AsyncResult(self.request.id).state)
+        if ending != "return":
+            raise self.retry() if ending == "retry" else ValueError
+
+    result = place_order(charge)
+    drain()
+    assert (calls, get_states(result)) == (["REVOKED"], ("REVOKED", "CANCELLED"))
+
+
+def test_a_stored_success_is_never_overwritten(task):
+    @task(bind=True)
+    def early(self):
+        self.update_state(state="SUCCESS", meta="early")
+
+    results = [early.delay(), *(echo.apply_async([number], task_id="same") for number in (1, 2))]
+    drain()
+    assert [each.get() for each in results] == ["early", 1, 1]
+
+
+def test_a_failed_query_in_the_errback_of_a_chord_does_not_fail_its_last_member(task):
+    @task()
+    def errback(request, error, traceback):
+        with pytest.raises(DataError):
+            connection.cursor().execute("SELECT 1 / 0")
+
+    result = chord([fail.s(), add.s(1, 1)], total.s().on_error(errback.s())).delay()
+    drain()
+    assert (result.state, get_states(result.parent.results[1])) == ("FAILURE", ("SUCCESS", "SUCCESS"))
+
+
+LIMITED = {"time_limit": 60}
+LATE = {"acks_late": True, **LIMITED}
+
+
+@pytest.mark.parametrize(
+    ("options", "error", "losses", "failure"),
+    [
+        ({}, DEATH, 2, None),
+        ({}, DEATH, 3, WorkerLostError),
+        (LATE, DEATH, 1, WorkerLostError),
+        (LIMITED | {"reject_on_worker_lost": True}, DEATH, 1, WorkerLostError),
+        (LATE | {"reject_on_worker_lost": True}, DEATH, 2, None),
+        (LATE | {"reject_on_worker_lost": True}, TIMEOUT, 1, TimeLimitExceeded),
+        (LATE | {"acks_on_failure_or_timeout": False}, TIMEOUT, 2, None),
+        (LATE | {"acks_on_failure_or_timeout": False}, TIMEOUT, 3, TimeLimitExceeded),
+        (LATE | {"acks_on_timeout": False}, TIMEOUT, 1, None),
+        (LIMITED | {"retry_on_worker_lost": True, "default_retry_delay": 0}, DEATH, 3, None),
+        (LIMITED | {"retry_on_worker_lost": True, "default_retry_delay": 0}, DEATH, 4, WorkerLostError),
+    ],
+)
+@pytest.mark.filterwarnings("ignore:.*acks_on_failure_or_timeout")
+def test_the_options_decide_whether_a_lost_task_runs_again(
+    task, attempt_step, settings, monkeypatch, options, error, losses, failure
+):
+    if not all(hasattr(echo, name) for name in options):
+        pytest.skip("This version of Celery lacks the option.")
+
+    @task(**options)
+    def charge():
+        pass
+
+    settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
+    monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
+    result = place_order(charge)
+    with fail_step(attempt_step, error, times=losses):
+        drain()
+    assert (calls, result.result and type(result.result)) == (["refund" if failure else "ship"], failure)
+
+
+def test_a_task_that_exits_can_ask_to_be_delivered_again(task):
+    @task(bind=True, acks_late=True, reject_on_worker_lost=True)
+    def charge(self):
+        if not self.request.delivery_info["redelivered"]:
+            raise SystemExit
+
+    place_order(charge)
+    drain()
+    assert calls == ["ship"]
+
+
+def test_an_expected_error_is_logged_as_information(task, caplog):
+    @task(throws=(KeyError,))
+    def look_up():
+        raise KeyError("sku")
+
+    caplog.set_level(logging.INFO)
+    result = look_up.delay()
+    drain()
+    assert get_states(result) == ("FAILURE", "ERROR")
+    assert {each.levelname for each in caplog.records if "KeyError" in each.getMessage()} == {"INFO"}
+
+
+@commits
+def test_a_caller_can_ask_the_backend_to_reconnect(new_app):
+    result = new_app(result_backend_always_retry=True).AsyncResult("unknown")
+    lose_connection()
+    assert result.state == "PENDING"
+
+
+@commits
+@pytest.mark.parametrize(
+    ("build", "round_trips"),
+    [
+        (lambda: add.s(1, 1).set(ignore_result=True), 1),
+        (lambda: add.s(1, 1), 2),
+        (lambda: add.s(1, 1) | add.s(1), 5),
+        (lambda: chord([add.s(1, 1), add.s(1, 1)], total.s()), 5),
+    ],
+    ids=["plain", "result", "chain", "chord"],
+)
+def test_the_round_trips_of_an_attempt(settings, build, round_trips):
+    from django_durable.workflows.runtime import context
+
+    settings.DURABLE = {"NOTIFY": False}  # Only the first few enqueues of a second send a notification.
+    build().delay()
+    with CaptureQueriesContext(connection) as queries:
+        context.interruptions.append(note := lambda *_: calls.append(len(queries)))
+        try:
+            drain()
+        finally:
+            context.interruptions.remove(note)
+    assert calls[1] - calls[0] == round_trips
