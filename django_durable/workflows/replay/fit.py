@@ -13,20 +13,19 @@ from __future__ import annotations
 import asyncio
 import logging
 from collections import deque
-from collections.abc import Iterable
-from typing import TYPE_CHECKING, NoReturn
+from collections.abc import Iterable, Sized
+from typing import ClassVar, NoReturn, Protocol
 from weakref import proxy
 
 from django.utils.functional import cached_property
 
 from django_durable.core.record_names import ENQUEUES, PATCH
+from django_durable.core.run import Run
 from django_durable.exceptions import CallLeftBehind, UnexpectedStep, UnknownPatch
 from django_durable.registry import workflows
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
-from django_durable.workflows.replay.numbering import FIRST, Branch, get_branch_name, is_keyed
-
-if TYPE_CHECKING:
-    from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.replay.branches import Branches, ResultOrder
+from django_durable.workflows.replay.numbering import FIRST, Branch, Numbering, get_branch_name, is_keyed
 
 POLL_INTERVAL = 0.005  # seconds
 # A replay has stalled after this many polls without progress. Unlike seconds, they don't pass while other
@@ -41,11 +40,30 @@ FEWER_CALLS = (
 logger = logging.getLogger("django_durable.bodies")
 
 
+class ReplayState(Protocol):
+    """What `Fit` needs to know about an execution. It changes only `broken_by`, to end the execution."""
+
+    is_dry_run: ClassVar[bool]
+    run: Run
+    history: dict[int, StoredCheckpoint]
+    calls: int
+    broken_by: BaseException | None
+
+    @property
+    def thread_calls(self) -> Sized: ...
+    @property
+    def numbering(self) -> Numbering: ...
+    @property
+    def branches(self) -> Branches: ...
+    @property
+    def deliveries(self) -> ResultOrder: ...
+
+
 class Fit:
     """Compares one execution with its history. A mismatch ends the execution through `context.broken_by`."""
 
-    def __init__(self, context: WorkflowContext) -> None:
-        self._context: WorkflowContext = proxy(context)  # A cycle would keep the history in memory.
+    def __init__(self, context: ReplayState) -> None:
+        self._context: ReplayState = proxy(context)  # A cycle would keep the history in memory.
         self._has_caught_up = False
         self._waiting: set[str] = set()  # the names of the branches that have called `catch_up`
         self._lock = asyncio.Lock()
