@@ -239,7 +239,7 @@ def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     return found
 
 
-def _change(verb: str, ids: Runs, act: Callable[..., list[str]]) -> list[str]:
+def _change(verb: str, ids: Runs, act: Callable[..., commands.Changes]) -> list[str]:
     runs = get_addresses(ids)
     changed: list[str] = calls.as_step(verb, lambda: calls.change_each(runs, act))
     return changed

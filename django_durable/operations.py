@@ -10,7 +10,6 @@ postponed: a row in `django_migrations` records it, and the run is enqueued when
 
 from __future__ import annotations
 
-from contextlib import suppress
 from functools import partial
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -30,10 +29,10 @@ from django_durable.core.options import Options
 from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing, tenants
-from django_durable.exceptions import TransitionRefused
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 from django_durable.runs import commands, enqueue
+from django_durable.workflows.calls.handle import Handle
 
 __all__ = ["RequireBackfill", "StartBackfill"]
 
@@ -217,9 +216,8 @@ def _enqueue(name: str, connection: Any) -> None:
 
 
 def _remove_run(run_id: str, using: str) -> None:
-    with suppress(TransitionRefused):  # It has already ended.
-        commands.cancel([run_id], reason="its migration was reversed", using=using)
-    commands.delete([run_id], using=using)
+    commands.cancel([run_id], reason="its migration was reversed", using=using)
+    Handle(run_id, using).delete()
 
 
 def _read_status(run_id: str, connection: Any) -> Any:

@@ -232,13 +232,15 @@ class SelectedRuns:
         self.refused = sum((each.refused for each in previews), Counter[Refusal]())
         self.missing = len(self.ids) - sum(len(each.allowed) for each in previews) - self.refused.total()
         if self._matching is not None:
-            self.ids = previews[0].allowed
+            self.ids = groups[using] = previews[0].allowed
+        self._groups = groups
 
-    def batches(self) -> Iterator[list[str]]:
-        """Yield the ids in batches, without the runs that have stopped matching the filters."""
-        for start in range(0, len(self.ids), BATCH):
-            batch = self.ids[start : start + BATCH]
-            if self._matching is not None:
-                matching = set(self._matching.filter(pk__in=batch).values_list("pk", flat=True))
-                batch = [each for each in batch if each in matching]
-            yield batch
+    def batches(self) -> Iterator[tuple[list[str], str]]:
+        """Yield batches of ids and their database, without the runs that no longer match the filters."""
+        for using, ids in self._groups.items():
+            for start in range(0, len(ids), BATCH):
+                batch = ids[start : start + BATCH]
+                if self._matching is not None:
+                    matching = set(self._matching.filter(pk__in=batch).values_list("pk", flat=True))
+                    batch = [each for each in batch if each in matching]
+                yield batch, using

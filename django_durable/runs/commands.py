@@ -1,7 +1,7 @@
 """The commands that change runs: cancel, fork, delete, postpone, edit, resume, retry and rewind.
 
 Each command takes many ids and changes them in one statement. It skips runs that don't exist or that
-`runs.refusals` rules out. It raises an exception for such a run only if that was the only id given.
+`runs.refusals` rules out, and returns them as refused, however many ids it was given.
 
 If a retry or a rewind drops the checkpoint of a child's failure, the child is retried from its own failed
 step, and so are its children. Cancelled and parked children are not, because a person should decide that.
@@ -12,9 +12,10 @@ from __future__ import annotations
 import json
 import logging
 from collections import Counter
-from collections.abc import Iterator, Mapping, Sequence
+from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from itertools import islice
 from typing import Any, NamedTuple
@@ -110,21 +111,28 @@ def lock_allowed(verb: str, ids: Sequence[str], using: str, from_step: int = 1) 
     return [each for each in ids if each in found and found[each] is None]
 
 
-def require_allowed(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> list[str]:
-    """Work like `lock_allowed()`, but raise an exception if a single run is given and refused."""
-    allowed = lock_allowed(verb, ids, using, from_step)
-    if len(ids) == 1 and not allowed:
-        raise explain_refusal(verb, ids[0], using, from_step)
-    return allowed
+@dataclass(frozen=True, slots=True)
+class Changes:
+    """What a command did. `changed` includes cancelled descendants. For a fork, it lists the copies."""
 
+    verb: str
+    changed: list[str]
+    refused: list[str]
+    from_step: int = 1
 
-def explain_refusal(verb: str, workflow_id: str, using: str, from_step: int = 1) -> Exception:
-    run = next(refusals.read_facts([workflow_id], using, starts_over=verb in refusals.STARTING_OVER), None)
-    if run is None:
-        return WorkflowNotFound(workflow_id)
-    refusal = refusals.find_refusal(verb, run, from_step)
-    reason = refusals.explain(refusal, run) if refusal else "it has just changed. Try again"
-    return TransitionRefused(verb, workflow_id, run.status, reason)
+    @classmethod
+    def of(cls, verb: str, ids: Sequence[str], changed: Iterable[str], from_step: int = 1) -> Changes:
+        done = dict.fromkeys(changed)
+        return cls(verb, list(done), [each for each in ids if each not in done], from_step)
+
+    def explain_refusal(self, workflow_id: str, using: str) -> Exception:
+        """Return the exception that says why one of the runs was refused."""
+        facts = refusals.read_facts([workflow_id], using, starts_over=self.verb in refusals.STARTING_OVER)
+        if (run := next(facts, None)) is None:
+            return WorkflowNotFound(workflow_id)
+        refusal = refusals.find_refusal(self.verb, run, self.from_step)
+        reason = refusals.explain(refusal, run) if refusal else "it has just changed. Try again"
+        return TransitionRefused(self.verb, workflow_id, run.status, reason)
 
 
 class Preview(NamedTuple):
@@ -169,12 +177,15 @@ def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, obje
 
 def _update(
     verb: str, statement: str, ids: Sequence[str], params: Mapping[str, object], using: str
-) -> list[str]:
-    """Carry out a command that takes a single statement, and return the changed ids."""
-    rows = run_in_transaction(
-        lambda: _change(verb, statement, require_allowed(verb, ids, using), params, using), using
-    )
-    return [row[0] for row in rows]
+) -> Changes:
+    """Carry out a command that takes a single statement."""
+
+    def write() -> Changes:
+        allowed = lock_allowed(verb, ids, using)
+        rows = _change(verb, statement, allowed, params, using)
+        return replace(Changes.of(verb, ids, allowed), changed=[row[0] for row in rows])
+
+    return run_in_transaction(write, using)
 
 
 def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
@@ -199,8 +210,8 @@ def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
 
 def cancel(
     ids: Sequence[str], *, reason: str = "", cascade: bool = False, using: str, own: str | None = None
-) -> list[str]:
-    """Cancel runs and return the changed ids. A running body stops at its next durable call.
+) -> Changes:
+    """Cancel runs. A running body stops at its next durable call.
 
     With `cascade`, all descendants are cancelled too, in separate transactions. If a crash interrupts this, a
     second call finishes the job. `own` is the id of the caller's own run. If that run is affected, its id is
@@ -211,9 +222,7 @@ def cancel(
     while cascade and (found := find_descendants(ids, using) - seen):
         seen |= found
         changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own)
-    if len(ids) == 1 and not changed:
-        raise explain_refusal("cancel", ids[0], using)
-    return list(dict.fromkeys(changed))
+    return Changes.of("cancel", ids, changed)
 
 
 def find_descendants(ids: Sequence[str], using: str) -> set[str]:
@@ -248,75 +257,75 @@ def fork(
     new_id: str | None = None,
     app_version: str | None = None,
     using: str,
-) -> list[str]:
-    """Enqueue copies that keep the history before `from_step` and continue from there. Return their ids."""
+) -> Changes:
+    """Enqueue copies that keep the history before `from_step` and continue from there."""
     first = check_step("from_step", from_step)
     check_identifier("run id", new_id, optional=True)
     check_identifier("app version", app_version, optional=True)
     if new_id is not None and len(ids) != 1:
         raise InvalidOption("new_id can be used only when forking a single run")
 
-    def write() -> list[str]:
-        allowed = require_allowed("fork", ids, using, first)
+    def write() -> Changes:
+        allowed = lock_allowed("fork", ids, using, first)
         copies = [new_id or uuid7() for _ in allowed]
         given = {"copies": copies, "app_version": app_version, "step": first}
         inserted = {copy for (copy,) in _change("fork", "insert_forks", allowed, given, using)}
         created = [copy for copy in copies if copy in inserted]
-        if new_id is not None and not created:
+        if new_id is not None and allowed and not created:
             raise WorkflowIDInUse(new_id)
         originals = dict(zip(copies, allowed, strict=True))
         record_activity(
             {originals[copy]: {"event": "fork", "run": copy, "step": from_step} for copy in created}, using
         )
-        return created
+        return replace(Changes.of("fork", ids, allowed, first), changed=created)
 
-    created = run_in_transaction(write, using)
+    changes = run_in_transaction(write, using)
     notify_workers(using)
-    return created
+    return changes
 
 
-def delete(ids: Sequence[str], *, using: str) -> list[str]:
-    """Delete ended runs and their related rows. Return the deleted ids.
+def delete(ids: Sequence[str], *, using: str) -> Changes:
+    """Delete ended runs and their related rows.
 
     If the body of a cancelled run is still executing, a stand-in keeps its turn and its place in limits.
     """
 
     def write() -> list[str]:
-        params = {"ids": list(dict.fromkeys(require_allowed("delete", ids, using)))}
+        params = {"ids": list(dict.fromkeys(lock_allowed("delete", ids, using)))}
         statements.change("update_to_stand_ins", params, using)
         statements.change("delete_runs", params, using)
         return params["ids"]
 
-    return run_in_transaction(write, using)
+    return Changes.of("delete", ids, run_in_transaction(write, using))
 
 
-def postpone(ids: Sequence[str], *, options: Options, using: str) -> list[str]:
+def postpone(ids: Sequence[str], *, options: Options, using: str) -> Changes:
     """Move the start of runs, or the next attempt of their steps, to `run_at` or to `delay` from now."""
     if options.delay is None and options.run_at is None:
         raise InvalidOption("pass either delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
-    changed = _update("postpone", "update_start_time", ids, times, using)
-    if changed:
+    changes = _update("postpone", "update_start_time", ids, times, using)
+    if changes.changed:
         notify_workers(using)
-    return changed
+    return changes
 
 
-def end_back_off(ids: Sequence[str], *, using: str) -> list[str]:
-    """Make the next attempt of these runs, or of their failed steps, due now. Return the changed ids."""
-    changed = _update("retry_now", "update_start_time", ids, {"delay": timedelta(0), "run_at": None}, using)
-    if changed:
+def end_back_off(ids: Sequence[str], *, using: str) -> Changes:
+    """Make the next attempt of these runs, or of their failed steps, due now."""
+    changes = _update("retry_now", "update_start_time", ids, {"delay": timedelta(0), "run_at": None}, using)
+    if changes.changed:
         notify_workers(using)
-    return changed
+    return changes
 
 
-def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> list[str]:
+def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, using: str) -> Changes:
     """Change the priority of unfinished runs, or the attributes of any run. `attributes` is JSON."""
     verb = "reprioritise" if priority is not None else "annotate"
     columns = {"priority": priority, "attributes": attributes}
-    changed = _update(verb, "update_priority_or_attributes", ids, columns, using)
-    if priority is not None and changed:
+    changes = _update(verb, "update_priority_or_attributes", ids, columns, using)
+    if priority is not None and changes.changed:
         notify_workers(using)
-    return changed
+    return changes
 
 
 def read_origin(error: str | None) -> FailureOrigin | None:
@@ -389,7 +398,7 @@ def _record_restarts(verb: str, rows: Sequence[tuple[Any, ...]], using: str) -> 
     return {row[0]: row[1] for row in rows}
 
 
-def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[str]:
+def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> Changes:
     """Enqueue cancelled, parked or queued runs again, and reset their counters and deadlines.
 
     If a run's deduplication id is in use in `queue`, raise Deduplicated and change nothing.
@@ -398,7 +407,9 @@ def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> list[
     if queue is not None:
         routing.require_queue_in(using, queue, "A run cannot move between databases. Enqueue a new one.")
     try:
-        return list(run_in_transaction(lambda: _requeue("resume", ids, queue, using), using))
+        return Changes.of(
+            "resume", ids, run_in_transaction(lambda: _requeue("resume", ids, queue, using), using)
+        )
     except IntegrityError:
         if queue is not None:
             _check_duplicates(ids, queue, using)
@@ -415,7 +426,7 @@ def _check_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
                 raise Deduplicated(queue, key, held[key])
 
 
-def retry(ids: Sequence[str], *, using: str) -> list[str]:
+def retry(ids: Sequence[str], *, using: str) -> Changes:
     """Enqueue failed runs to continue from the failed step, along with the children that made them fail."""
 
     def write() -> list[str]:
@@ -423,10 +434,10 @@ def retry(ids: Sequence[str], *, using: str) -> list[str]:
         reset_failed_steps({workflow_id: read_origin(error) for workflow_id, error in ended.items()}, using)
         return list(ended)
 
-    return run_in_transaction(write, using)
+    return Changes.of("retry", ids, run_in_transaction(write, using))
 
 
-def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
+def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> Changes:
     """Enqueue ended runs again, and delete their history from `to_step` on so that those steps repeat."""
     first = check_step("to_step", to_step)
 
@@ -435,14 +446,14 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> list[str]:
         reset_failed_steps(dict.fromkeys(changed, FailureOrigin((), first)), using, is_rewind=True)
         return changed
 
-    return run_in_transaction(write, using)
+    return Changes.of("rewind", ids, run_in_transaction(write, using), first)
 
 
 def _requeue(
     verb: str, ids: Sequence[str], queue: str | None, using: str, from_step: int = 1
 ) -> dict[str, str | None]:
     """Enqueue runs again. Return the changed ids, each with its previous error."""
-    allowed, params = require_allowed(verb, ids, using, from_step), {"queue": queue, "of_parents": False}
+    allowed, params = lock_allowed(verb, ids, using, from_step), {"queue": queue, "of_parents": False}
     changed = _record_restarts(verb, _change(verb, "update_enqueued_again", allowed, params, using), using)
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
     notify_workers(using)

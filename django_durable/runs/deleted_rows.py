@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
 from functools import partial
 
 from django.db import connections, transaction
 
 from django_durable.core.states import sources
 from django_durable.database import routing
-from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs import commands
@@ -51,8 +49,7 @@ def _cancel(keys: Sequence[str], using: str, caller: str | None) -> None:
         if not ids:
             return
         seen |= ids
-        with suppress(TransitionRefused, WorkflowNotFound):  # The only run has ended in the meantime.
-            commands.cancel(sorted(ids), reason=reason, using=using)
+        commands.cancel(sorted(ids), reason=reason, using=using)
 
 
 def _find_relatives(caller: str, ids: set[str], using: str) -> set[str]:

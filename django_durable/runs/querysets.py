@@ -4,13 +4,14 @@ from __future__ import annotations
 
 from django_durable.models.workflow import WorkflowQuerySet
 from django_durable.runs import commands
+from django_durable.workflows.calls.base import RunAddress, change_each
 
 
 class RowRuns(WorkflowQuerySet):
     def delete(self) -> tuple[int, dict[str, int]]:
         """Delete the runs that `control.delete()` allows. Django would also delete unfinished ones."""
-        ids = list(self.values_list("pk", flat=True))
-        count = len(commands.delete(ids, using=self.db))
+        runs = [RunAddress(each, self.db) for each in self.values_list("pk", flat=True)]
+        count = len(change_each(runs, commands.delete))
         return count, {self.model._meta.label: count} if count else {}
 
     delete.alters_data = True  # type: ignore[attr-defined]

@@ -128,4 +128,4 @@ def _skip_delays(ids: set[str], using: str) -> int:
     """Make the delayed runs among these due, and return their number."""
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids, status=Status.DELAYED)
     delayed = list(runs.values_list("id", flat=True))
-    return len(postpone(delayed, options=Options(delay=0), using=using)) if delayed else 0
+    return len(postpone(delayed, options=Options(delay=0), using=using).changed) if delayed else 0

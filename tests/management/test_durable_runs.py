@@ -10,6 +10,7 @@ from unittest.mock import patch
 
 import pytest
 from django.core.management import CommandError, call_command
+from django.db import connection
 from django.db.models import Value
 from django.utils import timezone
 
@@ -139,6 +140,17 @@ def test_more_runs_than_fit_in_a_transaction_are_changed(bill, monkeypatch):
     monkeypatch.setattr("django_durable.management.arguments.BATCH", 2)
     bill.enqueue_many([((1,), {})] * 5)
     assert command("cancel", "--queue", "default") == "5 cancelled\n"
+
+
+def test_a_run_that_raises_an_error_does_not_stop_the_others(bill, caplog):
+    with connection.cursor() as cursor:
+        cursor.execute("ALTER TABLE durable_workflow_status ADD CHECK (id <> 'b' OR status <> 'CANCELLED')")
+    for name in "abcde":
+        bill.using(id=name).enqueue(1)
+    with pytest.raises(CommandError, match="failed for 1 run"):
+        command("cancel", "--queue", "default")
+    assert WorkflowStatus.objects.active().get().id == "b"
+    assert "run b" in caplog.text
 
 
 def test_a_cascade_counts_the_children_and_reports_no_skipped_runs(bill):

@@ -3,11 +3,9 @@
 from __future__ import annotations
 
 import json
-import logging
 from collections import Counter
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass
-from functools import partial
 from typing import Any, NamedTuple
 
 from django import forms
@@ -29,8 +27,7 @@ from django_durable.core.header_keys import FORMAT_HEADER, KEEP_HEADER, TASK_HEA
 from django_durable.core.options import Options
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
-from django_durable.database.errors import is_unavailable
-from django_durable.database.retry import is_conflict, is_locked, run_in_transaction
+from django_durable.database.retry import run_in_transaction
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError
@@ -38,6 +35,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
 from django_durable.runs import refusals
+from django_durable.runs.bulk import apply_to_batch
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
 from django_durable.runs.enqueue import copy_turn_headers
 from django_durable.runs.headers import inheriting_context, replace_row_keys
@@ -45,8 +43,6 @@ from django_durable.workflows.calls.children import enqueue_unrecorded
 from django_durable.workflows.history import LAST_STEP, History
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
-# The maximum number of tracebacks logged per batch, because one cause may make all of its runs fail.
-MAX_TRACEBACKS = 3
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
 KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
@@ -68,8 +64,6 @@ EVENTS = {
     "recover": gettext_lazy("Queued again after losing its worker %(worker)s"),
     "park": gettext_lazy("Quarantined after losing its worker %(worker)s"),
 }
-
-logger = logging.getLogger("django_durable.admin")
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -143,7 +137,7 @@ COMMANDS = {
                 "It counts toward the maximum number of attempts."
             ),
             button=ngettext_lazy("Retry %(count)s run now", "Retry %(count)s runs now", "number"),
-            act=lambda ids, given: _record("retry_now", end_back_off(ids, using=routing.current())),
+            act=lambda ids, given: _record("retry_now", end_back_off(ids, using=routing.current()).changed),
         ),
         RunCommand(
             name="resume",
@@ -234,54 +228,26 @@ class CommandResult(NamedTuple):
 
 def apply_command(command: RunCommand, ids: Sequence[str], given: CommandInput, using: str) -> CommandResult:
     """Apply the command, in order, to the runs that allow it."""
+
+    def act(part: list[str]) -> list[str]:
+        return command.act(lock_allowed(command.verb, part, using, given.from_step), given)
+
     result = CommandResult([], Counter(), [], [])
     for start in range(0, len(ids), BATCH):
+        batch = ids[start : start + BATCH]
         with acting_as(given.by, given.reason):
-            _apply_to_batch(command, list(ids[start : start + BATCH]), given, using, result)
+            returned, failed = apply_to_batch(command.name, act, batch, using)
+        changed = set(returned)
+        if command.name == "fork":
+            result.copies.extend(returned)
+            copies = WorkflowStatus.objects.using(using).filter(pk__in=returned)
+            changed = set(copies.values_list("forked_from", flat=True))
+        result.ids.extend(each for each in batch if each in changed)
+        result.failed.extend(failed)
     others = list(set(ids).difference(result.ids, result.failed))
     refused = preview(command.verb, others, using, from_step=given.from_step).refused
     result.skipped.update(map(str, refused.elements()))  # A bulk change stores these keys as plain JSON.
     return result
-
-
-def _apply_to_batch(
-    command: RunCommand, batch: list[str], given: CommandInput, using: str, result: CommandResult
-) -> None:
-    """Apply the command to a batch of runs, and add the outcome to `result`.
-
-    After an error, try each half of the batch separately to find the runs that cause it.
-    """
-
-    def act(ids: list[str]) -> list[str]:
-        return command.act(lock_allowed(command.verb, ids, using, given.from_step), given)
-
-    parts = [batch]
-    while parts:
-        part = parts.pop()
-        try:
-            returned = run_in_transaction(partial(act, part), using)
-        except Exception as error:
-            if is_unavailable(error) or is_conflict(error) or is_locked(error):
-                raise  # No run caused this error. In a bulk change, the worker retries the whole step.
-            if half := len(part) // 2:
-                parts += [part[half:], part[:half]]
-                continue
-            result.failed.extend(part)
-            logger.error(
-                "%s failed for run %s: %s",
-                command.name,
-                part[0],
-                type(error).__name__,
-                exc_info=len(result.failed) <= MAX_TRACEBACKS and not redacts(),
-                extra={"event": "command_failed"},
-            )
-        else:
-            if command.name == "fork":
-                result.copies.extend(returned)
-                copies = WorkflowStatus.objects.using(using).filter(pk__in=returned)
-                returned = list(copies.values_list("forked_from", flat=True))
-            changed = set(returned)
-            result.ids.extend(each for each in part if each in changed)
 
 
 def report_result(request: HttpRequest, command: RunCommand, result: CommandResult) -> None:

@@ -14,7 +14,6 @@ from django_durable.core.states import LABELS, Status
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.reasons import Reason, format_error_type
 from django_durable.diagnostics.waiting import reasons_in_brief
-from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.management.arguments import (
     SelectedRuns,
     add_filters,
@@ -33,7 +32,8 @@ from django_durable.management.export import read_document, run_document, write_
 from django_durable.management.output import ProgressBar, pluralize, printable
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.fields import ErrorCause
-from django_durable.runs import refusals
+from django_durable.runs import commands, refusals
+from django_durable.runs.bulk import BatchResult, apply_to_batch
 from django_durable.workflows.calls.base import find_database
 from django_durable.workflows.filters import HEAVY, Filters, build_queryset
 from django_durable.workflows.history import REPORTED_PROGRESS
@@ -48,7 +48,7 @@ VERBS = {
     "delete": ("deleted", "delete finished runs and their history"),
 }
 ALL_VERBS = " | ".join(["list", "show", *VERBS, "export", "import"])
-# The options that each verb passes to its function in `control`.
+# The options that each verb passes to its command.
 PARAMETERS = {"cancel": ("reason", "cascade"), "fork": ("from_step",), "rewind": ("to_step",)}
 MAX_SUGGESTED = 5  # the number of runs that are named if the start of an id is ambiguous
 
@@ -146,16 +146,22 @@ class Command(DurableCommand):
             self.confirm(f"Cancel {pluralize(count, 'run')}? {undone}.", options)
         elif count and has_warned:
             self.confirm(f"Resume {pluralize(count, 'run')}?", options)
-        changed = 0
+        changed = failed = 0
         with ProgressBar(len(chosen.ids), self.stderr) as progress:
-            for ids in chosen.batches():
-                changed += self._change_batch(verb, ids, options)
+            for ids, alias in chosen.batches():
+                result = _change_batch(verb, ids, alias, options)
+                if options["ids"] and verb == "fork" and result.returned:
+                    self.stdout.write("\n".join(map(printable, result.returned)))
+                changed += len(result.returned)
+                failed += len(result.failed)
                 progress.advance(len(ids))
         self.stdout.write(f"{changed:,} {done}")
-        if skipped := _describe_skipped(chosen, "skipped", late=max(count - changed, 0)):
-            if options["ids"] and not changed:
+        if skipped := _describe_skipped(chosen, "skipped", late=max(count - changed - failed, 0)):
+            if options["ids"] and not (changed or failed):
                 raise CommandError(skipped)
             self.stderr.write(skipped, self.style.WARNING)
+        if failed:
+            raise CommandError(f"{verb} failed for {pluralize(failed, 'run')}. See the log for the errors.")
 
     def _warn_about_paused_queue(self, queues: list[str], using: str) -> bool:
         """Warn if one of the queues is paused, and return whether that is so."""
@@ -166,18 +172,6 @@ class Command(DurableCommand):
             self.stderr.write(hint, self.style.WARNING)
         return is_paused
 
-    def _change_batch(self, verb: str, ids: list[str], options: dict[str, Any]) -> int:
-        more = {name: options[name] for name in PARAMETERS.get(verb, ())}
-        try:
-            changed: list[str] = getattr(control, verb)(ids, **more)
-        except (TransitionRefused, WorkflowNotFound):
-            if len(options["ids"]) == 1:
-                raise
-            return 0  # These errors are raised only for a batch of one run. Larger batches skip such runs.
-        if options["ids"] and verb == "fork":
-            self.stdout.write("\n".join(map(printable, changed)))
-        return len(changed)
-
     def _export(self, using: str, options: dict[str, Any]) -> None:
         run = _find_run(options["id"])
         self.stdout.write(json.dumps(run_document(run), indent=1))
@@ -186,6 +180,14 @@ class Command(DurableCommand):
         run = write_run(read_document(options["file"]), using, new_id=options["id"])
         status = LABELS[Status(run.status)].lower()
         self.stdout.write(f"{printable(run.pk)}: {printable(run.name)}, {status}")
+
+
+def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]) -> BatchResult:
+    more = {name: options[name] for name in PARAMETERS.get(verb, ())}
+    if len(options["ids"]) == 1:  # A user who names one run gets the full reason if it can't be changed.
+        return BatchResult(getattr(control, verb)(ids, **more), [])
+    command = getattr(commands, verb)
+    return apply_to_batch(verb, lambda part: command(part, using=using, **more).changed, ids, using)
 
 
 def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:

@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import json
 from collections.abc import Callable, Iterator, Mapping, Sequence
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from typing import Any, NamedTuple, TypeVar
 
@@ -21,11 +21,12 @@ from django_durable.core.record_names import build_record_name
 from django_durable.database import routing, statements
 from django_durable.database.locks import retry_while_locked, short_lock_waits
 from django_durable.database.retry import retry_on_outage, run_in_transaction
-from django_durable.exceptions import Cancel, Superseded, TransitionRefused, WorkflowNotFound
+from django_durable.exceptions import Cancel, Superseded, WorkflowNotFound
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.runs import commands as cancels
 from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.commands import Changes
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Write
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, Raised, at_once, converted, raised, replayed
@@ -270,16 +271,17 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
     return record_call(context, name, command)
 
 
-def change_each(runs: Sequence[RunAddress], change: Callable[..., list[str]]) -> list[str]:
-    """Call `change(ids, using=…)` once for each database, and return all ids that it changed."""
-    groups = by_database(runs)
-    # A command raises an error when it can't change the only id that it is given. A run that is alone in its
-    # database is still one of several here, so it is skipped instead.
-    skipped = (TransitionRefused, WorkflowNotFound) if len(groups) > 1 else ()
+def change_each(runs: Sequence[RunAddress], command: Callable[..., Changes]) -> list[str]:
+    """Call `command(ids, using=…)` once for each database, and return all ids that it changed.
+
+    This serves `Handle` and `control`, which raise an exception if they are given one run and it is refused.
+    """
     changed: list[str] = []
-    for using, ids in groups.items():
-        with suppress(*skipped):
-            changed += change(ids, using=using)
+    for using, ids in by_database(runs).items():
+        changes = command(ids, using=using)
+        if len(runs) == 1 and changes.refused and not changes.changed:
+            raise changes.explain_refusal(ids[0], using)
+        changed += changes.changed
     return changed
 
 

@@ -203,11 +203,11 @@ class Handle(Generic[R]):
 
     def resume(self, *, queue: str | None = None) -> None:
         """Put a cancelled or quarantined run back in its queue, keeping its recorded steps."""
-        return self._do("resume", lambda ids: commands.resume(ids, queue=queue, using=self.using))
+        return self._do("resume", partial(commands.resume, queue=queue))
 
     def retry(self) -> None:
         """Put a failed run back in its queue, to continue from the step that failed."""
-        return self._do("retry", lambda ids: commands.retry(ids, using=self.using))
+        return self._do("retry", commands.retry)
 
     def steps(self) -> list[RecordedStep]:
         """Return the durable calls that the run has recorded, in the order in which it made them."""
@@ -227,20 +227,18 @@ class Handle(Generic[R]):
 
         Without `to_step` nothing is deleted: the body replays its whole history and continues.
         """
-        return self._do("rewind", lambda ids: commands.rewind(ids, to_step=to_step, using=self.using))
+        return self._do("rewind", partial(commands.rewind, to_step=to_step))
 
     def fork(
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
     ) -> Handle[R]:
         """Start a copy that keeps the results before `from_step`, or all results if that is None."""
         fork = partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
-        return calls.as_step(
-            "fork", lambda: fork([self.id], using=self.using), lambda ids: Handle(ids[0], self._using)
-        )
+        return calls.as_step("fork", lambda: self._apply(fork), lambda ids: Handle(ids[0], self._using))
 
     def delete(self) -> None:
         """Delete an ended run and its related rows."""
-        return self._do("delete", lambda ids: commands.delete(ids, using=self.using))
+        return self._do("delete", commands.delete)
 
     aarguments = twin(arguments)
     asteps = twin(steps)
@@ -257,8 +255,11 @@ class Handle(Generic[R]):
         """Check that the run exists, and return this handle. Inside a body the check is recorded."""
         return records.converted(self._observation(), lambda status: self)
 
-    def _do(self, verb: str, act: Callable[[list[str]], list[str]]) -> Any:
-        return calls.as_step(verb, lambda: act([self.id]))
+    def _do(self, verb: str, command: Callable[..., commands.Changes]) -> Any:
+        return calls.as_step(verb, lambda: self._apply(command))
+
+    def _apply(self, command: Callable[..., commands.Changes]) -> list[str]:
+        return calls.change_each([RunAddress(self.id, self.using)], command)
 
     def _observe(self) -> Any:
         return perform("status", self._observation, instead="astatus()")
