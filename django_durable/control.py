@@ -23,12 +23,14 @@ from django_durable.diagnostics.reasons import Cause, Reason
 from django_durable.diagnostics.stats import QueueAtWork, queues_at_work
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import quoted
+from django_durable.inspection import dry_run
+from django_durable.inspection.dry_run import Replay
+from django_durable.inspection.filters import Counts, Filters, build_filters, count, find
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.executor import set_latest
 from django_durable.models.queue import QueueQuerySet
 from django_durable.runs import commands
 from django_durable.runs.enqueue import attributes_text
-from django_durable.workflows import dry_run
 from django_durable.workflows.calls import base as calls
 from django_durable.workflows.calls.events import read_events
 from django_durable.workflows.calls.handle import (
@@ -39,8 +41,6 @@ from django_durable.workflows.calls.handle import (
     read_steps,
     to_list,
 )
-from django_durable.workflows.dry_run import Replay
-from django_durable.workflows.filters import Counts, Filters, build_filters, count, find
 from django_durable.workflows.replay.records import at_once
 from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.runtime.driver import perform, twin

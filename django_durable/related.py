@@ -82,16 +82,16 @@ class Runs:
             bound = Runs(on_delete=self.on_delete)
             bound.model = owner
             return bound
-        from django_durable.runs.querysets import RowRuns
-        from django_durable.workflows.filters import Filters, build_queryset
+        from django_durable.inspection.filters import Filters, build_queryset
+        from django_durable.inspection.querysets import RowRuns
 
         runs = build_queryset(Filters(about=instance), routing.current())
         return RowRuns(runs.model, runs.query, runs.db).order_by("-created_at", "-id")
 
     def exists(self, **filters: Any) -> IsNull:
         """Return a condition for the rows that have a run which matches the filters of `list_workflows()`."""
+        from django_durable.inspection.filters import build_filters, build_queryset
         from django_durable.models.about import HasRowKey
-        from django_durable.workflows.filters import build_filters, build_queryset
 
         runs = build_queryset(build_filters(None, filters), routing.current())
         keys = [

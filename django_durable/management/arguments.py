@@ -23,6 +23,7 @@ from django_durable.database.statements import aware, is_storable
 from django_durable.diagnostics.reasons import format_error_type
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
+from django_durable.inspection.filters import Filters, build_queryset
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.registry import workflows
@@ -30,7 +31,6 @@ from django_durable.runs.commands import check_step, preview
 from django_durable.runs.refusals import Refusal
 from django_durable.workflows.calls.base import by_database
 from django_durable.workflows.calls.handle import get_addresses
-from django_durable.workflows.filters import Filters, build_queryset
 
 BATCH = 500  # runs in one transaction
 OTHER_STATUS_NAMES = {status.lower().replace("_", "-"): status for status in Status} | {

@@ -24,6 +24,16 @@ from django_durable.diagnostics.reasons import (
     has_timed_out,
 )
 from django_durable.diagnostics.stats import QueueAtWork
+from django_durable.inspection.history import (
+    LAST_STEP,
+    History,
+    RunCall,
+    describe_call,
+    parse_cursor,
+    read_percent,
+    round_wait,
+    to_utc,
+)
 from django_durable.management.arguments import format_age, format_instant
 from django_durable.management.output import (
     pluralize,
@@ -37,16 +47,6 @@ from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.commands import list_follow_ups
 from django_durable.runs.headers import read_keep, read_row_keys
-from django_durable.workflows.history import (
-    LAST_STEP,
-    History,
-    RunCall,
-    describe_call,
-    parse_cursor,
-    read_percent,
-    round_wait,
-    to_utc,
-)
 
 PAYLOAD_CHARACTERS = 300  # characters shown of the input and the output
 MAX_STEPS = 50

@@ -37,9 +37,9 @@ from django_durable import (
 )
 from django_durable.admin.runs import steps
 from django_durable.admin.runs.timeline import FULL_WIDTH, TimeRange, TimeScale
+from django_durable.inspection import history
 from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatus
 from django_durable.testing import drain, shift
-from django_durable.workflows import history
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
 from tests.testapp.workflows import echo

@@ -10,10 +10,10 @@ import pytest
 from django.core.management import CommandError, call_command
 
 from django_durable import Fail, arecv, control, in_batches, patch, recv, sleep, step, workflow
+from django_durable.inspection import dry_run
 from django_durable.models import StepOutput, Undo, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
-from django_durable.workflows import dry_run
 from tests.declarations import undeclare
 from tests.factories import ExecutorFactory
 from tests.testapp.models import Ledger

@@ -31,6 +31,7 @@ from django_durable.database.retry import run_in_transaction
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError
+from django_durable.inspection.history import LAST_STEP, History
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacts
@@ -40,7 +41,6 @@ from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, 
 from django_durable.runs.enqueue import copy_turn_headers
 from django_durable.runs.headers import inheriting_context, replace_row_keys
 from django_durable.workflows.calls.children import enqueue_unrecorded
-from django_durable.workflows.history import LAST_STEP, History
 
 BATCH = 1000  # runs per statement, so that locks are held only briefly
 
