@@ -17,6 +17,9 @@ from cryptography.fernet import Fernet
 
 from tests.stress.soak.server import SoakServer
 
+# In the other events, Celery tasks run as threads. Set WORKER_POOL to play any event with either pool.
+PREFORK_EVENTS = ("recycling", "shortage of connections", "killed task process", "wrapped outage")
+
 
 def play(name, server):
     from django.core.management import call_command
@@ -29,11 +32,11 @@ def play(name, server):
     from tests.combinations.world import World, manage
 
     event, world = EVENTS[name], World(server)
-    call_command("migrate", verbosity=0)
+    call_command("migrate", run_syncdb=True, verbosity=0)
     with connection.cursor() as cursor:
         cursor.execute(ledger.CREATE_TABLE)
     try:
-        world.start_worker()
+        event.start_worker(world)
         event.happen(world, world.start_features(event.options))
         world.settle()
         health = manage("durable_health", "--deep")
@@ -62,6 +65,7 @@ def main(name=None):
             "PAYLOAD_KEYS": Fernet.generate_key().decode() if name == "key rotation" else "",
             "SCENARIO_FOLDER": folder,
         }
+        os.environ.setdefault("WORKER_POOL", "prefork" if name in PREFORK_EVENTS else "threads")
         django.setup()
         try:
             print(json.dumps(play(name, server) if server else list_cells(), indent=2))

@@ -14,27 +14,33 @@ from contextlib import suppress
 from dataclasses import dataclass, field
 from html import unescape
 
+import psutil
 from cryptography.fernet import Fernet
+from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import connection, transaction
-from django.test import Client
+from django.test import Client, override_settings
 
 from django_durable import Status, control, send
 from django_durable.exceptions import TransitionRefused
 from tests.combinations import ledger, workflows
-from tests.combinations.world import PATIENCE, manage
+from tests.combinations.features import FEATURES, Charge, EnqueuingTask
+from tests.combinations.models import Order
+from tests.combinations.world import PATIENCE, World, has_exited, manage, manage_deployed
 from tests.meta.tree import ROOT
 
 
 @dataclass
 class Event:
     happen: Callable
+    start_worker: Callable = World.start_worker  # starts the first worker
     repeats: int = 0  # how often the event may repeat an effect that is not atomic
     options: dict = field(default_factory=dict)  # for the first runs
     skips: dict = field(default_factory=dict)  # why a cell makes no sense, by the name of its feature
 
 
 EVENTS = {}
+MAX_MEMORY = 300  # MB, far more than a worker needs
 PARENTS = ("parent", "about a row")
 
 
@@ -161,6 +167,14 @@ def lost_connection(world, ids):
     world.check_bystanders()
 
 
+@event("wrapped outage", repeats=1)
+def wrapped_outage(world, ids):
+    ledger.WRAPPING.touch()
+    world.server.terminate_backends(1.0)
+    world.reconnect()
+    world.check_bystanders()
+
+
 @event("crash of the server", repeats=1)
 def crash_of_the_server(world, ids):
     world.server.crash()
@@ -178,9 +192,16 @@ def term_to_every_process(world, ids):
 
 @event("kill -9", repeats=1)
 def kill(world, ids):
+    descendants = psutil.Process(world.workers[0].pid).children(recursive=True)
     world.stop_workers(signal.SIGKILL)
+    world.expect(lambda: all(map(has_exited, descendants)), "a process outlived its worker")
     world.start_worker()
     world.check_bystanders()
+
+
+def execute(statement):
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
 
 
 @event("bad deploy and rollback", repeats=1)
@@ -222,6 +243,68 @@ def key_rotation(world, ids):
         world.problems.append("a payload is stored in plain form")
 
 
+@event("changed key and serializer", repeats=2)
+def changed_key_and_serializer(world, ids):
+    """Calls are attempted without a serializer, with one, and under a new SECRET_KEY. Then they fail."""
+    features = [each for each in FEATURES if isinstance(each, Charge | EnqueuingTask)]
+
+    def attempt_again(**environment):
+        world.start_worker(**environment)
+        wanted = {(run.id, world.workers[0].pid) for each in features for run in world.get_runs(each)}
+        world.expect(lambda: wanted <= set(ledger.find("begin")), "a run was not attempted again")
+
+    world.stop_workers()
+    os.environ["PAYLOAD_KEYS"] = Fernet.generate_key().decode()
+    with override_settings(
+        DURABLE=settings.DURABLE | {"SERIALIZER": "tests.combinations.encryption.encrypted"}
+    ):
+        for feature in features:
+            feature.start(True, {})  # These runs are encrypted from their start.
+        attempt_again()
+        world.stop_workers()
+        attempt_again(NEW_SECRET_KEY="another key for tests")
+        fail_all(world)
+
+
+def cancel_some_undoable_runs(world):
+    names = ("step", "async step with a thread", "step in a reused process", "undo with a handler")
+    doomed = [run for run, _ in ledger.find("reserve") if world.seen[run].name in names]
+    world.may_fail.update(doomed)
+    control.cancel(doomed)
+
+
+@event("renamed model", repeats=2)
+def renamed_model(world, ids):
+    """Runs and undos that hold a row wait until the project declares the model's old name."""
+    about = Order.objects.get(Order.runs.exists())
+    world.stop_workers()
+    if not manage_deployed("durable_replay", "--unfinished", RENAMED="only").returncode:
+        world.problems.append("the deploy check missed the rename")
+    cancel_some_undoable_runs(world)
+    world.start_worker(RENAMED="only")
+    world.settle(lambda run: run.completed_at or run.status == Status.DELAYED or run.name in PARENTS)
+    world.expect(lambda: manage("durable_health", "--deep") != "healthy\n", "stuck runs look healthy")
+    world.stop_workers()
+    options = f"--about=combinations.purchase:{about.pk}", "--format=json"
+    if (
+        about.runs.get().id
+        not in manage_deployed("durable_runs", "list", *options, RENAMED="and declared").stdout
+    ):
+        world.problems.append("the row lost its run")
+    world.start_worker(RENAMED="and declared")
+
+
+@event("deleted row", repeats=1)
+def deleted_row(world, ids):
+    """The rows that the runs hold are deleted. Their replays and undos still read the primary keys."""
+    world.stop_workers()
+    world.may_fail.update(run.id for run in Order.objects.get(Order.runs.exists()).runs)
+    Order.objects.all().delete()
+    cancel_some_undoable_runs(world)
+    world.start_worker()
+    world.check_bystanders()
+
+
 @event("open transaction")
 def open_transaction(world, ids):
     """The application locks every run, and the runs then try to finish."""
@@ -255,7 +338,6 @@ def dump_and_restore(world, ids):
     connection.close()
     world.server.dump_and_restore()
     manual = (ROOT / "docs/deploying.md").read_text().partition("## Restoring a database")[2]
-    with connection.cursor() as cursor:
-        cursor.execute(re.search(r"(?s)```sql(.*?)```", manual)[1])
+    execute(re.search(r"(?s)```sql(.*?)```", manual)[1])
     world.start_worker()
     world.check_bystanders()

@@ -2,11 +2,14 @@
 
 from __future__ import annotations
 
+from collections import Counter
+
 from django.contrib.auth.models import Group, User
 
 from django_durable import Status, schedules, send
 from django_durable.models import Limit
-from tests.combinations import workflows
+from tests.combinations import ledger, workflows
+from tests.combinations.models import Order
 
 
 class Feature:
@@ -52,6 +55,33 @@ class Task(Feature):
 
     def start(self, undoable, options):
         self.function.using(**options).enqueue()
+
+
+class EnqueuingTask(Task):
+    """A task that enqueues a workflow before its work. However often it runs, that is one workflow."""
+
+    def check(self, world, runs):
+        enqueues = Counter(run for run, _ in set(ledger.find("enqueued")))
+        return [f"{run} enqueued {count} workflows" for run, count in enqueues.items() if count > 1]
+
+
+class Charge(Feature):
+    """The step at the gate has an undo. However often it is attempted, it is undone once."""
+
+    variants = (True,)
+
+    def check(self, world, runs):
+        begun, refunds = dict(ledger.find("begin")), Counter(run for run, _ in ledger.find("refund"))
+        for run in runs:
+            if refunds[run.id] != (run.id in begun and run.status in (Status.ERROR, Status.CANCELLED)):
+                yield f"{run.id} ({run.status}) was refunded {refunds[run.id]} times"
+
+
+class Deleting(Feature):
+    variants = (True,)
+
+    def start(self, undoable, options):
+        self.function.using(**options).enqueue(undoable, Order.objects.create())
 
 
 class CeleryTask(Feature):
@@ -169,6 +199,9 @@ FEATURES = [
     Feature("async step with a thread", workflows.with_threaded_step),
     Feature("isolated step", workflows.with_isolated_step),
     Task("task", workflows.plain_task),
+    EnqueuingTask("task that enqueues", workflows.enqueuing_task),
+    Charge("unfinished step with an undo", workflows.with_charge),
+    Deleting("run that deletes its row", workflows.deleting),
     CeleryTask("Celery task", workflows.celery_task),
     Batch("batch", workflows.with_batches),
     Child("child", workflows.parent),

@@ -14,6 +14,8 @@ from django.db import connection
 FOLDER = Path(os.environ["SCENARIO_FOLDER"])
 GATE = FOLDER / "gate"  # The work of each run waits until this file exists.
 FAILING = FOLDER / "failing"  # The work fails while this file exists.
+WRAPPING = FOLDER / "wrapping"  # The work wraps database errors in its own.
+RECONNECTING = FOLDER / "reconnecting"  # The work needs a new connection after its effect.
 CREATE_TABLE = "CREATE TABLE effect (run text, item text)"
 
 
@@ -34,6 +36,11 @@ def read():
     with connection.cursor() as cursor:
         cursor.execute("SELECT run, 'effect', item FROM effect")
         return entries + cursor.fetchall()
+
+
+def find(what):
+    """Return (run, item) for each entry of this kind."""
+    return [(run, item) for run, kind, item in read() if kind == what]
 
 
 @contextmanager

@@ -10,7 +10,7 @@ ALLOWED_HOSTS = ["testserver"]
 CELERY_BROKER_TRANSPORT = "django_durable.contrib.celery.transport:Transport"
 CELERY_RESULT_BACKEND = "django_durable.contrib.celery.results:Backend"
 CELERY_TASK_DEFAULT_QUEUE = "default"
-CELERY_WORKER_POOL = "threads"
+CELERY_WORKER_POOL = os.environ["WORKER_POOL"]
 DURABLE = {
     "QUEUES": {"scheduled": {}},
     "LEASE": 6,
@@ -19,5 +19,9 @@ DURABLE = {
 }
 if os.environ["PAYLOAD_KEYS"]:
     DURABLE["SERIALIZER"] = "tests.combinations.encryption.encrypted"
+if os.environ.get("RENAMED") == "and declared":
+    DURABLE["RENAMED_MODELS"] = {"combinations.Order": "combinations.Purchase"}
+if "NEW_SECRET_KEY" in os.environ:
+    SECRET_KEY, SECRET_KEY_FALLBACKS = os.environ["NEW_SECRET_KEY"], [SECRET_KEY]  # noqa: F405
 INSTALLED_APPS = [*INSTALLED_APPS[:-1], "django_durable.contrib.celery", "tests.combinations"]  # noqa: F405
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}

@@ -8,15 +8,16 @@ from __future__ import annotations
 
 import asyncio
 import os
-from contextlib import nullcontext
+from contextlib import contextmanager, nullcontext
 
 from celery import Celery
 from django.contrib.auth.models import Group, User
-from django.db import transaction
+from django.db import DatabaseError, connection, transaction
 
 from django_durable import Runs, in_batches, recv, schedule, step, wait_first, workflow, workflow_id
 from django_durable.tasks import task
 from tests.combinations import ledger
+from tests.combinations.models import Order
 
 IS_INCOMPATIBLE = "INCOMPATIBLE" in os.environ
 
@@ -27,32 +28,51 @@ celery.config_from_object("django.conf:settings", namespace="CELERY")
 User.add_to_class("runs", Runs(on_delete="cancel"))
 
 
+@contextmanager
+def wrapping_errors():
+    try:
+        yield
+    except DatabaseError as error:
+        if not ledger.WRAPPING.exists():
+            raise
+        raise LookupError("the stock is unknown") from ExceptionGroup("all warehouses failed", [error])
+
+
 def work(run, *, key=None, item="", atomic=False):
     """Have one effect, after waiting at the gate with a transaction open."""
     with ledger.exclusively(run, run), ledger.exclusively(run, key) if key else nullcontext():
-        with transaction.atomic():
+        with wrapping_errors(), transaction.atomic():
             Group.objects.exists()
-            ledger.note(run, "begin")
+            ledger.note(run, "begin", os.getpid())
             ledger.wait_at_gate()
             Group.objects.exists()
         if ledger.FAILING.exists():
             raise ValueError("the work is failing")
         ledger.note_in_transaction(run, item) if atomic else ledger.note(run, "effect", item)
+        if ledger.RECONNECTING.exists() and not atomic:
+            connection.close()
+            Group.objects.exists()
+
+
+@step(atomic=True)
+def create_order():
+    return Order.objects.create()
 
 
 @step(name="return stock" if IS_INCOMPATIBLE else "release stock")
-def give_back(run):
+def give_back(run, order):
+    assert order.pk
     with ledger.exclusively(run, run):
         ledger.note(run, "undo")
 
 
 @step(undo=give_back)
-def reserve(run):
+def reserve(run, order):
     ledger.note(run, "reserve")
 
 
 @step
-def look_up(run):
+def look_up(run, order):
     ledger.note(run, "look up")
 
 
@@ -61,10 +81,13 @@ def audit():
     pass
 
 
-def prepare(undoable):
+def prepare(undoable, order=None):
     if IS_INCOMPATIBLE:
         audit()
-    (reserve if undoable else look_up)(workflow_id())
+    if order is None:
+        order = create_order()
+    (reserve if undoable else look_up)(workflow_id(), order)
+    assert order.pk
 
 
 @step
@@ -98,7 +121,7 @@ async def threaded_step(run):
 async def with_threaded_step(undoable):
     if IS_INCOMPATIBLE:
         await audit.acall()
-    await (reserve if undoable else look_up).acall(workflow_id())
+    await (reserve if undoable else look_up).acall(workflow_id(), await create_order.acall())
     await threaded_step(workflow_id())
 
 
@@ -113,7 +136,43 @@ def with_isolated_step(undoable):
     isolated_step(workflow_id())
 
 
+@step
+def refund(run):
+    with ledger.exclusively(run, run):
+        ledger.note(run, "refund")
+
+
+@step(undo=refund)
+def charge(run):
+    work(run)
+
+
+@workflow(name="unfinished step with an undo")
+def with_charge(undoable):
+    prepare(undoable)
+    charge(workflow_id())
+
+
+@step(atomic=True)
+def delete_order(order):
+    order.delete()
+
+
+@workflow(name="run that deletes its row", about="order")
+def deleting(undoable, order):
+    prepare(undoable, order)
+    plain_step(workflow_id())
+    child = bystander.using(delay=1).enqueue()  # It is about the same row, and outlives it.
+    delete_order(order)
+    child.result()
+
+
 if not IS_INCOMPATIBLE:
+
+    @task
+    def enqueuing_task():
+        ledger.note(workflow_id(), "enqueued", bystander.enqueue(waits=False).id)
+        work(workflow_id())
 
     @task
     def plain_task():
@@ -251,6 +310,14 @@ def scheduled(undoable):
 def bystander(waits=False):
     if waits:
         recv("never")
+
+
+leaked = []
+
+
+@workflow(name="leaking bystander")
+def leak(megabytes):
+    leaked.append(b"x" * megabytes * 2**20)
 
 
 @schedule(every=1)

@@ -7,6 +7,7 @@ import signal
 import subprocess
 import sys
 import time
+from collections import Counter
 from contextlib import suppress
 from io import StringIO
 
@@ -20,7 +21,7 @@ from tests.combinations import ledger, workflows
 from tests.combinations.features import FEATURES
 
 PATIENCE = float(os.environ.get("PATIENCE", 60))  # seconds; set it lower to see failures sooner
-SLOTS = 40  # enough for all runs to wait at the gate
+SLOTS = 50  # enough for all runs to wait at the gate
 
 
 def until(condition):
@@ -41,6 +42,19 @@ def manage(*arguments):
     return output.getvalue()
 
 
+def manage_deployed(*arguments, **environment):
+    """Call a management command in a process with another version of the code."""
+    command = [sys.executable, "-m", "django", *arguments]
+    return subprocess.run(command, env=os.environ | environment, capture_output=True, text=True)
+
+
+def has_exited(process):
+    try:
+        return process.status() == psutil.STATUS_ZOMBIE
+    except psutil.NoSuchProcess:
+        return True
+
+
 class World:
     def __init__(self, server):
         self.server = server
@@ -53,11 +67,11 @@ class World:
         if not until(condition):
             self.problems.append(problem)
 
-    def start_worker(self, **environment):
+    def start_worker(self, *options, **environment):
         command = [sys.executable, "-m", "django", "run_queues", f"--slots={SLOTS}", "--shutdown-timeout=1"]
         with open(ledger.FOLDER / "log", "a") as log:
             worker = subprocess.Popen(
-                command,
+                [*command, *options],
                 env=os.environ | environment,
                 stdin=subprocess.DEVNULL,
                 stdout=log,
@@ -111,6 +125,11 @@ class World:
             run.id in begun or run.completed_at or (feature.stops_before_the_gate and run.status == "WAITING")
             for run in runs
         )
+
+    def check_no_restarts(self, apart_from=()):
+        """Check that no run has begun its work twice."""
+        starts = Counter(run for run, _ in ledger.find("begin") if run not in apart_from)
+        self.problems += [f"{self.seen[id].name} {id} was restarted" for id in starts if starts[id] > 1]
 
     def check_bystanders(self):
         """Check that an unrelated run, timeout and schedule are not held up."""

@@ -1,0 +1,23 @@
+"""Every workflow holds a row of this model. With RENAMED in the environment, it has a new name."""
+
+from __future__ import annotations
+
+import os
+
+from django.db import models
+
+from django_durable import Runs
+
+if "RENAMED" in os.environ:
+
+    class Purchase(models.Model):  # noqa: DJ008
+        runs = Runs(on_delete="cancel")
+
+        class Meta:
+            db_table = "combinations_order"
+
+    Order = Purchase
+else:
+
+    class Order(models.Model):  # noqa: DJ008
+        runs = Runs(on_delete="cancel")
