@@ -9,11 +9,9 @@ from __future__ import annotations
 from collections.abc import Sequence
 from datetime import timedelta
 from typing import TYPE_CHECKING, Any
+from uuid import UUID
 
 from django_durable.exceptions.messages import did_you_mean, excerpt, shown
-
-if TYPE_CHECKING:
-    from django_durable.core.run import Fence, Wait
 
 LONGEST_REASON = 10_000  # in characters; the middle of a longer reason is cut out
 
@@ -508,17 +506,18 @@ class ControlFlow(BaseException):
 class Superseded(ControlFlow):
     """This execution no longer owns its run, which was cancelled, taken over or claimed again."""
 
-    def __init__(self, fence: Fence) -> None:
-        super().__init__(f"claim {fence.token} of run {fence.workflow_id!r} was superseded")
+    def __init__(self, fence: tuple[str, UUID]) -> None:
+        workflow_id, _ = fence
+        super().__init__(f"claim {fence.token} of run {workflow_id!r} was superseded")
         self.fence = fence
 
 
 class Suspended(ControlFlow):
     """The run leaves its worker and waits in the database for the condition in `wait`."""
 
-    def __init__(self, wait: Wait, *, is_written: bool = False) -> None:
+    def __init__(self, wait: Any, *, is_written: bool = False) -> None:
         super().__init__(f"suspended: {wait}")
-        self.wait = wait
+        self.wait = wait  # a `core.run.Wait`, which this layer can't import
         self.is_written = is_written  # whether the run has already been suspended
 
 

@@ -26,7 +26,7 @@ from django_durable.payloads.classes import get_class_path
 from django_durable.payloads.error_classes import is_class_missing
 from django_durable.payloads.errors import is_recorded
 from django_durable.registry import workflows
-from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.replay.fit import Fit
 
 TERMINATED = (-signal.SIGTERM, 128 + signal.SIGTERM)  # the exit codes of a program and of a shell
 SIGNAL_DELAY = 1.0  # seconds by which the worker may notice a signal later than its child processes
@@ -104,19 +104,18 @@ def _comes_from_deploy(error: BaseException, run: Run) -> bool:
     return is_mismatch or lacks_code or serializer.is_unreadable(error)
 
 
-def find_mismatch(error: BaseException, context: WorkflowContext) -> Exception | None:
+def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: bool) -> Exception | None:
     """Blame the deploy for an error that would fail the run at a point that its body had passed before."""
     if not isinstance(error, Exception) or is_row_missing(error):
         return None
-    origin = context.get_failure_origin(error)
-    if origin is not None and is_class_missing(error) and context.history.keys() >= set(origin.steps):
+    if is_from_history and is_class_missing(error):
         # No `except` clause could have named its class.
         return exceptions.PayloadUnreadable(CLASS_IS_MISSING.format(get_class_path(type(error))))
-    if workflows.get(context.run.name).may_do_without_steps:  # A task needn't be deterministic.
+    if workflows.get(run.name).may_do_without_steps:  # A task needn't be deterministic.
         return None
     is_from_group = any(isinstance(each, BaseExceptionGroup) for each in walk_causes(error))
-    row = context.fit.find_later_call(is_from_group=is_from_group)
-    return None if row is None else exceptions.ReplayFailed(context.run.id, row.step, row.name, error)
+    row = fit.find_later_call(is_from_group=is_from_group)
+    return None if row is None else exceptions.ReplayFailed(run.id, row.step, row.name, error)
 
 
 def is_row_missing(error: BaseException) -> bool:

@@ -110,9 +110,12 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
     outcome = _handle_error(error, body)
-    mismatch = find_mismatch(error, context) if isinstance(outcome, Failed) else None
-    if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
-        raise mismatch from error
+    if isinstance(outcome, Failed):
+        origin = context.get_failure_origin(error)
+        is_from_history = origin is not None and context.history.keys() >= set(origin.steps)
+        mismatch = find_mismatch(error, run, context.fit, is_from_history=is_from_history)
+        if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
+            raise mismatch from error
     return outcome
 
 
