@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Sequence
 from datetime import timedelta
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from uuid import UUID
 
 from django_durable.exceptions.messages import did_you_mean, excerpt, shown
@@ -507,8 +507,8 @@ class Superseded(ControlFlow):
     """This execution no longer owns its run, which was cancelled, taken over or claimed again."""
 
     def __init__(self, fence: tuple[str, UUID]) -> None:
-        workflow_id, _ = fence
-        super().__init__(f"claim {fence.token} of run {workflow_id!r} was superseded")
+        workflow_id, token = fence
+        super().__init__(f"claim {token} of run {workflow_id!r} was superseded")
         self.fence = fence
 
 
