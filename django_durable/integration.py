@@ -13,7 +13,6 @@ from django.utils import timezone, translation
 
 from django_durable.conf import settings
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
-from django_durable.core.record_names import SLEEP
 from django_durable.core.run import Deferred
 from django_durable.database.connections import close_all, discard_connection
 from django_durable.database.errors import is_own_timeout, is_unavailable
@@ -31,7 +30,7 @@ from django_durable.runs.headers import capture, inheriting_context
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.writes import CommittedBefore, Deferral
 from django_durable.workflows.calls.results import read_results
-from django_durable.workflows.calls.sleep import database_time, start_timer, to_seconds
+from django_durable.workflows.calls.sleep import to_seconds
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, raised, replayed
@@ -48,6 +47,7 @@ from django_durable.workflows.steps.fork_server import is_supported as can_fork
 
 __all__ = [
     "OUTAGE_BACKOFF",
+    "RETRIED_ERROR",
     "OwnCheckpoint",
     "call_self_recording",
     "can_fork",
@@ -70,6 +70,8 @@ __all__ = [
     "transaction",
 ]
 
+# In the value of a self-recording step, the key of an encoded error that makes it a failed attempt.
+RETRIED_ERROR = "exception"
 LOCALE_HEADERS = (LANGUAGE_HEADER, TIMEZONE_HEADER)
 
 
@@ -166,7 +168,7 @@ def call_self_recording(
     on_error: Callable[..., Any],
     expected: tuple[type[BaseException], ...],
 ) -> Any:
-    """Call a step that may write an `OwnCheckpoint`. That is then its outcome, whatever happens afterward.
+    """Call a step that returns a dict. If it writes an `OwnCheckpoint`, that is its outcome in any case.
 
     If it fails without one, `on_error` is called with the error and the step's arguments. It may return a
     value to record instead. Errors that are `expected` are logged as information.
@@ -205,7 +207,7 @@ class _SelfRecordingCall(RecordedStepCall):
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         if error is None:
-            return super().finish(value, None)
+            return self._return(value)
         stored, (args, kwargs) = self._stored, self.arguments
         if stored is None:
             token = step_here.set(self.build_context())
@@ -214,8 +216,7 @@ class _SelfRecordingCall(RecordedStepCall):
             finally:
                 step_here.reset(token)
             if value is not None:
-                self.failures = 0
-                return super().finish(value, None)
+                return self._return(value)
         if isinstance(error, self.expected):
             mark_as_expected(error)
         super()._report(error, None)
@@ -223,27 +224,31 @@ class _SelfRecordingCall(RecordedStepCall):
             return super().finish(None, error)
         return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
 
+    def _return(self, value: Mapping[str, Any]) -> Any:
+        if RETRIED_ERROR in value:
+            self.failures, self._recorded_errors = 1, (value[RETRIED_ERROR],)
+            self._record_attempts(until=0.0)
+        self.failures = 0
+        return super().finish(value, None)
 
-def retry_later(step: str, seconds: float, error: str | None) -> None:
-    """Sleep as a run that is retrying after this encoded error, and then join the back of the queue.
 
-    The history gets the record of a plain `sleep()`. A replay doesn't wait for the rest of it, because an
-    operator may have started the run early, unless a crash has prevented the delay.
+def retry_later(step: str, due: float, error: str) -> None:
+    """Delay the run until a Unix time, as its last step has asked. It then joins the back of its queue.
+
+    A replay goes on at once, because the run is due or an operator has started it early. Only a crash can
+    have prevented the delay.
     """
     context = required("retry_later()")
-    run, number = context.run, context.take_number()
-    is_replay = number in context.history
-    until = start_timer(context, number, SLEEP, to_seconds("the delay of a retry", seconds))
-    if is_replay:
-        if not run.crashes or context.is_dry_run or context.numbering.next in context.history:
-            return
-        if (seconds := until - database_time(context)) <= 0:
-            return
-    elif error is not None:
+    run, seconds = context.run, to_seconds("the delay of a retry", max(due - time.time(), 0))
+    is_replay = context.numbering.last in context.history
+    context.take_number()  # A worker of version 0.4.0 records a sleep here.
+    if not is_replay:
         facts = {"step": step, "attempt": run.attempt + 1, "max_attempts": None, "next_in": seconds}
         cause = serializer.decode_error(error)
         report(Span("step.failed", facts | {"id": run.id, "workflow": run.name}, 0.0, cause))
+    elif not (run.crashes and seconds) or context.is_dry_run or context.numbering.next in context.history:
+        return
     if not context.in_worker and seconds <= settings().suspend_after:  # drain() waits for a short sleep.
         time.sleep(seconds)
         seconds = 0.0
-    raise Deferral(Deferred(seconds, failures=int(error is not None), forgiven=run.claims, error=error))
+    raise Deferral(Deferred(seconds, failures=1, forgiven=run.claims, error=error))

@@ -217,6 +217,8 @@ def _format_call(
         result = "interrupted" if history.run.completed_at else "in progress"
     elif error is not None:
         result = format_error_type(root_cause(error).type)
+    elif call.record and call.retries and call.retries.attempts >= call.record.attempts:
+        result = "failed, retried"  # Each attempt of a Celery task is a step of its own.
     else:
         result = "cancelled" if call.name == GIVEN_UP else "done"
     if retries := retrying.get(call.number):

@@ -407,6 +407,7 @@ def test_a_task_that_waits_for_its_retry_is_retrying_and_can_be_started_early(ad
     assert "Retry now" in admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
     call_command("durable_runs", "show", result.id, stdout=(shown := StringIO()))
     assert "ConnectionError: no route" in shown.getvalue()
+    assert "failed, retried" in shown.getvalue()
     for _ in range(2):
         control.set_delay(result.id, delay=0)
         drain()

@@ -94,8 +94,7 @@ def _check_may_start(attempt: Attempt) -> None:
 
 def _trace(task: Any, request: dict[str, Any]) -> tuple[str, Any]:
     """Return the state in which the task has ended, and its exception or its result."""
-    app = get_app()
-    _set_up_tracing(app)
+    _set_up_tracing(app := task.app)
     call = (request["id"], request["args"], request["kwargs"], request)
     try:
         traced = trace.trace_task(task, *call, app=app, Info=outcomes.TraceInfo)

@@ -8,7 +8,6 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
 from itertools import count
 from typing import Any, TypeVar
 
@@ -72,17 +71,16 @@ def executing(attempt: Attempt) -> Iterator[Attempt]:
 
 def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> Ending:
     """Return the ending of an attempt that `message` follows, by default at the time that it names."""
-    if delay is None:
-        eta = message.get_time("eta")
-        delay = max((eta - datetime.now(UTC)).total_seconds(), 0) if eta else 0
+    eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
     error = cause if isinstance(cause, BaseException) else reason
     return {
         "state": states.RETRY,
         "error": repr(error),
-        "delay": delay,
+        "due": eta.timestamp() if eta else time.time() + (delay or 0),
+        "delay": 0,  # A worker of version 0.4.0 would sleep for this long after the run is due.
         "next": message.as_arguments(),
-        "exception": integration.encode_error(error),
+        integration.RETRIED_ERROR: integration.encode_error(error),
     }
 
 

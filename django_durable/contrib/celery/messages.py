@@ -87,13 +87,12 @@ class Message:
 
     def find_descriptions(self) -> dict[str, str]:
         """Return the headers `argsrepr` and `kwargsrepr`, unless they are just what Celery makes itself."""
-        headers, found = self.envelope["headers"], {}
-        for part, header in DESCRIPTIONS.items():
-            if (given := headers.get(header)) is not None and not _is_default(
-                given, getattr(self, part), header
-            ):
-                found[header] = given
-        return found
+        headers = self.envelope["headers"]
+        return {
+            name: headers[name]
+            for part, name in DESCRIPTIONS.items()
+            if headers.get(name) is not None and not _is_default(headers[name], getattr(self, part), name)
+        }
 
     def copy_descriptions(self, other: Message) -> None:
         """Keep the descriptions that the caller gave an earlier attempt, because retry() drops them."""
@@ -128,38 +127,8 @@ class Message:
 
 
 def _is_default(description: Any, arguments: Any, header: str) -> bool:
-    decoded, size = typed_json.loads(json.dumps(arguments)), getattr(get_app().amqp, f"{header}_maxsize")
-    default = saferepr(decoded, size, maxlevels=get_app().conf.get("task_repr_maxlevels", 3))
-    return PUNCTUATION.sub("", str(description)) == PUNCTUATION.sub("", default) and not isinstance(
-        arguments, str
-    )
-
-
-def hide_described(value: Any) -> Any:
-    """Return a stored value for display, with the arguments that a caller has described replaced."""
-    if isinstance(value, dict) and value.get("state") == "RETRY" and "next" in value:
-        shown = {key: each for key, each in value.items() if key != "exception"}  # The run shows that.
-        return shown | {"next": hide_described(value["next"])}
-    is_message = isinstance(value, dict) and value.keys() == {"args", "kwargs", "envelope"}
-    if not (is_message and isinstance(envelope := value["envelope"], dict) and "content-type" in envelope):
-        return value
-    if envelope["body"] is not None:  # It is merely encoded, and its arguments are descriptions already.
-        return value | {"envelope": envelope | {"body": "…"}}
-    hidden = _replace_arguments(value, Message(**value).find_descriptions())
-    return hidden | {"envelope": _hide_in_signatures(envelope)}
-
-
-def _hide_in_signatures(value: Any) -> Any:
-    if isinstance(value, list):
-        return list(map(_hide_in_signatures, value))
-    if not isinstance(value, dict):
-        return value
-    copy = {key: _hide_in_signatures(each) for key, each in value.items()}
-    return _replace_arguments(copy, copy["options"]) if isinstance(copy.get("options"), dict) else copy
-
-
-def _replace_arguments(call: dict[str, Any], given: dict[str, Any]) -> dict[str, Any]:
-    """Put each description under its own name, so that a REDACT function that masks it still does."""
-    return call | {
-        part: {name: given[name]} for part, name in DESCRIPTIONS.items() if given.get(name) is not None
-    }
+    if isinstance(arguments, str):  # The body isn't JSON, so there is nothing to compare with.
+        return False
+    app, decoded = get_app(), typed_json.loads(json.dumps(arguments))
+    size, depth = getattr(app.amqp, f"{header}_maxsize"), app.conf.get("task_repr_maxlevels", 3)
+    return PUNCTUATION.sub("", str(description)) == PUNCTUATION.sub("", saferepr(decoded, size, depth))

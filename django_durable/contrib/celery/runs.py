@@ -17,7 +17,7 @@ from celery.utils.time import maybe_timedelta
 from django.db import connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
-from django_durable import continue_as_new, control, integration, step, workflow
+from django_durable import continue_as_new, control, integration, sleep, step, workflow
 from django_durable.contrib.celery import attempts, limits, outcomes, revocations
 from django_durable.contrib.celery.context import Attempt, Ending, current_attempt, executing, keep_trying
 from django_durable.contrib.celery.messages import Message
@@ -141,7 +141,10 @@ def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
         message = Message(**ending["next"])
         if message.queue != envelope["queue"]:
             return _move(message)
-        integration.retry_later(attempts.STEP_NAME, ending["delay"], ending.get("exception"))
+        if "due" in ending:
+            integration.retry_later(attempts.STEP_NAME, ending["due"], ending[integration.RETRIED_ERROR])
+        else:  # Version 0.4.0 has made the attempt.
+            sleep(ending["delay"])
     continue_as_new(**message.as_arguments())
 
 
