@@ -32,6 +32,7 @@ from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import check_option_names, quoted, suggestion
 from django_durable.payloads.row_keys import Rows, build_row_keys
 from django_durable.registry import (
+    Isolation,
     StepDeclaration,
     WorkflowDeclaration,
     check_about,
@@ -125,7 +126,7 @@ class UsingOptions(TypedDict, total=False):
 class StepOptions(TypedDict, total=False):
     """The keyword arguments of a step's `using()`."""
 
-    isolated: bool
+    isolated: Isolation
     timeout: timedelta | float | None
     soft_timeout: timedelta | float | None
     soft_timeout_error: type[BaseException]
@@ -433,7 +434,7 @@ def step(
     retry_on: RetryOn | None = None,
     timeout: timedelta | float | None = None,
     soft_timeout: timedelta | float | None = None,
-    isolated: bool = False,
+    isolated: Isolation = False,
     max_memory: int | None = None,
     limit_key: str | None = None,
     cost: int | Callable[..., int] = 1,
@@ -452,7 +453,7 @@ def step(
     retry_on: RetryOn | None = None,
     timeout: timedelta | float | None = None,
     soft_timeout: timedelta | float | None = None,
-    isolated: bool = False,
+    isolated: Isolation = False,
     max_memory: int | None = None,
     limit_key: str | None = None,
     cost: int | Callable[..., int] = 1,
@@ -467,6 +468,7 @@ def step(
 
     With `isolated=True`, the step runs in a separate process, which is killed if it exceeds `timeout` or
     `max_memory` (in MB). After `soft_timeout`, SoftTimeout is raised inside it, so that it can clean up.
+    `isolated="reuse"` is much faster, because the process is kept for later calls.
 
     With a `limit_key`, which may refer to the arguments, each attempt waits until the key's rate allows
     `cost` more starts. `cost` can be a function that takes the step's arguments.

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import timedelta
 from functools import lru_cache
-from typing import Any, ClassVar, NamedTuple
+from typing import Any, ClassVar, Final, Literal, NamedTuple
 
 from django_durable import discovery
 from django_durable.core.options import NAMES, Options
@@ -141,15 +141,28 @@ def _check_body(what: str, function: Callable[..., Any]) -> None:
         raise InvalidOption(f"{what} must not be a generator. Return a list, or write to a stream.")
 
 
+# The option `isolated`: no process, a new process for each attempt, or a process that serves many.
+Isolation = bool | Literal["reuse"]
+REUSE: Final = "reuse"
+
+
+def check_isolation(value: object) -> None:
+    if not isinstance(value, bool) and value != REUSE:
+        raise InvalidOption(f"isolated must be {REUSE!r}, True or False, got {quoted(value)}")
+
+
 class Limits(NamedTuple):
     """The limits of one attempt of a step or an isolated task. Times are in seconds, and memory is in MB."""
 
     timeout: float | None
     soft_timeout: float | None
     max_memory: int | None
+    reuses_process: bool = False
 
     @classmethod
-    def clean(cls, owner: str, isolated: bool, timeout: Any, soft_timeout: Any, max_memory: Any) -> Limits:
+    def clean(
+        cls, owner: str, isolated: Isolation, timeout: Any, soft_timeout: Any, max_memory: Any
+    ) -> Limits:
         """Convert the options of `owner`, which is named in messages. Raise InvalidOption for bad ones."""
         hard = _seconds(f"the timeout of {owner}", timeout)
         soft = _seconds(f"the soft_timeout of {owner}", soft_timeout)
@@ -165,7 +178,7 @@ class Limits(NamedTuple):
                 f"the max_memory of {owner} must be an integer from 1 to {MAX_MEGABYTES} (megabytes), "
                 f"got {quoted(max_memory)}"
             )
-        return cls(hard, soft, max_memory)
+        return cls(hard, soft, max_memory, isolated == REUSE)
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
@@ -179,7 +192,7 @@ class StepDeclaration:
     timeout: float | None = None
     soft_timeout: float | None = None
     soft_timeout_error: type[BaseException] = SoftTimeout
-    isolated: bool = False
+    isolated: Isolation = False
     max_memory: int | None = None
     undo: StepDeclaration | None = None
     limit_key: str | None = None
@@ -208,10 +221,12 @@ class StepDeclaration:
         self._check_isolation()
         self._check_limit_key()
         if self.isolated:
-            isolated_steps.add(self.name)
+            isolated_steps.add((self.name, limits.reuses_process))
 
     def _check_isolation(self) -> None:
         """Check that an isolated step can be imported and run by a process with its own connection."""
+        if isinstance(self.isolated, str):
+            check_isolation(self.isolated)
         if self.isolated and (self.atomic or self.is_async):
             raise InvalidOption(f"{self.title} is isolated, so it cannot be async or atomic")
         error = self.soft_timeout_error
@@ -459,6 +474,7 @@ class Registry:
         for name in names:
             _check_name("task name", name)
             self._check_duplicate(name, path)
+        task_paths.add(path)
         self._task_paths.update(dict.fromkeys(names, path))
 
     def get_task_path(self, name: str) -> str:
@@ -507,7 +523,10 @@ class Registry:
 workflows: Registry = Registry()
 # All steps by their path, so that a stored undo can be found.
 steps: dict[str, StepDeclaration] = {}
-# The names of the isolated steps and tasks. A worker needs database connections for their processes.
-isolated_steps: set[str] = set()
+# The dotted paths of all tasks that have been imported.
+task_paths: set[str] = set()
+
+# The name of each isolated step and task, and whether it reuses processes.
+isolated_steps: set[tuple[str, bool]] = set()
 # The dotted paths of the schedulable tasks. `workflows` resolves them once the models are loaded.
 schedulable_tasks: set[str] = set()

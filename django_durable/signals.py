@@ -13,8 +13,8 @@ If a receiver of `transition` raises an exception, the change is rolled back. An
 retried later, without blocking other runs. Outcomes share a transaction, so after a rejection, receivers are
 called again for the other runs in it.
 
-`process_started` and `process_stopping` are sent with `send_robust()` in a worker, and in each process of
-isolated code. Their argument `isolated` says which of the two it is.
+`process_started` and `process_stopping` are sent with `send_robust()` in a worker, and in each of its task
+processes. Their argument `isolated` is True if the process exits after one call, as with `isolated=True`.
 
 `code_loaded` is sent when a worker, a command or the admin has imported the `workflows` and `tasks` modules
 of all apps. A receiver can declare workflows and schedules that come from elsewhere, such as the settings or

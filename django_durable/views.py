@@ -26,7 +26,7 @@ from django.http import (
 from django.views.generic import View
 
 from django_durable import health
-from django_durable.database.sessions import close_idle_connections
+from django_durable.database.connections import close_unless_in_transaction
 from django_durable.run_progress import RunProgress, progress_of
 
 MaySee = Callable[[HttpRequest, str], bool]
@@ -81,7 +81,7 @@ class RunView(View):
 
 async def follow(progress: RunProgress) -> AsyncIterator[str]:
     """Yield the current progress as an event, then each change until the run ends."""
-    await sync_to_async(close_idle_connections)()  # A stream may last for days.
+    await sync_to_async(close_unless_in_transaction)()  # A stream may last for days.
     yield _format_event(progress)
     polls = 0
     while not progress.ended:
@@ -101,7 +101,7 @@ def _poll(run_id: str) -> RunProgress | None:
     try:
         return progress_of(run_id)
     finally:
-        close_idle_connections()
+        close_unless_in_transaction()
 
 
 def _format_event(progress: RunProgress) -> str:

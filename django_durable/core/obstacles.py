@@ -1,8 +1,11 @@
-"""The waits inside a worker that it reports with its heartbeat, because the database can't see them."""
+"""What holds runs up inside a worker. The worker reports it, because their statuses don't show it."""
 
 from __future__ import annotations
 
 from enum import StrEnum
+
+# A run needs attention once shutdowns have cut it off this many times, without a recorded step in between.
+MAX_INTERRUPTIONS = 3
 
 
 class Obstacle(StrEnum):

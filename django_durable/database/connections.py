@@ -103,6 +103,8 @@ def close_connection(using: str) -> None:
 
 def close_all() -> None:
     """Close the connections of a thread or process that has finished its work."""
+    for kept in _list_open():
+        kept.close()
     connections.close_all()
 
 
@@ -332,7 +334,9 @@ class _KeptConnection:
         return self.connection.autocommit and not self._is_left_in_transaction()
 
     def close(self) -> None:
-        if self.is_pooled and (session := self.session) is not None:
+        if self._is_left_in_transaction():
+            self.abandon()
+        elif self.is_pooled and (session := self.session) is not None:
             session.stop_observing()
             if not session.reset():
                 _discard(self.connection)

@@ -73,6 +73,15 @@ def _get_pool() -> Pool | None:
     return getattr(_local, "pool", None)
 
 
+def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
+    """Leave this thread's slot to another run during the block, if it has a slot.
+
+    A run that keeps a task process is too expensive for MAX_BLOCKED, so only one for each slot may leave.
+    """
+    pool = _get_pool()
+    return nullcontext() if pool is None or (keeps_process and pool.aside >= pool.size) else pool.step_aside()
+
+
 @contextmanager
 def short_lock_waits(using: str | None) -> Iterator[None]:
     """In transactions on this database, make the package's statements time out after PATIENCE.
@@ -90,8 +99,8 @@ def short_lock_waits(using: str | None) -> Iterator[None]:
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
     """Call `wait(seconds)` until it returns true. Step aside once the write turns out to be blocked."""
     while not wait(PATIENCE):
-        if is_blocked() and (pool := _get_pool()) is not None:
-            with pool.step_aside():
+        if is_blocked():
+            with step_aside():
                 while not wait(LONG_LOCK):
                     pass
             return
@@ -119,7 +128,7 @@ def retry_while_locked(
             report_lock("Run", run_id, using)
         # Each attempt takes a slot for PATIENCE. However many runs wait, leave half the time to others.
         share = 0.0 if pool is None else 2 * PATIENCE * pool.aside / pool.size
-        with nullcontext() if pool is None else pool.step_aside():
+        with step_aside():
             time.sleep(BACKOFF.delay(failures) + share)
         check()
     raise AssertionError("unreachable")

@@ -21,6 +21,7 @@ from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
 from django_durable.core.durations import in_words
+from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.states import APPROVAL, PARKED, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import statements
 from django_durable.database.statements import aware
@@ -41,7 +42,7 @@ from django_durable.diagnostics.triggers import explain_missing_triggers
 from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, StepOutput, WorkflowStatus
-from django_durable.models.executor import STUCK_RUNS
+from django_durable.models.executor import OBSTACLES, STUCK_RUNS
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
@@ -121,6 +122,12 @@ class Survey:
         """The queues that have queued runs. These runs are not counted, since there may be many queues."""
         return [queue for queue in queues_at_work(self.using, most=0) if queue.first]
 
+    @cached_property
+    def _troubled_workers(self) -> list[Executor]:
+        return list(
+            Executor.objects.using(self.using).alive().filter(steps__has_any_keys=[STUCK_RUNS, OBSTACLES])
+        )
+
     @property
     def _runs(self) -> QuerySet[Any]:
         runs: QuerySet[Any] = WorkflowStatus.objects.using(self.using)
@@ -143,6 +150,8 @@ class Survey:
             *self._find_overdue_timeouts(),
             *self._find_stopped_schedules(),
             *self._find_code_that_does_not_stop(),
+            *self._find_obstacles(),
+            *self._find_interrupted_runs(),
             *self._find_missing_code(),
             *self._find_failed_undos(),
             *self._find_quarantined_runs(),
@@ -277,7 +286,7 @@ class Survey:
                 yield Problem("schedule", severity, text, _advise_on_maintenance(), schedule=name)
 
     def _find_code_that_does_not_stop(self) -> Iterator[Problem]:
-        workers = Executor.objects.using(self.using).alive().filter(steps__has_key=STUCK_RUNS)
+        workers = self._troubled_workers
         stuck = [(seconds * SECOND, run, worker) for worker in workers for run, seconds in worker.stuck_runs]
         for late, run, worker in heapq.nlargest(MAX_EXPLAINED, stuck, key=itemgetter(0)):
             if late > self._patience:
@@ -287,6 +296,30 @@ class Survey:
                 text %= {"id": run, "time": _round(late), "worker": worker}
                 todo = _("restart that worker, and give the call that blocks a timeout.")
                 yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)
+
+    def _find_obstacles(self) -> Iterator[Problem]:
+        """Report the longest wait of each kind in each worker."""
+        for worker in self._troubled_workers:
+            for obstacle in Obstacle:
+                waits = [
+                    (seconds * SECOND, run) for kind, run, seconds in worker.obstacles if kind == obstacle
+                ]
+                late, run = max(waits, default=(timedelta(0), ""))
+                if late > self._patience:
+                    text, todo = _describe_obstacle(obstacle)
+                    text %= {"id": run, "time": _round(late), "worker": worker}
+                    yield Problem(obstacle, self._escalate(Severity.STUCK, late), text, todo, run=run)
+
+    def _find_interrupted_runs(self) -> Iterator[Problem]:
+        """Report runs that shutdowns keep cutting off. Between two starts, they are first in their queues."""
+        firsts = [queue.first for queue in self._busy_queues]
+        params = {"queued": statements.text_array(firsts), "times": MAX_INTERRUPTIONS, "most": MAX_EXPLAINED}
+        for (run,) in statements.fetch("select_interrupted_runs", params, self.using):
+            text = _(
+                "Run '%(id)s' keeps starting over, because its workers are stopped before it can finish."
+            )
+            todo = _("raise --shutdown-timeout, restart workers less often, or split the work into steps.")
+            yield Problem("interrupted", Severity.STUCK, text % {"id": run}, todo, run=run)
 
     def _find_missing_code(self) -> Iterator[Problem]:
         """Report runs that wait for a deploy. Their age counts from their last step, not their last claim."""
@@ -356,6 +389,25 @@ def _measure_overdue(row: Any) -> timedelta:
     except InvalidOption:  # The worker that finds it records the problem.
         return timedelta(0)
     return aware(row.now) - aware(due)
+
+
+def _describe_obstacle(obstacle: Obstacle) -> tuple[str, str]:
+    match obstacle:
+        case Obstacle.CONNECTION:
+            return (
+                _("Run '%(id)s' has been waiting for a database connection on %(worker)s for %(time)s."),
+                _("allow more connections, or lower --slots."),
+            )
+        case Obstacle.PROCESS:
+            return (
+                _("Run '%(id)s' has been waiting for a task process to start on %(worker)s for %(time)s."),
+                _("check what blocks while the project loads, or in a receiver of process_started."),
+            )
+        case Obstacle.RECYCLING:
+            return (
+                _("Worker %(worker)s has claimed nothing for %(time)s, because it exits after run '%(id)s'."),
+                _("start another worker, or raise --max-tasks or --max-memory."),
+            )
 
 
 def _advise_on_maintenance() -> str:

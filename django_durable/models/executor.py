@@ -18,6 +18,7 @@ from django_durable.models.fields import KeyField
 
 LOST_WORKERS_KEPT = timedelta(days=1)
 STUCK_RUNS = ""  # the key of `Executor.steps` that lists stuck runs; no run has this id
+OBSTACLES = "\tobstacles"  # likewise for the waits of `core.obstacles`
 
 
 class ExecutorQuerySet(models.QuerySet["Executor"]):
@@ -76,6 +77,11 @@ class Executor(models.Model):
     def stuck_runs(self) -> list[tuple[str, float]]:
         """The runs whose code should have stopped but was running at the last heartbeat, and for how long."""
         return [(run_id, seconds) for run_id, seconds in (self.steps or {}).get(STUCK_RUNS, ())]
+
+    @property
+    def obstacles(self) -> list[tuple[str, str, float]]:
+        """What was being waited for at the last heartbeat, with the id of the run and the seconds so far."""
+        return [tuple(each) for each in (self.steps or {}).get(OBSTACLES, ())]
 
     def serves(self, queue: str) -> bool:
         """Return whether the worker's startup options allow it to claim runs from this queue."""

@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable, Iterable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from typing import Any
 
@@ -16,7 +16,7 @@ from django.db import Error, connections
 
 from django_durable.core.retry import Backoff
 from django_durable.core.run import Fence, NoLongerOwned, Released, Run
-from django_durable.database import statements
+from django_durable.database import locks, statements
 from django_durable.database.notifications import notify_workers
 from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.database.statements import Rows, Statement, batch_slices
@@ -47,8 +47,9 @@ class Writer:
         for rows in batch_slices([receipt.write.size for receipt in receipts]):
             left, attempts = receipts[rows], 0
             while left:
-                if attempts:
-                    time.sleep(LOCK_BACKOFF.delay(attempts))
+                if delay := LOCK_BACKOFF.delay(attempts):
+                    with locks.step_aside() if delay > locks.PATIENCE else nullcontext():
+                        time.sleep(delay)
                 try:
                     retry_on_outage(partial(self._write, left), self.using)
                 except Error as error:

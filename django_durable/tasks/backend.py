@@ -45,6 +45,7 @@ from django_durable.tasks.contract import (
     task_started,
 )
 from django_durable.tasks.declaration import (
+    LIMITS,
     OWN_OPTIONS,
     RETRIES,
     DurableTask,
@@ -154,8 +155,8 @@ class DurableBackend(BaseBackend):
                 raise InvalidOption("on_duplicate needs unique, which says what counts as a duplicate")
             if getattr(task, "interval", None) or getattr(task, "max_interval", None):
                 build_retry_policy(self.get_retry_options(task))  # The other one may come from the settings.
-            if get_limits(task) is not None:
-                isolated_steps.add(task.module_path)
+            if (limits := get_limits(task)) is not None:
+                isolated_steps.add((task.module_path, limits.reuses_process))
         except (InvalidOption, InvalidIdentifier) as error:
             raise InvalidTask(str(error)) from error
 
@@ -209,7 +210,7 @@ class DurableBackend(BaseBackend):
     def _check_defaults(self) -> None:
         check_values(self.options)
         # With "isolated": False, the limits are the defaults of the tasks that set isolated=True themselves.
-        Limits.clean("the backend", "isolated" in self.options, *map(self.options.get, Limits._fields))
+        Limits.clean("the backend", "isolated" in self.options, *map(self.options.get, LIMITS))
 
     def option(self, task: AnyTask, name: str) -> Any:
         """Return a backend-specific option from the task, or else from OPTIONS in the settings."""

@@ -24,16 +24,18 @@ from typing import (
 
 from django_durable.core.options import OnDuplicate, Options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
-from django_durable.core.validators import check_boolean, check_duration, check_template
+from django_durable.core.validators import check_duration, check_template
 from django_durable.exceptions import InvalidOption
 from django_durable.exceptions.messages import suggestion
 from django_durable.payloads.imports import find_loaded
 from django_durable.payloads.row_keys import RowKey, Rows, build_row_keys
 from django_durable.registry import (
+    Isolation,
     Limits,
     WorkflowDeclaration,
     check_about,
     check_handler,
+    check_isolation,
     explain_mismatch,
     find_row_keys,
     get_signature,
@@ -55,7 +57,8 @@ R = TypeVar("R")
 TaskBackOff = Callable[[BaseException, "TaskResult[..., Any]"], timedelta | float | None]
 
 KEYS = ("limit_key", "partition_key", "unique")
-ISOLATION = ("isolated", "timeout", "soft_timeout", "max_memory")
+LIMITS = ("timeout", "soft_timeout", "max_memory")
+ISOLATION = ("isolated", *LIMITS)
 RETRIES = ("interval", "backoff", "max_interval", "retry_on")
 OWN_OPTIONS = ("max_attempts", *RETRIES, "expires_in", "keep", "on_duplicate", *ISOLATION, *KEYS)
 # Django 6.0 requires these fields.
@@ -78,7 +81,7 @@ class TaskOptions(TypedDict, total=False):
     max_attempts: int | None
     expires_in: timedelta | float | None
     keep: timedelta | float | None
-    isolated: bool | None
+    isolated: Isolation | None
     timeout: timedelta | float | None
     soft_timeout: timedelta | float | None
     max_memory: int | None
@@ -158,7 +161,7 @@ class TaskFields(GenericTask[P, R]):
     retry_on: RetryOn | None = None
     expires_in: timedelta | float | None = None
     keep: timedelta | float | None = None
-    isolated: bool | None = None
+    isolated: Isolation | None = None
     timeout: timedelta | float | None = None
     soft_timeout: timedelta | float | None = None
     max_memory: int | None = None
@@ -301,20 +304,20 @@ def check_values(options: Mapping[str, Any]) -> None:
     if options.get("on_duplicate") is not None:
         Options(on_duplicate=options["on_duplicate"])
     if options.get("isolated") is not None:
-        check_boolean("isolated", options["isolated"])
+        check_isolation(options["isolated"])
 
 
 def get_limits(task: AnyTask) -> Limits | None:
     """Return the limits of each attempt if the task is isolated, or else None. May raise InvalidOption."""
     own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
     defaults = dict(task.get_backend().options)
-    isolated = bool(own.get("isolated", defaults.get("isolated")))
+    isolated = own.get("isolated", defaults.get("isolated")) or False
     if not isolated and not own:
         return None
     if "timeout" in own:  # The default soft timeout was chosen to go with the default timeout.
         defaults.pop("soft_timeout", None)
     options = defaults | own if isolated else own
-    limits = Limits.clean(f"task {task.module_path!r}", isolated, *map(options.get, Limits._fields))
+    limits = Limits.clean(f"task {task.module_path!r}", isolated, *map(options.get, LIMITS))
     return limits if isolated else None
 
 

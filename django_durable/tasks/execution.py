@@ -7,6 +7,7 @@ import sys
 import time
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
+from contextvars import ContextVar
 from dataclasses import dataclass
 from functools import partial
 from inspect import iscoroutinefunction
@@ -63,7 +64,6 @@ from django_durable.tasks.storage import (
     build_result,
     import_task,
 )
-from django_durable.workflows.replay.records import AwaitAttempt, Operation
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import (
     StepContext,
@@ -73,9 +73,10 @@ from django_durable.workflows.runtime.context import (
     running_workflow,
     step_here,
 )
-from django_durable.workflows.runtime.driver import drive, is_eager
-from django_durable.workflows.steps.isolated import call_in_process
-from django_durable.workflows.steps.process import Target, convert_soft_timeout
+from django_durable.workflows.runtime.driver import is_eager
+from django_durable.workflows.steps.channel import Target
+from django_durable.workflows.steps.isolated import acall_in_process, call_in_process
+from django_durable.workflows.steps.process import convert_soft_timeout
 
 STEP_NOT_RECORDED = (
     "Task %s is isolated, so its step %r is not recorded and will run again if the task is retried. "
@@ -83,6 +84,9 @@ STEP_NOT_RECORDED = (
 )
 
 logger = logging.getLogger("django_durable.tasks")
+
+# In a task process, the path of the current task, and those of its steps that have caused a warning.
+_isolated_task: ContextVar[tuple[str, set[str]]] = ContextVar("durable_isolated_task")
 
 
 class UnstorableResult(Exception):
@@ -200,7 +204,7 @@ def _wrap(task: AnyTask) -> Callable[..., Any]:
             if attempt.target is None:
                 value = _call(task, attempt.run, attempt.result, args, kwargs)
             else:
-                value = _call_isolated(attempt.context, attempt.target, args, kwargs)
+                value = call_in_process(attempt.target, args, kwargs)
         return _unwrap(task, value)
 
     return body
@@ -215,30 +219,10 @@ def _wrap_async(task: AnyTask) -> Callable[..., Any]:
             if attempt.target is None:
                 value = await _acall(task, attempt.run, attempt.result, args, kwargs)
             else:
-                value = await call_in_process(attempt.target, args, kwargs)
+                value = await acall_in_process(attempt.target, args, kwargs)
         return _unwrap(task, value)
 
     return body
-
-
-def _call_isolated(
-    context: WorkflowContext, target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> Any:
-    """Wait for the task's process, which the worker's event loop kills if the run is cancelled or lost."""
-
-    async def call() -> tuple[Any, BaseException | None]:
-        try:
-            return await call_in_process(target, args, kwargs), None
-        except Exception as error:  # Returning the error keeps the loop's frames out of its traceback.
-            return None, error
-
-    def wait() -> Operation:
-        return (yield AwaitAttempt(call))
-
-    value, error = drive(context, wait())
-    if error is not None:
-        raise error
-    return value
 
 
 def _call(
@@ -288,13 +272,16 @@ def _read_result(run: Run) -> TaskResult[..., Any]:
 def bind_task(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
     """Prepare the call of an isolated task. This runs in the task's process."""
     context, result = _load_result(args, kwargs)
-    around_steps.append(partial(_warn_about_step, result.task.module_path, set()))
+    _isolated_task.set((result.task.module_path, set()))
+    if _warn_about_step not in around_steps:
+        around_steps.append(_warn_about_step)
     call = _acall if iscoroutinefunction(result.task.func) else _call
     return partial(call, result.task, context.run, result, args, kwargs)
 
 
-def _warn_about_step(name: str, warned: set[str], step: StepContext) -> AbstractContextManager[None]:
-    if step.name not in warned:
+def _warn_about_step(step: StepContext) -> AbstractContextManager[None]:
+    name, warned = _isolated_task.get(("", set[str]()))
+    if name and step.name not in warned:
         warned.add(step.name)
         logger.warning(STEP_NOT_RECORDED, name, step.name)
     return nullcontext()
@@ -331,7 +318,7 @@ class TaskAttempt:
             return True
         if is_eager.get() or connections[self.context.using].in_atomic_block:
             return False
-        return bool(getattr(self.task, "isolated", None))  # The project's default applies only in workers.
+        return getattr(self.task, "isolated", None) is True  # A default or "reuse" applies only in workers.
 
     @contextmanager
     def enter_step(self) -> Iterator[None]:

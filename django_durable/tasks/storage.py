@@ -21,7 +21,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import summary
 from django_durable.payloads.imports import find_stored
-from django_durable.registry import Call, workflows
+from django_durable.registry import REUSE, Call, workflows
 from django_durable.runs.enqueue import EnqueueResult
 from django_durable.runs.headers import build_handler_headers
 from django_durable.runs.tasks import find_task
@@ -51,6 +51,7 @@ from django_durable.workflows.runtime.context import current
 
 ISOLATION_FORMAT = 3  # Older workers would run an isolated task without its limits.
 TYPES_FORMAT = 4  # Older workers would fail a task whose arguments aren't JSON.
+REUSE_FORMAT = 5  # Older workers would fail a task that has stored isolated="reuse".
 UNKNOWN_WORKER = ""  # for old attempts whose details are no longer stored
 
 STATUSES: Mapping[str, TaskResultStatus] = {
@@ -84,7 +85,7 @@ def begin_enqueue(
     name, args, kwargs = get_run_name(task), call.args, call.kwargs
     headers = build_headers(task)
     if not call.is_json:
-        headers[FORMAT_HEADER] = TYPES_FORMAT
+        headers[FORMAT_HEADER] = max(TYPES_FORMAT, headers.get(FORMAT_HEADER, 0))
     extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
 
     def identify() -> Options:
@@ -138,7 +139,9 @@ def build_headers(task: AnyTask) -> dict[str, Any]:
     if changes := get_isolation_changes(task):
         stored["isolation"] = changes
     headers = {TASK_HEADER: stored, **build_handler_headers(get_handler(task), task.queue_name)}
-    return headers if get_limits(task) is None else {**headers, FORMAT_HEADER: ISOLATION_FORMAT}
+    if get_limits(task) is None:
+        return headers
+    return {**headers, FORMAT_HEADER: REUSE_FORMAT if changes.get("isolated") == REUSE else ISOLATION_FORMAT}
 
 
 def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:

@@ -10,7 +10,7 @@ import threading
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
-from contextvars import ContextVar, copy_context
+from contextvars import copy_context
 from datetime import timedelta
 from typing import Any, Self
 from uuid import UUID, uuid4
@@ -36,11 +36,11 @@ from django_durable.runs.writer import Writer
 from django_durable.workflows.calls.sleep import before_polls
 from django_durable.workflows.runner import Runner
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, interruptions
+from django_durable.workflows.runtime.driver import is_draining
 
 SLOTS = 10
 MAX_EXECUTIONS = 10_000
 
-is_draining: ContextVar[bool] = ContextVar("durable_is_draining", default=False)
 
 logger = logging.getLogger("django_durable.testing")
 

@@ -19,8 +19,8 @@ from django_durable.exceptions.messages import quoted
 from django_durable.models import WorkflowStatus
 from django_durable.runs.commands import postpone
 from django_durable.signals import workflow_enqueued
-from django_durable.testing.draining import Drain, EndlessDrain, is_draining
-from django_durable.workflows.runtime.driver import after_calls, is_eager
+from django_durable.testing.draining import Drain, EndlessDrain
+from django_durable.workflows.runtime.driver import after_calls, is_draining, is_eager
 
 ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
 # These calls can make an existing run ready.

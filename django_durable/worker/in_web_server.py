@@ -8,6 +8,7 @@ import sys
 import threading
 from collections.abc import Awaitable, Callable
 from dataclasses import replace
+from functools import partial
 from typing import Any
 
 from django.core.exceptions import ImproperlyConfigured
@@ -23,6 +24,10 @@ SWITCHES = ("listens", "maintains", "schedules")  # opposites of no_listen, no_m
 NO_LIFESPAN = (
     "This server sends no ASGI lifespan events, so the worker cannot drain when the server stops. Its runs "
     "will be recovered after its lease has expired. Enable lifespan events to avoid this."
+)
+NO_MEMORY_LIMIT = (
+    "max_memory is ignored inside a web server, because replacing a thread doesn't give memory back. Let the "
+    "server replace its processes, or use `manage.py run_queues`."
 )
 
 Application = Callable[[Any, Any, Any], Awaitable[None]]
@@ -52,17 +57,23 @@ class BackgroundWorker:
             return
         check_gevent()
         self._requests = StopRequests()
-        worker = Worker(self.options, self._requests)
+        if self.options.max_memory is not None:
+            logger.warning(NO_MEMORY_LIMIT, extra={"event": "no_memory_limit"})
+        create_worker = partial(Worker, replace(self.options, max_memory=None), self._requests)
 
-        def work() -> None:
+        def work(worker: Worker) -> None:
             try:
                 wait_for_triggers(self.options.using, worker.requests)
                 close_all()
                 worker.run()
+                while not (worker.requests.wants_stop or self.options.burst):  # It has reached `max_tasks`.
+                    create_worker().run()
             finally:
                 close_all()
 
-        self._thread = threading.Thread(target=work, name="durable-worker", daemon=True)
+        self._thread = threading.Thread(
+            target=work, args=[create_worker()], name="durable-worker", daemon=True
+        )
         self._thread.start()
 
     def stop(self) -> None:

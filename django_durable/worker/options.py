@@ -15,12 +15,15 @@ from django.core.exceptions import ImproperlyConfigured
 
 from django_durable.conf import settings
 from django_durable.core.durations import in_seconds, read
+from django_durable.core.prefork import Prefork
 from django_durable.core.validators import check_identifier
 from django_durable.database import routing
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
 
+SLOTS = 10
 ASYNC_SLOTS = 1000
+SHUTDOWN_TIMEOUT = 25.0
 # The upper bound for numeric options. A timeout of ten times as many seconds overflows in `threading`.
 LARGEST_NUMBER = 10**9
 # These options affect the whole process, so a worker on a thread can't use them.
@@ -37,10 +40,10 @@ class WorkerOptions:
     using: str
     queues: tuple[str, ...] = ()
     exclude: tuple[str, ...] = ()
-    slots: int = 10
+    slots: int = SLOTS
     async_slots: int = ASYNC_SLOTS
     poll_interval: float = 1.0
-    shutdown_timeout: float = 25.0
+    shutdown_timeout: float = SHUTDOWN_TIMEOUT
     burst: bool = False
     max_tasks: int | None = None
     max_memory: int | None = None
@@ -50,6 +53,8 @@ class WorkerOptions:
     worker_id: str = ""
     heartbeat_file: Path | None = None
     core: int | None = None
+    prefork: Prefork | None = None
+    waits_for_tasks: bool = False  # whether the tasks of `prefork` are exempt from the shutdown timeout
 
 
 def get_cores() -> list[int]:
@@ -109,6 +114,7 @@ def _parse_name(text: str, kind: str = "queue name") -> str:
         raise ArgumentTypeError(str(error)) from error
 
 
+UNSET = {"default": None}  # for options whose default depends on the project
 FLAG = {"action": "store_true"}
 COUNT = {"type": _parse_number, "metavar": "N"}
 QUEUE = {"action": "append", "type": _parse_name, "default": [], "metavar": "NAME"}
@@ -125,7 +131,7 @@ GROUPS: dict[str, dict[str, tuple[str, Mapping[str, Any]]]] = {
         "queues": ("Serve only this queue. Can be repeated.", QUEUE),
         "exclude": ("Do not serve this queue. Can be repeated.", QUEUE),
         "database": ("The database whose queues to serve.", {"metavar": "ALIAS"}),
-        "slots": ("How many sync runs each process executes at once (default: %(default)s).", COUNT),
+        "slots": (f"How many sync runs each process executes at once (default: {SLOTS}).", COUNT | UNSET),
         "async_slots": ("How many async runs each process executes at once (default: %(default)s).", COUNT),
         "processes": ("How many worker processes to start (default: 1).", COUNT | {"default": 1}),
         "preload": ("Load the project once and fork the processes, which then share its memory.", FLAG),
@@ -135,17 +141,20 @@ GROUPS: dict[str, dict[str, tuple[str, Mapping[str, Any]]]] = {
     "when to stop": {
         "burst": ("Exit when no run is ready or running. Delayed runs are left.", FLAG),
         "max_tasks": ("Exit after claiming this many runs.", COUNT),
-        "max_memory": ("Exit when the process uses more than this much memory.", MEGABYTES),
-        "shutdown_timeout": ("How long to wait for runs when stopping (default: %(default)gs).", TIMEOUT),
+        "max_memory": ("Finish the current runs and exit when a process uses more than this.", MEGABYTES),
+        "shutdown_timeout": (
+            f"How long to wait for runs when stopping (default: {SHUTDOWN_TIMEOUT:g}s).",
+            TIMEOUT | UNSET,
+        ),
         "reload": (
             "Restart when the code changes. This is the default with DEBUG, except with --burst.",
             {"action": BooleanOptionalAction},
         ),
     },
     "operation": {
-        "poll_interval": ("Seconds between polls.", INTERVAL | {"default": None}),
+        "poll_interval": ("Seconds between polls.", INTERVAL | UNSET),
         "no_listen": ("Do not listen for notifications, for use behind a transaction pooler.", FLAG),
-        "worker_id": ("The worker's name (default: the host name).", WORKER_ID | {"default": None}),
+        "worker_id": ("The worker's name (default: the host name).", WORKER_ID | UNSET),
         "core": ("Pin to CPU core N, from 0. Further processes take the next cores.", CORE),
         "metrics_port": ("Serve Prometheus metrics on this port.", COUNT),
         "heartbeat_file": ("Touch this file while all processes are healthy.", PATH),
@@ -165,7 +174,7 @@ def add_arguments(parser: ArgumentParser) -> None:
             group.add_argument(_get_flag(name), dest=name, help=text, **{**default, **arguments})
 
 
-def build_options(given: Mapping[str, Any]) -> WorkerOptions:
+def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> WorkerOptions:
     """Build the options from parsed arguments, with defaults from the settings. Invalid settings raise."""
     queues, exclude = tuple(dict.fromkeys(given["queues"])), tuple(given["exclude"])
     if queues and set(queues) <= set(exclude):
@@ -175,6 +184,10 @@ def build_options(given: Mapping[str, Any]) -> WorkerOptions:
         WorkerOptions(using=given["database"] or _find_database(queues), **values),
         queues=queues,
         exclude=exclude,
+        slots=given["slots"] or (prefork.concurrency if prefork else None) or SLOTS,
+        shutdown_timeout=SHUTDOWN_TIMEOUT if given["shutdown_timeout"] is None else given["shutdown_timeout"],
+        prefork=prefork,
+        waits_for_tasks=prefork is not None and given["shutdown_timeout"] is None,
         poll_interval=given["poll_interval"] or settings().poll_interval,
         listens=settings().notify and not given["no_listen"],
         maintains=not given["no_maintenance"],
@@ -199,11 +212,14 @@ def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
         raise InvalidOption(f"Invalid worker option: {error}") from None
 
 
-def build_child_arguments(given: Mapping[str, Any], number: int) -> list[str]:
+def build_child_arguments(given: Mapping[str, Any], number: int, prefork: Prefork | None = None) -> list[str]:
     """Return the arguments for child process `number`, counting from 1."""
     values = {name: given.get(name) for name in (*OPTIONS, "verbosity", "settings", "pythonpath")}
     for name in ("core", "metrics_port"):
         values[name] = None if given[name] is None else given[name] + number - 1
+    if given["slots"] is None and prefork is not None and prefork.concurrency is not None:
+        share, rest = divmod(prefork.concurrency, given["processes"])
+        values["slots"] = max(share + (number <= rest), 1)
     values["heartbeat_file"] = given["heartbeat_file"] and get_child_file(given["heartbeat_file"], number)
     values["worker_id"] = given["worker_id"] and f"{given['worker_id']}-{number}"
     return ["--child", *_format_arguments(values | {"processes": None, "preload": None})]

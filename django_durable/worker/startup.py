@@ -156,8 +156,11 @@ def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
 
 
 def count_connections(options: WorkerOptions) -> int:
-    """Count one connection for each thread that may query, and for each process of an isolated step."""
-    threads, processes = options.slots, options.slots
+    """Count one connection for each thread that may query, and for each task process.
+
+    A slot hands its connection over to a reused process, so the two count as one.
+    """
+    threads, processes = options.slots, 0 if all(reuses for _, reuses in isolated_steps) else options.slots
     if any(each.is_async for each in workflows):
         threads, processes = threads + DATABASE_THREADS, processes + ASYNC_PROCESSES
     return 2 + options.maintains + options.listens + threads + (processes if isolated_steps else 0)

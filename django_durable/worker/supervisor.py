@@ -271,14 +271,14 @@ def detach_stdin() -> int:
     return pipe
 
 
-def watch_parent(requests: StopRequests, pipe: int) -> None:
-    """Start a thread that reads the parent's requests, and stops this worker if the parent dies."""
+def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]) -> None:
+    """Start a thread that reads the parent's requests, and calls `on_death` if the parent dies."""
 
     def watch() -> None:
         with suppress(OSError):
             while request := os.read(pipe, 1):
                 requests.force() if request == FORCE else requests.stop()
-        requests.stop()
+        on_death()
 
     threading.Thread(target=watch, name="durable-parent-watch", daemon=True).start()
 

@@ -18,7 +18,6 @@ import sys
 import time
 from collections.abc import Iterator
 from functools import partial
-from pathlib import Path
 
 from django.core.exceptions import ImproperlyConfigured
 from django.dispatch import Signal
@@ -31,6 +30,7 @@ from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
 from django_durable.database.connections import close_unless_in_transaction, record_disruption
 from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, notify_workers
+from django_durable.exceptions.messages import excerpt
 from django_durable.maintenance.retention import Pruner
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
@@ -47,7 +47,9 @@ from django_durable.worker.services.maintenance import (
 )
 from django_durable.worker.services.monitors import (
     CheckOwnership,
+    DisconnectIdleProcesses,
     LeaveFrozenServer,
+    ReleaseUnstarted,
     ReportBlockedLoop,
     ReportBlockedSteps,
     ReportOldWorkers,
@@ -59,6 +61,9 @@ from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, log_stacks
 from django_durable.worker.startup import count_connections
+from django_durable.workflows.runner import Execution
+from django_durable.workflows.steps.process_pool import pool as process_pool
+from django_durable.workflows.steps.process_tree import measure_resident_memory
 
 WAIT_FOR_MAINTENANCE = 5.0  # seconds that claims wait for the first maintenance pass
 PAUSES_PER_LEASE = 6
@@ -66,6 +71,12 @@ PAUSES_PER_LEASE = 6
 MEGABYTE = 1024 * 1024
 RECYCLED = {"event": "recycled"}
 DRAINING = "Stopping: %d runs have %g s to finish. Send another signal (Ctrl-C) to release them now."
+WAITING_FOR_TASKS = (
+    "Stopping: waiting for %d runs, and for the Celery tasks among them without a timeout. Send another "
+    "signal (Ctrl-C) to release them now."
+)
+RECYCLING = "This worker claims no more runs, and will exit %s. It is waiting for these runs to end: %s"
+REMINDER_INTERVAL = 60.0  # seconds between these messages
 STUCK = "Exiting, so that a new worker can replace this one and its stuck threads."
 STUCK_EXIT_CODE = 75  # EX_TEMPFAIL. Unlike 1, it tells a parent that starting another worker will help.
 RARE_POLLS = (
@@ -173,8 +184,7 @@ class WorkerThreads:
         Return False if a thread is still running.
         """
         if left := self.slots.owned:
-            self.writer.release(left, is_unstarted=False)
-            self.slots.disown()
+            self.slots.release_all((time.monotonic() + deadline) / 2)  # Leave time for the writes.
         self.writer.give_up_at(deadline)
         ended = [
             thread.stop(0.0 if thread.name in self.watchdog.hung else max(0.0, deadline - time.monotonic()))
@@ -186,6 +196,7 @@ class WorkerThreads:
         using, lease, listener = self.using, self.settings.lease, self.listener
         thread = partial(JobThread, using=using, outages=OutageLog())
         jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
+        jobs += [ReleaseUnstarted(self.slots), DisconnectIdleProcesses()]
         pause = lease / PAUSES_PER_LEASE
         yield thread("heartbeat", *jobs, longest_pause=pause, on_outage=self._heartbeat_interrupted)
         jobs = [self.write_and_claim, self.served_queues, self.poller.notifier, self.poller.stray_runs]
@@ -246,9 +257,10 @@ class WorkerThreads:
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
         self.poller.run_ended(run.queue, run.limit_key)
-        has_timer = isinstance(outcome, Waiting) and outcome.wait.until is not None
+        until = outcome.wait.until if isinstance(outcome, Waiting) else None
+        has_timer = until is not None
         if outcome is None or has_timer:
-            self.poller.run_suspended(run.queue)
+            self.poller.run_suspended(run.queue, until)
         frees_turn = outcome is not None and f'"{TURN_HEADER}":' in run.headers
         if has_timer or frees_turn or isinstance(outcome, Deferred):
             self._expect_timer()
@@ -270,15 +282,8 @@ def _build_registration(options: WorkerOptions, settings: Settings) -> Registrat
 
 
 def get_resident_megabytes() -> int:
-    """Return the resident memory of this process, or its peak if the OS reports only that."""
-    try:
-        pages = int(Path("/proc/self/statm").read_text().split()[1])
-        return pages * os.sysconf("SC_PAGESIZE") // MEGABYTE
-    except OSError:
-        import resource  # This module isn't available on Windows.
-
-        peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
-        return peak // MEGABYTE if sys.platform == "darwin" else peak // 1024
+    """Return the resident memory of this process, or of its largest reused task process if that is more."""
+    return max(measure_resident_memory(os.getpid()), process_pool.measure_largest()) // MEGABYTE
 
 
 def check_gevent() -> None:
@@ -312,6 +317,8 @@ class Worker:
         self.options = options
         self.requests = requests
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
+        self._recycling_reason = f"after {options.max_tasks} runs, as set by --max-tasks"
+        self._reminded_at = -math.inf
         self._awaited_timer: int | None = None
         self._awaited_poll: int | None = None
         self._taken = 0  # the number of claimed runs when that poll was requested
@@ -321,6 +328,7 @@ class Worker:
         began = time.monotonic()
         if self.options.core is not None:
             pin_to_core(self.options.core)
+        process_pool.prefork = self.options.prefork
         _send_signal(process_started)
         self.threads.start()
         self._log_start()
@@ -328,7 +336,9 @@ class Worker:
             self.requests.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
         is_hung = not self._stop()
+        process_pool.retire_idle()
         _send_signal(process_stopping)
+        process_pool.prefork = None
         self._log_end(time.monotonic() - began)
         return ExitStatus(STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code, is_hung)
 
@@ -341,13 +351,31 @@ class Worker:
             logger.critical(STUCK, extra={"event": "stuck_exit"})
             if has_no_slots:  # Otherwise the watchdog has logged them.
                 log_stacks()
-        elif slots.is_spent and slots.is_idle:
-            logger.info("Exiting after %d runs, as set by --max-tasks", options.max_tasks, extra=RECYCLED)
-        elif options.max_memory is not None and (used := get_resident_megabytes()) > options.max_memory:
-            logger.info("Exiting at %d MB, as --max-memory is %d", used, options.max_memory, extra=RECYCLED)
-        else:
-            return options.burst and self._burst_is_over()
-        return True
+            return True
+        self._check_memory()
+        if slots.is_spent:
+            return self._is_ready_for_recycling()
+        return options.burst and self._burst_is_over()
+
+    def _check_memory(self) -> None:
+        """Stop claiming at the memory limit. Every worker takes at least one run, or none might ever end."""
+        slots, limit = self.threads.slots, self.options.max_memory
+        if limit is None or slots.is_spent or not slots.active.totals.get("claimed"):
+            return
+        if (used := get_resident_megabytes()) > limit:
+            self._recycling_reason = f"at {used} MB, as --max-memory is {limit}"
+            slots.accept_no_more()
+
+    def _is_ready_for_recycling(self) -> bool:
+        """Return whether the runs of a worker that claims no more have ended, and log those that haven't."""
+        if not (runs := self.threads.slots.owned):
+            logger.info("Exiting %s", self._recycling_reason, extra=RECYCLED)
+        elif time.monotonic() - self._reminded_at >= REMINDER_INTERVAL:
+            level = logging.INFO if self._reminded_at == -math.inf else logging.WARNING
+            self._reminded_at = time.monotonic()
+            names = excerpt(", ".join(f"{run.name} {run.id}" for run in runs), 500)
+            logger.log(level, RECYCLING, self._recycling_reason, names, extra={"event": "recycling"})
+        return not runs
 
     def _burst_is_over(self) -> bool:
         """Return whether the worker is idle, and a full poll that began after it became idle found no work.
@@ -376,18 +404,31 @@ class Worker:
         active = self.threads.slots.active.copy().keys()
         return len(active - self.threads.ownership.stuck if self.is_stuck else active)
 
+    def _find_awaited_tasks(self) -> set[Execution]:
+        """Return the executions to which the shutdown timeout doesn't apply."""
+        if (prefork := self.options.prefork) is None or not self.options.waits_for_tasks:
+            return set()
+        return {each for each in self.threads.slots.active.copy() if prefork.is_task(each.run.name)}
+
     def _stop(self) -> bool:
         """Drain and stop the worker. Return whether all threads ended."""
         running, limit = self._count_unfinished(), self.options.shutdown_timeout
-        if running:
+        if self._find_awaited_tasks():
+            logger.info(WAITING_FOR_TASKS, running, extra={"event": "stopping"})
+        elif running:
             logger.info(DRAINING, running, limit, extra={"event": "stopping"})
         else:
             logger.info("Stopping", extra={"event": "stopping"})
         self.threads.stop_claiming()
         drained_by = time.monotonic() + self.options.shutdown_timeout
-        while not self.threads.is_drained and time.monotonic() < drained_by and not self.requests.wants_force:
+        while not self.threads.is_drained and not self.requests.wants_force:
             if not self.threads.can_write or (self.is_stuck and not self._count_unfinished()):
                 break
+            if time.monotonic() >= drained_by:
+                if not (awaited := self._find_awaited_tasks()):
+                    break
+                for execution in self.threads.slots.active.copy().keys() - awaited:
+                    self.threads.slots.interrupt(execution)
             self.requests.wait(QUICK_CHECK_INTERVAL)
             self._watch()
         return self.threads.finish(

@@ -20,7 +20,7 @@ class TestParentPipe:
     def ends(self) -> Iterator[tuple[StopRequests, int]]:
         requests = StopRequests()
         read, write = os.pipe()
-        supervisor.watch_parent(requests, read)
+        supervisor.watch_parent(requests, read, requests.stop)
         yield requests, write
         for end in (read, write):
             with suppress(OSError):

@@ -112,13 +112,7 @@ def test_a_system_that_keeps_no_process_on_a_core_says_so(monkeypatch, capsys):
 
 
 def test_a_child_process_gets_only_default_options_if_none_were_given():
-    assert build_child_arguments(parse(), 1) == [
-        "--child",
-        "--slots=10",
-        "--async-slots=1000",
-        "--shutdown-timeout=25.0",
-        "--verbosity=1",
-    ]
+    assert build_child_arguments(parse(), 1) == ["--child", "--async-slots=1000", "--verbosity=1"]
 
 
 @pytest.mark.parametrize(

@@ -162,9 +162,15 @@ def test_a_worker_ends_after_max_tasks_runs():
     assert WorkflowStatus.objects.filter(status=Status.ENQUEUED, claims=0).count() == 7
 
 
-def test_a_worker_ends_when_it_exceeds_max_memory(caplog):
+def test_a_worker_that_exceeds_max_memory_exits_after_its_runs_have_ended(caplog):
+    @workflow
+    def export():
+        until(lambda: "recycling" in events(caplog))
+
+    run = export.enqueue()
     with caplog.at_level(logging.INFO, "django_durable"):
-        call_command("run_queues", "--max-memory=1")
+        call_command("run_queues", "--max-memory=1", "--shutdown-timeout=0")
+    assert run.status == Status.SUCCESS
     assert "recycled" in events(caplog)
 
 

@@ -631,7 +631,7 @@ def test_a_run_waits_for_code_that_its_process_can_load(run, drain, monkeypatch,
     with monkeypatch.context() as deploy:
         if broken == "project":
             deploy.setattr(isolated, "LOSS_BACKOFF", Backoff(0, 0))
-            deploy.setattr(isolated._fork_server, "fork", lambda max_memory, sockets: None)
+            deploy.setattr(isolated.pool.fork_server, "fork", lambda sockets: None)
         else:
             deploy.setattr(converts.declaration.function, "__qualname__", "renamed")
         handle = run(body)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import gc
 import logging
+import math
 import sys
 from contextlib import suppress
 from functools import partial
@@ -21,18 +22,27 @@ from django.db import (
     connections,
 )
 
-from django_durable import logs
+from django_durable import discovery, logs
 from django_durable.checks import REMEDY, get_driver_problem
 from django_durable.core.durations import in_seconds
+from django_durable.core.prefork import find_prefork
 from django_durable.database import routing
 from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.errors import get_sqlstate
 from django_durable.exceptions.messages import first_line
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
+from django_durable.registry import isolated_steps
 from django_durable.worker import forks, supervisor
-from django_durable.worker.options import WorkerOptions, add_arguments, build_child_arguments, build_options
+from django_durable.worker.options import (
+    WorkerOptions,
+    add_arguments,
+    build_child_arguments,
+    build_options,
+    pin_to_core,
+)
 from django_durable.worker.signals import ExitStatus, StopRequests
 from django_durable.workflows.steps import fork_server
+from django_durable.workflows.steps.process_pool import pool as process_pool
 
 UNSEEN = (
     "A transaction is open on {!r}, as in a TestCase. Workers cannot see uncommitted runs, so nothing "
@@ -119,8 +129,10 @@ class Command(BaseCommand):
         from django_durable.worker.startup import fit_to_connections
         from django_durable.worker.worker import Worker
 
+        using = _parse_options(options).using
+        self._require_databases(using, waits=not (options["child"] or options["burst"]))
+        discovery.import_all()  # The connections and the defaults depend on the project's code.
         parsed = _parse_options(options)
-        self._require_databases(parsed.using, waits=not (options["child"] or options["burst"]))
         try:
             parsed = fit_to_connections(parsed)
         except ImproperlyConfigured as error:
@@ -129,7 +141,9 @@ class Command(BaseCommand):
             logger.warning("Could not count the available connections: %s", first_line(error))
         close_unless_in_transaction()
         if options["child"]:
-            supervisor.watch_parent(self.requests, supervisor.detach_stdin())
+            # Without a parent, nothing would ever end the wait for a task.
+            on_death = self.requests.stop if parsed.prefork is None else self.requests.force
+            supervisor.watch_parent(self.requests, supervisor.detach_stdin(), on_death)
             if options["reload"]:
                 supervisor.watch_other_modules(self.requests)
         if options["metrics_port"] is not None:
@@ -142,19 +156,19 @@ class Command(BaseCommand):
         self._require_databases(using, waits=not options["burst"])
         close_unless_in_transaction()
         reloads = self._reloads(options)
-        arguments = [
-            build_child_arguments({**options, "reload": reloads}, number)
-            for number in range(1, options["processes"] + 1)
-        ]
-        commands: list[supervisor.ChildCommand]
         if options["preload"]:
             if not fork_server.is_supported():
                 raise CommandError("--preload requires a POSIX system, such as Linux or macOS.")
             fork_server.prepare_for_forks(["django_durable.worker.worker"])
-            commands = [partial(self._run_forked, each) for each in arguments]
-        else:
-            commands = [supervisor.build_command("run_queues", each) for each in arguments]
-        timeout = options["shutdown_timeout"]
+        parsed = _parse_options(options)
+        commands: list[supervisor.ChildCommand] = []
+        for number in range(1, options["processes"] + 1):
+            arguments = build_child_arguments({**options, "reload": reloads}, number, parsed.prefork)
+            if options["preload"]:
+                commands.append(partial(self._run_forked, arguments, parsed, number))
+            else:
+                commands.append(supervisor.build_command("run_queues", arguments))
+        timeout = math.inf if parsed.waits_for_tasks else parsed.shutdown_timeout
         changes = supervisor.CodeChanges() if reloads else None
         parent = supervisor.ProcessSupervisor(
             commands,
@@ -166,7 +180,12 @@ class Command(BaseCommand):
         )
         return ExitStatus(parent.run(), is_hung=False)
 
-    def _run_forked(self, arguments: list[str]) -> None:
+    def _run_forked(self, arguments: list[str], options: WorkerOptions, number: int) -> None:
+        """Be child process `number`. Before it has threads, it can fork a server that shares its memory."""
+        if options.prefork is not None or isolated_steps:
+            if options.core is not None:
+                pin_to_core(options.core + number - 1)
+            process_pool.fork_server.start_as_fork()
         type(self)().run_from_argv([sys.argv[0], "run_queues", "--skip-checks", *arguments])
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
@@ -220,7 +239,7 @@ def _parse_options(options: dict[str, Any]) -> WorkerOptions:
 
     try:
         check_gevent()
-        return build_options(options)
+        return build_options(options, find_prefork())
     except ImproperlyConfigured as error:
         raise CommandError(first_line(error)) from None
 

@@ -53,7 +53,7 @@ class EventLoop:
         return asyncio.run_coroutine_threadsafe(self._serve(work), self._get_loop())
 
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
-        """Run an async or isolated step of a sync body, and cancel it if the run is lost.
+        """Run an async step of a sync body, and cancel it if the run is lost.
 
         Wait until even a cancelled step has ended, because an undo or the next run of its key may follow it.
         Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.

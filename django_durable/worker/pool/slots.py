@@ -3,23 +3,26 @@
 from __future__ import annotations
 
 import heapq
+import json
 import logging
 import math
 import threading
 import time
 from collections import defaultdict
 from collections.abc import Callable
-from functools import partial
 from typing import Literal
 
 from django.db import Error
 
+from django_durable.core.header_keys import INTERRUPTIONS_HEADER
+from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
 from django_durable.database.connections import refresh_connections
 from django_durable.database.locks import MAX_BLOCKED
-from django_durable.models.executor import STUCK_RUNS
+from django_durable.models.executor import OBSTACLES, STUCK_RUNS
 from django_durable.registry import workflows
 from django_durable.runs.writer import Writer
+from django_durable.runs.writes import Change, Receipt
 from django_durable.worker.options import ASYNC_SLOTS
 from django_durable.worker.pool.admission import Throughput
 from django_durable.worker.pool.event_loop import EventLoop
@@ -48,6 +51,7 @@ MAX_WAIT_FOR_SLOT = 0.5
 
 LONG_STEP = 1.0  # A step that has been running for this many seconds is reported with the heartbeat.
 MAX_REPORTED = 1000
+KILL_CHECK_INTERVAL = 0.01
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -133,6 +137,10 @@ class Slots:
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
         self._stuck_since: dict[Execution, float] = {}
+        self._spent_at: float | None = None
+        self._interrupted: set[Execution] = set()  # Their runs are released once their code has stopped.
+        self._unstarted_async: list[Execution] = []
+        self._is_loop_blocked = False
         self._threads = ThreadPool("slot", sync_slots, self._execute, on_step_aside=on_slot_free)
         self._lock = threading.Lock()
         self._is_open = True
@@ -146,7 +154,7 @@ class Slots:
     def free_async_slots(self) -> int:
         count = self.active.in_state
         taken = count["async"] + count["async ended"] - self._count_blocked("async", "async ended")
-        return self._limit(self.async_slots - taken)
+        return 0 if self._is_loop_blocked else self._limit(self.async_slots - taken)
 
     @property
     def absent(self) -> int:
@@ -176,12 +184,14 @@ class Slots:
     def list_long_steps(self) -> dict[str, list[tuple[object, ...]]]:
         """Return the number, name and age in seconds of the longest steps in progress, by their run's id.
 
-        The key STUCK_RUNS lists the runs whose code should have stopped.
+        The key STUCK_RUNS lists the runs whose code should have stopped, and OBSTACLES the worker's waits.
         """
         now = time.monotonic()
         found: dict[str, list[tuple[object, ...]]] = defaultdict(list)
         if stuck := self._list_stuck_runs(now):
             found[STUCK_RUNS] = stuck
+        if obstacles := self._list_obstacles(now):
+            found[OBSTACLES] = obstacles
         steps = [
             (now - began, execution.run.id, number, name)
             for execution in self.active.copy()
@@ -249,7 +259,8 @@ class Slots:
                 return False
             if is_async(runs[0].name):
                 self.active.add(executions, "async")
-                self.event_loop.call(partial(self._start_tasks, executions))
+                self._unstarted_async += executions
+                self.event_loop.call(self._start_tasks)
                 return True
             self.active.add(executions, "sync")
             if self._threads.add(*executions):
@@ -266,12 +277,53 @@ class Slots:
             self._threads.close()
         return self._forget(unstarted)
 
-    def release_unstarted(self) -> None:
-        self.writer.release(self._forget(self._threads.take_back()))
+    def release_unstarted(self) -> int:
+        """Release the sync runs that are waiting for a thread, and return their number."""
+        self.writer.release(runs := self._forget(self._threads.take_back()))
+        return len(runs)
 
-    def disown(self) -> None:
-        """Stop and forget all executions, because their runs have been released."""
-        self._forget(list(self.active.copy()))
+    def release_unstarted_async(self) -> int:
+        """Do the same for async runs. The worker takes no more of those until its event loop responds."""
+        self.writer.release(runs := self._forget(self._take_unstarted_async(is_loop_blocked=True)))
+        return len(runs)
+
+    def accept_no_more(self) -> None:
+        """Behave as if the runs claimed so far were `max_runs`."""
+        self.max_runs = self.active.totals["claimed"]
+
+    def interrupt(self, execution: Execution) -> None:
+        """Stop an execution while the worker lives on. Its run is released once its code has stopped.
+
+        A job on a thread that has made no durable call can't be stopped, and is left to finish.
+        """
+        context = execution.context
+        if context is None or execution.is_stopped:
+            return
+        if context.is_async or context.calls or context.process_calls:
+            self._interrupted.add(execution)
+            execution.stop()
+
+    def release_all(self, deadline: float) -> None:
+        """Stop and forget all executions and release their runs, because the worker is exiting.
+
+        Task processes are killed first, by the monotonic `deadline`, so that they can't overlap a new start.
+        """
+        executions = list(self.active.copy())
+        calls = {each: context.process_calls for each in executions if (context := each.context) is not None}
+        calls = {each: running for each, running in calls.items() if running}
+        self._forget(list(calls))
+        while any(calls.values()) and time.monotonic() < deadline:
+            time.sleep(KILL_CHECK_INTERVAL)
+        self._release_interrupted([each.run for each in executions])
+        self._forget(executions)
+
+    def _release_interrupted(self, runs: list[Run]) -> None:
+        """Release runs whose code has been cut off. They keep a record of that for the health check."""
+        for run in runs:
+            starts = [*json.loads(run.headers).get(INTERRUPTIONS_HEADER, ()), run.started_us]
+            headers = json.dumps({INTERRUPTIONS_HEADER: starts[-MAX_INTERRUPTIONS:]})
+            self.writer.submit(Receipt(Change(run.fence, "update_added_headers", {"headers": headers})))
+        self.writer.release(runs, is_unstarted=False)
 
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
@@ -289,6 +341,21 @@ class Slots:
             (each.run.id, round(now - since, 3)) for each, since in self._stuck_since.items() if since < now
         ]
         return list(ages[:MAX_REPORTED])
+
+    def _list_obstacles(self, now: float) -> list[tuple[object, ...]]:
+        """Return the longest waits, each as its obstacle, its run's id and its age in seconds."""
+        executions = self.active.copy()
+        waits = [
+            (since, obstacle, execution.run.id)
+            for execution in executions
+            if (context := execution.context) is not None
+            for obstacle, since in context.obstacles.copy()
+        ]
+        if self.is_spent and executions:
+            self._spent_at = self._spent_at or now
+            waits.append((self._spent_at, Obstacle.RECYCLING, next(iter(executions)).run.id))
+        longest = heapq.nsmallest(MAX_REPORTED, [each for each in waits if now - each[0] >= LONG_STEP])
+        return [(obstacle, run_id, round(now - since, 3)) for since, obstacle, run_id in longest]
 
     def _count_free_slots(self, written: int) -> int:
         count = self.active.in_state
@@ -328,12 +395,23 @@ class Slots:
         except BaseException as error:  # The slot must survive anything that a body raises.
             self.runner.defer_crashed(execution, error)
         finally:
-            hosting.clean_up(execution.run)
-            self.active.move(execution, "sync ended")
-            self.ended += 1
-            self.on_slot_free()
+            try:
+                hosting.clean_up(execution.run)
+            finally:
+                self.active.move(execution, "sync ended")
+                self.ended += 1
+                self.on_slot_free()
 
-    def _start_tasks(self, executions: list[Execution]) -> None:
+    def _take_unstarted_async(self, *, is_loop_blocked: bool) -> list[Execution]:
+        with self._lock:
+            executions, self._unstarted_async = self._unstarted_async, []
+            if executions or not is_loop_blocked:
+                self._is_loop_blocked = is_loop_blocked
+        return executions
+
+    def _start_tasks(self) -> None:
+        if not (executions := self._take_unstarted_async(is_loop_blocked=False)):
+            self.on_slot_free()  # The loop may have been blocked.
         for execution in executions:
             self.event_loop.start_task(self._aexecute(execution))
 
@@ -352,6 +430,9 @@ class Slots:
     def _written(self, execution: Execution, was_owned: bool) -> None:
         if was_owned:
             return self._remove(execution, LABELS[type(execution.outcome)], execution.outcome)
+        if execution in self._interrupted:
+            self._release_interrupted([execution.run])
+            return self._remove(execution, "released")
         self._remove(execution, "superseded", execution.outcome)
         self.on_superseded()
 

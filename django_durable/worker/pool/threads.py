@@ -18,7 +18,7 @@ from contextvars import copy_context
 from functools import partial
 from typing import Any, Generic, ParamSpec, TypeVar
 
-from django.db import Error, connections
+from django.db import connections
 
 from django_durable.core.run import Run
 from django_durable.database import locks, retry, tenants
@@ -295,7 +295,7 @@ class ClosingThreads(TrackedThreads):
             refresh_connections()
             try:
                 return function(*args, **kwargs)
-            except Error as error:
+            except BaseException as error:
                 retry.remember_outage(error, self.using)
                 raise
             finally:

@@ -28,7 +28,7 @@ from psycopg import Connection
 from django_durable import compat
 from django_durable.core import formats
 from django_durable.database import statements
-from django_durable.database.connections import cut
+from django_durable.database.connections import IDLE_CHECK_INTERVAL, cut, is_connection_wanted
 from django_durable.database.locks import report_lock
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
@@ -39,6 +39,7 @@ from django_durable.worker.services.base import Job, JobThread, vary
 from django_durable.worker.signals import log_stacks
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
+from django_durable.workflows.steps.process_pool import pool as process_pool
 
 SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
 SLOT_STUCK = (
@@ -48,6 +49,10 @@ SLOT_STUCK = (
 ALL_STUCK = (
     "This worker cannot start sync runs, because its slots are stuck in runs that were cancelled, timed out "
     "or taken over. It no longer touches its heartbeat file."
+)
+NOT_STARTED = (
+    "Released %d claimed runs that had not started after %g s, because no thread was available or the event "
+    "loop is blocked."
 )
 UNSERVED = "Queue %r has queued runs and no worker serves it. Start one, or check --queue and --exclude."
 
@@ -125,6 +130,37 @@ class CheckOwnership(Job):
         elif self.stuck_since is None:
             self.stuck_since = now
             logger.error(ALL_STUCK, extra={"event": "all_slots_held", "slots": slots})
+
+
+class ReleaseUnstarted(Job):
+    """Releases claimed runs that don't start, because no thread is available or the event loop is blocked."""
+
+    name = "unstarted runs"
+
+    def __init__(self, slots: Slots) -> None:
+        self._slots = slots
+        self._unstarted: set[Execution] = set()
+
+    def tick(self) -> float:
+        before, states = self._unstarted, self._slots.active.copy()
+        self._unstarted = {each for each in states if each.started_at is None and "ended" not in states[each]}
+        overdue = {states[each] for each in before & self._unstarted}
+        released = self._slots.release_unstarted() if "sync" in overdue else 0
+        released += self._slots.release_unstarted_async() if "async" in overdue else 0
+        if released:
+            logger.warning(NOT_STARTED, released, SLOT_STUCK_AFTER, extra={"event": "not_started"})
+        return SLOT_STUCK_AFTER
+
+
+class DisconnectIdleProcesses(Job):
+    """Makes idle task processes close their connections while a run is waiting for one."""
+
+    name = "idle processes"
+
+    def tick(self) -> float:
+        if is_connection_wanted():
+            process_pool.disconnect_idle()
+        return IDLE_CHECK_INTERVAL
 
 
 class ReportUnservedQueues(Job):
@@ -316,6 +352,7 @@ class LeaveFrozenServer(Job):
         cut_at, self._cut_at = self._cut_at, None
         if cut_at is not None and self._server != former:
             self._cut_older_than(cut_at)
+            process_pool.report_failover(self.using, cut_at)
         return self.lease
 
     def finish(self) -> None:

@@ -49,6 +49,7 @@ class AwaitAttempt(NamedTuple):
     """
 
     begin: Callable[[], Awaitable[tuple[Any, BaseException | None]]]
+    blocking: Callable[[], tuple[Any, BaseException | None]] | None = None  # makes it without an event loop
 
 
 class Commit(NamedTuple):

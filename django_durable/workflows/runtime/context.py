@@ -197,7 +197,7 @@ class WorkflowContext:
     # The topics that had messages at the last read, or None if they haven't been read yet.
     topics: frozenset[str] | None = None
     topics_until: float = 0.0  # monotonic time at which `topics` must be read again
-    await_on_loop: AwaitOnLoop | None = None  # runs the async and isolated steps of a sync body
+    await_on_loop: AwaitOnLoop | None = None  # runs the async steps of a sync body
     # Futures that the worker resolves when it has executed these runs, or None if it had no slot to spare.
     endings: MutableMapping[str, Future[None]] | None = None
     calls: int = 0  # how many step numbers were taken
@@ -232,6 +232,7 @@ class WorkflowContext:
         self.given_up: dict[int, int] = {}  # step number -> `calls` when it was cancelled
         self.running_steps: dict[int, tuple[str, float]] = {}  # number -> name and start
         self.thread_calls: set[Future[Any]] = set()  # unfinished calls that it gave to threads
+        self.process_calls: list[object] = []  # its calls that have a task process
         self.obstacles: list[tuple[Obstacle, float]] = []  # what its code is waiting for, and since when
         self.unawaited: list[AwaitableCall] = []  # It may include calls that have begun.
 

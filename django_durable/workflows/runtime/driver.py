@@ -55,6 +55,7 @@ wants_coroutine: ContextVar[bool] = ContextVar("durable_as_coroutine", default=F
 # Eager mode, which only tests use, adds a hook that receives the name and value of each call outside a run.
 after_calls: list[Callable[[str, Any], None]] = []
 is_eager: ContextVar[bool] = ContextVar("durable_is_eager", default=False)  # set while it executes runs
+is_draining: ContextVar[bool] = ContextVar("durable_is_draining", default=False)  # set by a test's drain()
 
 
 @dataclass(slots=True)
@@ -186,6 +187,8 @@ def _wait(context: WorkflowContext | None, request: Any) -> Any:
             time.sleep(seconds)
         case Wait():
             raise exceptions.Suspended(request)
+        case AwaitAttempt(blocking=attempt) if attempt is not None:
+            return attempt()
         case AwaitAttempt(begin):
             body = tenants.bind_awaitable(begin())
             if context is None or context.await_on_loop is None:

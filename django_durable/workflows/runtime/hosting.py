@@ -100,16 +100,22 @@ def clean_up(run: Run | None) -> None:
             extra = {"event": "loop_left", "workflow_id": run and run.id, "workflow": run and run.name}
             logger.warning(LOOP_LEFT, f"Run {run.name} {run.id}" if run else "A call", extra=extra)
     connections.reset_connections()
+    _release_companion()
+
+
+def release_thread() -> None:
+    """Close the connections of an adopted thread, whatever state its code has left them in."""
+    if (loop := compat.get_running_loop()) is not None:
+        _hide(loop)
+    connections.close_all()
+    _release_companion()
+
+
+def _release_companion() -> None:
     if (companion := _here.companion) is not None:
         _here.companion = None
-        companion.submit(release_thread, run)
+        companion.submit(release_thread)
         companion.shutdown(wait=False)
-
-
-def release_thread(run: Run | None = None) -> None:
-    """Clean up an adopted thread, and close its connections."""
-    clean_up(run)
-    connections.close_all()
 
 
 def show_left_loop() -> None:

@@ -21,7 +21,7 @@ from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, running_step
 from django_durable.workflows.runtime.driver import perform
 from django_durable.workflows.runtime.guards import warn_if_thread_of_body
-from django_durable.workflows.steps.isolated import call_isolated
+from django_durable.workflows.steps.isolated import acall_isolated, call_isolated
 
 KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 
@@ -60,7 +60,9 @@ class StepCall:
                 self.failures += 1
                 self._report(error, None)
                 return self.finish(None, error)
-            elif self.step.is_async or self.step.isolated:
+            elif self.step.isolated:
+                value, error = yield AwaitAttempt(self.attempt_async, blocking=self.attempt)
+            elif self.step.is_async:
                 value, error = yield AwaitAttempt(self.attempt_async)
             else:
                 value, error = self.attempt()
@@ -124,6 +126,8 @@ class StepCall:
         limit = None if step.isolated or step.timeout is None else asyncio.timeout(step.timeout)
         try:
             with running_step(self.build_context(limit)):
+                if step.isolated:
+                    return await acall_isolated(step, *self.arguments), None
                 if limit is None:
                     return await self.function(), None
                 async with limit:

@@ -1,9 +1,9 @@
-"""A process that loads Django once and forks a process for each call of an isolated step or task.
+"""A process that loads Django once and forks the task processes of a worker.
 
 Forking the worker itself would copy its threads' locks and its connections. The fork server of
 `multiprocessing` belongs to the project, and cannot be used from the daemon processes of some web servers.
 
-    worker -> fork server -> supervisor (one for each call) -> isolated process -> programs that it starts
+    worker -> fork server -> supervisor -> task process -> programs that it starts
 
 A platform may send TERM to all of these processes at once. They survive it, so that a call can finish while
 the worker drains, and they end when the worker does.
@@ -21,8 +21,8 @@ import socket
 import subprocess
 import sys
 import threading
-from collections.abc import Sequence
-from contextlib import suppress
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager, suppress
 from functools import partial
 from importlib import import_module
 from typing import Any, NoReturn
@@ -35,7 +35,6 @@ from django.utils import translation
 from django_durable import compat, discovery
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.database.connections import close_before_fork
-from django_durable.workflows.steps.process import NUMBER_SIZE
 from django_durable.workflows.steps.supervision import fork, supervise
 
 PROGRAM = (
@@ -70,42 +69,65 @@ class ForkServer:
 
     def __init__(self) -> None:
         self._lock = threading.Lock()
-        self._process: subprocess.Popen[bytes] | None = None
-        self._requests: socket.socket
+        self._requests: socket.socket | None = None
 
-    def fork(self, max_memory: int | None, sockets: Sequence[socket.socket]) -> None:
+    def fork(self, sockets: Sequence[socket.socket]) -> None:
         """Request a process with this lifeline, channel and log socket, without waiting for it."""
-        request = min(max_memory or 0, sys.maxsize).to_bytes(NUMBER_SIZE)
+        descriptors = [each.fileno() for each in sockets]
         with self._lock:
-            if self._process is None or self._process.poll() is not None:
-                self._start()
-            socket.send_fds(self._requests, [request], [each.fileno() for each in sockets])
+            if self._requests is not None:
+                with suppress(ConnectionError):  # The server has died.
+                    socket.send_fds(self._requests, [b"."], descriptors)
+                    return
+                self._requests.close()
+                self._requests = None
+            self._requests = self._start()
+            with suppress(ConnectionError):  # The caller sees that the sockets close without a reply.
+                socket.send_fds(self._requests, [b"."], descriptors)
 
-    def _start(self) -> None:
+    def start_as_fork(self) -> None:
+        """Start the server as a fork of this process, which must be prepared for that and have no threads."""
+        ours, theirs = socket.socketpair()
+
+        def serve_requests() -> None:
+            with open(os.devnull) as nothing:  # The worker's standard input has its parent's requests.
+                os.dup2(nothing.fileno(), 0)
+            _fork_on_request(theirs.detach())
+
+        with theirs, _blocking_stop_signals():
+            fork(serve_requests, closing=ours)
+        self._requests = ours
+
+    def _start(self) -> socket.socket:
         if _is_loading.is_set():
             raise RuntimeError(UNGUARDED)
-        if self._process is not None:
-            self._requests.close()
-        self._requests, theirs = socket.socketpair()
+        ours, theirs = socket.socketpair()
         parent = _describe_this_process() | {"requests": theirs.fileno()}
         main = _find_main_module() if _is_run_queues.is_set() else None
         arguments = ["-c", PROGRAM] if main is None else [*main, *sys.argv[1:]]
-        mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)  # The new process inherits this.
-        try:
-            self._process = subprocess.Popen(
+        with theirs, _blocking_stop_signals():
+            process = subprocess.Popen(
                 [sys.executable, *compat.get_interpreter_flags(), *arguments],
                 stdin=subprocess.PIPE,
                 env=None if main is None else os.environ | {SERVES: "1"},
                 pass_fds=[theirs.fileno()],
                 start_new_session=True,  # Ctrl-C drains the worker, and must not reach isolated code.
             )
-        finally:
-            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
-            theirs.close()
-        atexit.register(_stop, self._process, self._requests)
-        assert self._process.stdin is not None
-        with self._process.stdin as stdin:
+        atexit.register(_stop, process, ours)
+        assert process.stdin is not None
+        with process.stdin as stdin:
             pickle.dump(parent, stdin)
+        return ours
+
+
+@contextmanager
+def _blocking_stop_signals() -> Iterator[None]:
+    """Block the stop signals for good in the processes that the block starts."""
+    mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
+    try:
+        yield
+    finally:
+        signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
 def _stop(process: subprocess.Popen[bytes], requests: socket.socket) -> None:
@@ -148,7 +170,8 @@ def take_over(argv: list[str]) -> None:
     if os.environ.pop(SERVES, None):
         parent = pickle.load(sys.stdin.buffer)
         sys.path[:] = parent["sys_path"]
-        _fork_on_request(parent)
+        prepare_for_forks(parent["modules"])
+        _fork_on_request(parent["requests"])
     # A launcher or a profiler may have made up the arguments, and its main module must not run again.
     is_main = os.path.abspath(argv[0]) == os.path.abspath(getattr(sys.modules["__main__"], "__file__", ""))
     if is_main and argv == sys.argv and sys.orig_argv[1 - len(argv) :] == argv[1:]:
@@ -163,20 +186,20 @@ def serve(parent: dict[str, Any]) -> NoReturn:
     compat.imitate_parent(parent)
     django.setup()
     _is_loading.clear()
-    _fork_on_request(parent)
-
-
-def _fork_on_request(parent: dict[str, Any]) -> NoReturn:
-    """Fork a supervisor for each request until the worker is gone."""
     prepare_for_forks(parent["modules"])
+    _fork_on_request(parent["requests"])
+
+
+def _fork_on_request(descriptor: int) -> NoReturn:
+    """Fork a supervisor for each request until the worker is gone."""
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
-    with _open_socket(parent["requests"]) as requests:
+    with _open_socket(descriptor) as requests:
         while True:
-            request, descriptors, *_ = socket.recv_fds(requests, NUMBER_SIZE, 3)
+            descriptors = socket.recv_fds(requests, 1, 3)[1]
             if not descriptors:
                 os._exit(0)  # A thread that an app has started must not keep this process alive.
             sockets = [_open_socket(each) for each in descriptors]
-            fork(partial(supervise, int.from_bytes(request), *sockets), closing=requests)
+            fork(partial(supervise, *sockets), closing=requests)
             for each in sockets:
                 each.close()
 

@@ -1,9 +1,8 @@
-"""Calls an isolated step or task in its own process, and sends back its result and its logs."""
+"""The main loop of a task process, which calls isolated steps and tasks and sends back their results."""
 
 from __future__ import annotations
 
 import asyncio
-import json
 import logging
 import os
 import pickle
@@ -13,14 +12,15 @@ import sys
 import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
-from contextlib import ExitStack, contextmanager
-from functools import partial
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
+from contextvars import copy_context
+from functools import cache, partial
 from importlib import import_module
 from inspect import iscoroutinefunction
 from operator import attrgetter
 from traceback import walk_stack
 from types import FrameType
-from typing import Any, NamedTuple, NoReturn
+from typing import Any, NoReturn
 
 from asgiref.sync import async_to_sync
 from django.db import connections, transaction
@@ -28,114 +28,54 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
-from django_durable.core.run import Run
-from django_durable.database import routing, sessions, tenants
-from django_durable.database.connections import cancel_queries, close_all, discard_connection
+from django_durable.core.prefork import Recycling
+from django_durable.database import locks, routing, sessions, tenants
+from django_durable.database.connections import (
+    IDLE_CHECK_INTERVAL,
+    cancel_queries,
+    close_all,
+    close_idle_connections,
+    close_spare_connections,
+    cut_kept_connections,
+    discard_connection,
+    has_open_connections,
+    record_disruption,
+    refresh_connections,
+    requesting_connection,
+)
 from django_durable.database.retry import is_reachable
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
-from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import LookUp, collect_look_ups
-from django_durable.registry import Limits
+from django_durable.payloads.model_references import LookUp, collect_look_ups, is_in_run
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.faults import Fault, blame
-from django_durable.workflows.runtime.context import StepContext, WorkflowContext, running_workflow, step_here
+from django_durable.workflows.runtime import hosting
+from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
+from django_durable.workflows.steps.channel import (
+    Environment,
+    Inbox,
+    IsolatedCall,
+    IsolatedResult,
+    Kind,
+    Message,
+    Target,
+)
+from django_durable.workflows.steps.process_logs import ForwardingHandler
+from django_durable.workflows.steps.process_tree import measure_resident_memory
 
-NUMBER_SIZE = 8  # bytes of a number on the channel
 SHORTEST_ALARM = 0.001  # seconds
 LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction
 NOT_IN_MODULE = (
     "is isolated, but its process can't find it in module {!r}. If the code has changed, restart the worker."
 )
 
-logger = logging.getLogger("django_durable.worker")
+_is_task_process = threading.Event()
+_was_interrupted = threading.Event()  # whether a soft timeout has raised its error, perhaps inside a library
 
 
-def get_levels() -> dict[str, int]:
-    """Return the lowest level that each logger of this process lets through."""
-    disabled_below = compat.get_disabled_level() + 1
-    return {each.name: max(each.getEffectiveLevel(), disabled_below) for each in compat.get_loggers()}
-
-
-def forward_logs(worker: socket.socket, levels: dict[str, int]) -> None:
-    """Replace the handlers of this process with one that sends to the worker, at the worker's levels."""
-    for name, level in levels.items():
-        logging.getLogger(name).setLevel(level)
-    for each in compat.get_loggers():
-        each.handlers, each.propagate = [], True
-    logging.root.addHandler(ForwardingHandler(worker))
-
-
-class ForwardingHandler(logging.Handler):
-    def __init__(self, worker: socket.socket) -> None:
-        super().__init__()
-        self.worker = worker
-
-    def emit(self, record: logging.LogRecord) -> None:
-        try:
-            self.worker.sendall(_encode(record).encode() + b"\n")
-        except Exception:
-            self.handleError(record)
-
-
-def _encode(record: logging.LogRecord) -> str:
-    fields = vars(record) | {"exc_info": None}
-    if record.args or not isinstance(record.msg, dict):  # Structured loggers pass a dict to their formatter.
-        fields |= {"msg": record.getMessage(), "args": None}
-    if record.exc_info and record.exc_info[1] is not None:
-        fields["exc_info"] = serializer.encode_error(record.exc_info[1])
-    return json.dumps(fields, default=str, skipkeys=True)
-
-
-def handle_logs(lines: list[bytearray]) -> None:
-    """Pass forwarded records to the handlers of this process."""
-    for line in lines:
-        try:
-            fields = json.loads(line)
-        except ValueError:  # The code has forked, and two of its processes wrote long lines at once.
-            logger.warning("An isolated process sent a garbled log record: %r", bytes(line))
-        else:
-            _call_handlers(_decode(fields))
-
-
-def _decode(fields: dict[str, Any]) -> logging.LogRecord:
-    if fields["exc_info"] is not None:
-        error = serializer.decode_error(fields["exc_info"])
-        show_traceback(error, "an isolated process")
-        fields["exc_info"] = (type(error), error, None)
-    return logging.makeLogRecord(fields)
-
-
-def _call_handlers(record: logging.LogRecord) -> None:
-    """Do what `Logger.callHandlers()` does. Sentry hooks that method, and has already seen the record."""
-    handlers: list[logging.Handler] = []
-    each: logging.Logger | None = logging.getLogger(record.name)
-    while each is not None:
-        handlers += each.handlers
-        each = each.parent if each.propagate else None
-    for handler in handlers or filter(None, [logging.lastResort]):
-        if record.levelno >= handler.level:
-            handler.handle(record)
-
-
-class Target(NamedTuple):
-    """The step or task that a process executes.
-
-    The process imports `module`, and later calls `bind(args, kwargs)` in the run's context to get a function
-    without arguments. `bind` must be picklable.
-    """
-
-    kind: str
-    name: str
-    module: str
-    bind: Callable[[tuple[Any, ...], dict[str, Any]], Callable[[], Any]]
-    limits: Limits
-    soft_timeout_error: type[BaseException] = SoftTimeout  # for synchronous code
-
-    @property
-    def title(self) -> str:
-        return f"{self.kind} {self.name!r}"
+def is_task_process() -> bool:
+    return _is_task_process.is_set()
 
 
 def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
@@ -146,98 +86,196 @@ def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[st
     return partial(function, *args, **kwargs)
 
 
-class IsolatedCall(NamedTuple):
-    """The input of the process: the code to call, its arguments, and its run."""
-
-    target: Target
-    args: tuple[Any, ...]
-    kwargs: dict[str, Any]
-    step: StepContext
-    run: Run | None
-    using: str
-    databases: dict[str, str]
-    tenants: tenants.Tenants
-    log_levels: dict[str, int]
-    trace: dict[str, str]
-
-
-class IsolatedResult(NamedTuple):
-    """The output of the process. `error` is serialized."""
-
-    value: Any = None
-    error: str | None = None
-    # The class, args and attributes of an exception that must arrive as itself, such as Snooze.
-    raised: tuple[type[BaseException], tuple[Any, ...], dict[str, Any]] | None = None
-    is_out_of_memory: bool = False
-    is_outage: bool = False
-    is_database_away: bool = False  # whether the process also failed to reconnect after the outage
-
-
-# This is pickled in advance, while memory is still available.
-OUT_OF_MEMORY = pickle.dumps(IsolatedResult(is_out_of_memory=True))
+# This is built in advance, while memory is still available.
+OUT_OF_MEMORY = Message(Kind.RESULT, pickle.dumps(IsolatedResult(is_out_of_memory=True))).encode()
 
 
 @fork_signals.enabled()
 def main(channel: socket.socket, logs: socket.socket) -> None:
-    """Read a call from the channel and execute it.
+    """Execute calls on the main thread until the worker closes the channel, or the process must retire."""
+    _is_task_process.set()
+    if numpy_random := sys.modules.get("numpy.random"):
+        numpy_random.seed()  # Python does this for its own `random` after a fork.
+    server = CallServer(channel, logs)
+    with suppress(EOFError, ConnectionError):  # The worker has no more calls, or is gone.
+        server.serve()
+    server.shut_down()
 
-    The replies are the process id, which starts the timeout, then the size of the result, then the result.
-    One more byte follows if the process then waits for threads.
-    """
-    for number in STOP_SIGNALS:
-        signal.signal(number, lambda *_: None)  # Programs that the code starts would inherit SIG_IGN.
-    signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
-    with channel.makefile("rb") as request:
-        directory, sys.path[:], pickled = pickle.load(request)
-    os.chdir(directory)
-    with collect_look_ups() as look_ups:
-        call: IsolatedCall = pickle.loads(pickled)
-    _prepare(call)
-    forward_logs(logs, call.log_levels)
-    channel.sendall(os.getpid().to_bytes(NUMBER_SIZE))
-    started = time.monotonic()
-    process_started.send_robust(None, isolated=True)
-    result = _execute(call, look_ups, started)
-    channel.sendall(len(result).to_bytes(NUMBER_SIZE))
-    channel.sendall(result)
-    process_stopping.send_robust(None, isolated=True)
-    close_all()
-    _flush()
-    if any(not each.daemon for each in threading.enumerate() if each is not threading.current_thread()):
-        channel.sendall(b".")
-        compat.join_threads()
+
+class WorkerLink:
+    """Tells the worker when the code has to wait. For `database.locks`, it stands in for the slots."""
+
+    size, aside = 1, 0
+
+    def __init__(self, channel: socket.socket) -> None:
+        self.inbox = Inbox(channel)
+        self._channel = channel
+        self._pid = os.getpid()
+        self._lock = threading.Lock()
+
+    @property
+    def is_in_fork(self) -> bool:
+        """Whether this is a process that the code has forked, which must not use the channel."""
+        return os.getpid() != self._pid
+
+    def send(self, kind: Kind, payload: bytes = b"", *, after: bytes = b"") -> None:
+        """Send a message. `after` is an encoded one that precedes it, so that the worker wakes only once."""
+        if not self.is_in_fork:
+            with self._lock:
+                self._channel.sendall(after + Message(kind, payload).encode())
+
+    @contextmanager
+    def guard_connection_wait(self) -> Iterator[Callable[[], None]]:
+        self.send(Kind.WANTS_CONNECTION)
+        try:
+            yield lambda: None  # The worker kills the process at a cancel or a time limit.
+        finally:
+            self.send(Kind.STOPS_WAITING)
+
+    @contextmanager
+    def step_aside(self) -> Iterator[None]:
+        if self.is_in_fork or not close_spare_connections():
+            yield
+            return
+        self.send(Kind.LEAVES_SLOT)
+        try:
+            yield
+        finally:
+            self.send(Kind.WANTS_SLOT)
+            self.inbox.receive()
+
+
+class CallServer:
+    """The state that a task process keeps from one call to the next."""
+
+    def __init__(self, channel: socket.socket, logs: socket.socket) -> None:
+        self._worker = WorkerLink(channel)
+        self._log_handler = ForwardingHandler(logs)
+        self._failovers = Inbox(logs)
+        self._recycling = Recycling()
+        self._calls = 0
+        self._is_reused = False
+        self._was_signalled = False
+        self._is_retiring = False
+
+    def serve(self) -> None:
+        for number in STOP_SIGNALS:
+            signal.signal(number, self._note_signal)  # Programs that the code starts would inherit SIG_IGN.
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
+        signal.signal(signal.SIGURG, self._leave_frozen_server)
+        connection_created.connect(sessions.abort_queries_on_disconnect)
+        hosting.adopt_thread(self._worker.guard_connection_wait)
+        while not self._is_retiring:
+            match self._worker.inbox.receive(IDLE_CHECK_INTERVAL if has_open_connections() else None):
+                case Kind.CALL, payload:
+                    self._serve_call(payload)
+                case Kind.ENVIRONMENT, payload:
+                    self._adopt(pickle.loads(payload))
+                case Kind.DISCONNECT, _:
+                    close_all()
+                case None:
+                    close_idle_connections(expects_run=True)
+
+    def shut_down(self) -> None:
+        if self._calls:
+            hosting.call_project_code(process_stopping.send_robust, None, isolated=not self._is_reused)
+        close_all()
         _flush()
+        if any(not each.daemon for each in threading.enumerate() if each is not threading.current_thread()):
+            self._worker.send(Kind.JOINING)
+            compat.join_threads()
+            _flush()
+
+    def _note_signal(self, *_: object) -> None:
+        self._was_signalled = True
+
+    def _leave_frozen_server(self, *_: object) -> None:
+        while (message := self._failovers.receive(0)) is not None:
+            cut_kept_connections(*pickle.loads(message.payload))
+
+    def _adopt(self, environment: Environment) -> None:
+        os.chdir(environment.directory)
+        sys.path[:], self._recycling = environment.path, environment.recycling
+        for name, level in environment.log_levels.items():
+            logging.getLogger(name).setLevel(level)
+        for alias, (name, timeouts) in environment.databases.items():
+            database = connections.settings.get(alias)
+            if database is None:  # The worker's code has added it.
+                continue
+            database["OPTIONS"].update(timeouts)
+            database["OPTIONS"].pop("pool", None)  # A pool would open several connections for one call.
+            if database["NAME"] != name:
+                database["NAME"] = name
+                close_all()
+
+    def _serve_call(self, payload: bytes) -> None:
+        with collect_look_ups() as look_ups:
+            call: IsolatedCall = pickle.loads(payload)
+        started = self._start(call.target)
+        record_disruption(call.using, call.disrupted_at)
+        refresh_connections()
+        since = call.connection_wanted_since
+        with nullcontext() if since is None else requesting_connection(since):
+            context = _build_context(call.using).copy() if self._is_reused else copy_context()
+            result = context.run(self._execute, call, look_ups, started)
+            if self._worker.is_in_fork:
+                os._exit(0)
+            self._is_retiring |= not self._is_reused or self._is_worn_out()
+            if self._is_retiring:
+                hosting.release_thread()
+                self._worker.send(Kind.RETIRING, after=result)
+                return
+            self._worker.send(Kind.READY, bytes(self._log_handler.mark_end_of_call()), after=result)
+            hosting.clean_up(call.run)
+        sys.stdout.flush()
+
+    def _start(self, target: Target) -> float:
+        """Prepare the process if this is its first call. Start the call's timeout, and return the time."""
+        import_module(target.module)
+        self._calls += 1
+        self._is_reused = target.limits.reuses_process
+        if self._calls == 1:
+            self._log_handler.install()
+            if self._is_reused:
+                locks.join_pool(self._worker)
+                hosting.call_project_code(process_started.send_robust, None, isolated=False)
+                hosting.clean_up(None)
+        self._worker.send(Kind.STARTED, b"%d" % os.getpid())
+        started = time.monotonic()
+        if not self._is_reused:
+            hosting.call_project_code(process_started.send_robust, None, isolated=True)
+        return started
+
+    def _execute(self, call: IsolatedCall, look_ups: list[LookUp], started: float) -> bytes:
+        """Make the call, and encode its result. A value that can't be pickled counts as an error."""
+        try:
+            return _encode(IsolatedResult(_call_in_context(call, look_ups, started)))
+        except MemoryError:
+            self._is_retiring = True
+            return OUT_OF_MEMORY
+        except BaseException as error:
+            # Once the process has exited, its supervisor tells whether the signal went to all processes.
+            self._is_retiring = self._was_signalled
+            return _encode(_describe_failure(call, error))
+
+    def _is_worn_out(self) -> bool:
+        max_calls, max_bytes = self._recycling
+        if _was_interrupted.is_set() or (max_calls is not None and self._calls >= max_calls):
+            return True
+        return max_bytes is not None and measure_resident_memory(os.getpid()) > max_bytes
+
+
+_build_context = cache(hosting.build_context)
+
+
+def _encode(result: IsolatedResult) -> bytes:
+    return Message(Kind.RESULT, pickle.dumps(result)).encode()
 
 
 def _flush() -> None:
     sys.stdout.flush()
     sys.stderr.flush()
     flush_telemetry()
-
-
-def _prepare(call: IsolatedCall) -> None:
-    """Set up the databases, import the code, and give it random numbers of its own."""
-    for alias, name in call.databases.items():
-        database = connections[alias].settings_dict
-        database["NAME"] = name
-        # A pool would open several connections for this one call.
-        database.get("OPTIONS", {}).pop("pool", None)
-    connection_created.connect(sessions.abort_queries_on_disconnect)
-    import_module(call.target.module)
-    if numpy_random := sys.modules.get("numpy.random"):
-        numpy_random.seed()  # Python does this for its own `random` after a fork.
-
-
-def _execute(call: IsolatedCall, look_ups: list[LookUp], started: float) -> bytes:
-    """Make the call, and pickle its value or its error. A value that can't be pickled counts as an error."""
-    try:
-        return pickle.dumps(IsolatedResult(_call_in_context(call, look_ups, started)))
-    except MemoryError:
-        return OUT_OF_MEMORY
-    except BaseException as error:
-        return pickle.dumps(_describe_failure(call, error))
-    finally:
-        close_all()
 
 
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
@@ -266,10 +304,12 @@ def _call_in_context(call: IsolatedCall, look_ups: list[LookUp], started: float)
             context.is_isolated = True
             stack.enter_context(routing.DatabaseScope(using))
             stack.enter_context(running_workflow(context))
+            stack.callback(is_in_run.reset, is_in_run.set(True))
             stack.enter_context(restored(run.headers, run.id))
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)
         continue_trace(call.trace)
+        stack.callback(signal.setitimer, signal.ITIMER_REAL, 0)  # The code may leave an alarm behind.
         function = target.bind(call.args, call.kwargs)
         if iscoroutinefunction(function):  # Async code can't fetch a row on first use.
             for look_up in look_ups:
@@ -286,12 +326,16 @@ def _call_no_step(*call: Any) -> NoReturn:
 def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started: float) -> Any:
     seconds = target.limits.soft_timeout
     if seconds is None:
-        return async_to_sync(function)() if iscoroutinefunction(function) else function()
+        return (
+            async_to_sync(function)()
+            if iscoroutinefunction(function)
+            else hosting.call_project_code(function)
+        )
     message = f"{target.title} reached its soft timeout of {seconds:g} s"
     if iscoroutinefunction(function):
         return async_to_sync(_cancel_at)(started + seconds, function, message)
     with _interrupt_at(started + seconds, target.soft_timeout_error(message)):
-        return function()
+        return hosting.call_project_code(function)
 
 
 @contextmanager
@@ -312,6 +356,7 @@ async def _cancel_at(due: float, function: Callable[[], Awaitable[Any]], message
     except TimeoutError as error:
         if not limit.expired():
             raise
+        _was_interrupted.set()
         raise SoftTimeout(message).with_traceback((error.__cause__ or error).__traceback__) from None
 
 
@@ -325,6 +370,7 @@ def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
         if is_in_atomic_code and time.monotonic() < due + LONGEST_POSTPONEMENT:
             signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
             return
+        _was_interrupted.set()
         cancel_queries()
         raise error
 

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import os
+import sys
 from collections.abc import Iterator
 from pathlib import Path
 from typing import NamedTuple
@@ -41,6 +43,16 @@ def measure_memory(pids: list[int], limit: int) -> int:
     # the shares grow if a process exits in the meantime.
     totals = [sum(_sum_fields(f"/proc/{pid}/smaps_rollup", PROPORTIONAL) for pid in pids) for _ in range(2)]
     return max(min(totals), *sizes)
+
+
+def measure_resident_memory(pid: int) -> int:
+    """Return the resident bytes of a process. Other systems tell only the peak of the calling process."""
+    if (size := _sum_fields(f"/proc/{pid}/status", (b"VmRSS:",))) or pid != os.getpid():
+        return size
+    import resource  # This module isn't available on Windows.
+
+    peak = resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+    return peak if sys.platform == "darwin" else peak << 10
 
 
 def _list_threads(pid: int) -> list[Path]:

@@ -1,6 +1,6 @@
-"""The supervisor of an isolated process, which enforces its memory limit and cleans up after it.
+"""The supervisor of a task process, which enforces its memory limit and cleans up after it.
 
-The supervisor shares a socket with the worker, the lifeline. When the isolated process exits, or when the
+The supervisor shares a socket with the worker, the lifeline. When the task process exits, or when the
 worker's end of the lifeline closes, it kills the remaining processes and replies with an `Exit`.
 """
 
@@ -20,6 +20,7 @@ from functools import partial
 from typing import NamedTuple
 
 from django_durable.core.os_signals import STOP_SIGNALS
+from django_durable.workflows.steps.channel import Inbox
 from django_durable.workflows.steps.process import main
 from django_durable.workflows.steps.process_tree import list_children, list_descendants, measure_memory
 
@@ -51,18 +52,15 @@ def fork(function: Callable[[], None], *, closing: socket.socket) -> int:
     os._exit(0)
 
 
-def supervise(max_memory: int, lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
-    """Run one isolated process. `max_memory` is in MB, and 0 means no limit."""
+def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
+    """Run one task process, for as long as it lives."""
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     _adopt_orphans()
     child = fork(partial(main, channel, logs), closing=lifeline)
     channel.close()
     logs.close()
     out_of_memory = threading.Event()
-    threading.Thread(target=_kill_when_closed, args=(lifeline, child), daemon=True).start()
-    if max_memory and sys.platform == "linux":
-        arguments = (child, max_memory << 20, out_of_memory)
-        threading.Thread(target=_kill_when_too_large, args=arguments, daemon=True).start()
+    threading.Thread(target=_guard, args=(lifeline, child, out_of_memory), daemon=True).start()
     pid, status = os.wait()
     while pid != child:
         pid, status = os.wait()
@@ -81,22 +79,20 @@ def _adopt_orphans() -> None:
         ctypes.CDLL(None).prctl(PR_SET_CHILD_SUBREAPER, 1, 0, 0, 0)
 
 
-def _kill_when_closed(lifeline: socket.socket, child: int) -> None:
-    with suppress(ConnectionError):
-        lifeline.recv(1)  # The worker never writes.
-    with suppress(ProcessLookupError):
-        os.kill(child, signal.SIGKILL)
-
-
-def _kill_when_too_large(child: int, limit: int, out_of_memory: threading.Event) -> None:
-    while True:
-        began = time.thread_time()
-        # A process that hasn't run has no memory of its own. After vfork(), it even shows its parent's.
-        pids = {child, *(each.pid for each in list_descendants(os.getpid()) if each.has_run)}
-        if (left := limit - measure_memory(list(pids), limit)) < 0:
-            break
-        time.sleep(max(left / FASTEST_GROWTH, (time.thread_time() - began) / MEASURING_SHARE))
-    out_of_memory.set()
+def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) -> None:
+    """Kill the child when the lifeline closes, or when it exceeds the memory limit that came last."""
+    inbox, limit, pause = Inbox(lifeline), 0, 0.0
+    with suppress(EOFError):
+        while not out_of_memory.is_set():
+            if (message := inbox.receive(pause if limit else None)) is not None:
+                limit, pause = int(message.payload) << 20, 0.0
+                continue
+            began = time.thread_time()
+            # A process that hasn't run has no memory of its own. After vfork(), it even shows its parent's.
+            pids = {child, *(each.pid for each in list_descendants(os.getpid()) if each.has_run)}
+            if (left := limit - measure_memory(list(pids), limit)) < 0:
+                out_of_memory.set()
+            pause = max(min(left / FASTEST_GROWTH, 60), (time.thread_time() - began) / MEASURING_SHARE)
     with suppress(ProcessLookupError):
         os.kill(child, signal.SIGKILL)
 

@@ -1,0 +1,31 @@
+"""Lets an app in `contrib/` make `run_queues` behave like the prefork worker of another task queue."""
+
+from __future__ import annotations
+
+from collections.abc import Callable
+from typing import NamedTuple
+
+
+class Recycling(NamedTuple):
+    """When a reused process is replaced. This is checked only between calls."""
+
+    max_calls: int | None = None
+    max_bytes: int | None = None
+
+
+class Prefork(NamedTuple):
+    """The project's settings for tasks that run in reused processes."""
+
+    # Says whether a workflow name belongs to such a task. These have no checkpoints, so a worker that is
+    # stopping waits for them, unless it was given a shutdown timeout.
+    is_task: Callable[[str], bool]
+    concurrency: int | None = None  # the default number of slots, for all processes of the command together
+    recycling: Recycling = Recycling()
+
+
+# Functions that read the project's settings, and return None unless they ask for such a worker.
+prefork_sources: list[Callable[[], Prefork | None]] = []
+
+
+def find_prefork() -> Prefork | None:
+    return next(filter(None, (read() for read in prefork_sources)), None)

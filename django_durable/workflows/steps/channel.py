@@ -1,0 +1,141 @@
+"""The messages between a worker and a task process. Each has a kind, a size and a payload."""
+
+from __future__ import annotations
+
+import select
+import socket
+import struct
+from collections.abc import Callable
+from enum import IntEnum, auto
+from typing import Any, NamedTuple
+
+from django_durable.core.prefork import Recycling
+from django_durable.core.run import Run
+from django_durable.database.tenants import Tenants
+from django_durable.exceptions import SoftTimeout
+from django_durable.registry import Limits
+from django_durable.workflows.runtime.context import StepContext
+
+HEADER = struct.Struct("!BQ")
+CHUNK_SIZE = 1 << 16
+
+
+class Kind(IntEnum):
+    # From the worker
+    ENVIRONMENT = auto()  # an Environment, before the first call and whenever it has changed
+    CALL = auto()  # an IsolatedCall
+    DISCONNECT = auto()  # Others are waiting for a database connection.
+    HAS_SLOT = auto()  # the answer to WANTS_SLOT
+    MEMORY_LIMIT = auto()  # in megabytes, or 0 for none; sent to the supervisor on the lifeline
+    FAILOVER = auto()  # a database and a time; sent on the log socket, and announced with a signal
+
+    # From the process
+    STARTED = auto()  # its process id. The call's timeout begins.
+    WANTS_CONNECTION = auto()
+    STOPS_WAITING = auto()  # for a connection
+    LEAVES_SLOT = auto()  # It is waiting for a lock.
+    WANTS_SLOT = auto()
+    RESULT = auto()  # an IsolatedResult
+    READY = auto()  # It takes another call. The payload isn't empty if this call has logged anything.
+    RETIRING = auto()
+    JOINING = auto()  # It has retired, and is waiting for the code's threads.
+
+
+class Message(NamedTuple):
+    kind: int
+    payload: bytes = b""
+
+    def encode(self) -> bytes:
+        return HEADER.pack(self.kind, len(self.payload)) + self.payload
+
+
+def take_message(buffer: bytearray) -> Message | None:
+    """Remove and return the buffer's first message, if all of it has arrived."""
+    if len(buffer) < HEADER.size:
+        return None
+    kind, size = HEADER.unpack_from(buffer)
+    if len(buffer) < (end := HEADER.size + size):
+        return None
+    message = Message(kind, bytes(buffer[HEADER.size : end]))
+    del buffer[:end]
+    return message
+
+
+class Inbox:
+    """Reads messages from a blocking socket."""
+
+    def __init__(self, source: socket.socket) -> None:
+        self._source = source
+        self._buffer = bytearray()
+        self._poll = select.poll()
+        self._poll.register(source, select.POLLIN)
+
+    def receive(self, seconds: float | None = None) -> Message | None:
+        """Return the next message, or None after `seconds`. Raise EOFError once the sender has closed."""
+        while (message := take_message(self._buffer)) is None:
+            if seconds is not None and not self._poll.poll(seconds * 1000):
+                return None
+            try:
+                data = self._source.recv(CHUNK_SIZE)
+            except ConnectionError:
+                raise EOFError from None
+            if not data:
+                raise EOFError
+            self._buffer += data
+        return message
+
+
+class Environment(NamedTuple):
+    """What a process takes over from the worker. Tests change some of it after the project has loaded."""
+
+    directory: str
+    path: list[str]
+    databases: dict[str, tuple[str, dict[str, int]]]  # the name and the timeouts of each alias
+    log_levels: dict[str, int]
+    recycling: Recycling
+
+
+class Target(NamedTuple):
+    """The step or task that a process executes.
+
+    The process imports `module`, and later calls `bind(args, kwargs)` in the run's context to get a function
+    without arguments. `bind` must be picklable.
+    """
+
+    kind: str
+    name: str
+    module: str
+    bind: Callable[[tuple[Any, ...], dict[str, Any]], Callable[[], Any]]
+    limits: Limits
+    soft_timeout_error: type[BaseException] = SoftTimeout  # for synchronous code
+
+    @property
+    def title(self) -> str:
+        return f"{self.kind} {self.name!r}"
+
+
+class IsolatedCall(NamedTuple):
+    """The input of the process: the code to call, its arguments, and its run."""
+
+    target: Target
+    args: tuple[Any, ...]
+    kwargs: dict[str, Any]
+    step: StepContext
+    run: Run | None
+    using: str
+    tenants: Tenants
+    trace: dict[str, str]
+    disrupted_at: float  # when the worker last lost its own connection
+    connection_wanted_since: float | None  # None unless other code of the worker is waiting for one
+
+
+class IsolatedResult(NamedTuple):
+    """The output of the process. `error` is serialized."""
+
+    value: Any = None
+    error: str | None = None
+    # The class, args and attributes of an exception that must arrive as itself, such as Snooze.
+    raised: tuple[type[BaseException], tuple[Any, ...], dict[str, Any]] | None = None
+    is_out_of_memory: bool = False
+    is_outage: bool = False
+    is_database_away: bool = False  # whether the process also failed to reconnect after the outage

@@ -1,0 +1,264 @@
+"""The task processes of a worker, which execute isolated steps and tasks one call at a time.
+
+Processes start on demand, and the one that was used last goes first. A process that has been asked to die
+never returns to the pool, so a late kill can't hit the next call.
+"""
+
+from __future__ import annotations
+
+import atexit
+import math
+import os
+import pickle
+import select
+import signal
+import socket
+import sys
+import threading
+import time
+from collections.abc import Iterator
+from contextlib import ExitStack, closing, suppress
+
+from django.db import connections
+
+from django_durable.core.prefork import Prefork, Recycling
+from django_durable.registry import Limits
+from django_durable.workflows.steps.channel import CHUNK_SIZE, Environment, Kind, Message, take_message
+from django_durable.workflows.steps.fork_server import ForkServer
+from django_durable.workflows.steps.process_logs import LogReceiver, get_levels
+from django_durable.workflows.steps.process_tree import measure_memory, measure_resident_memory
+from django_durable.workflows.steps.supervision import Exit
+
+EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
+ENVIRONMENT_INTERVAL = 1.0  # seconds between checks for changes, which cost more than a short call
+
+
+class TaskProcess:
+    """The worker's ends of the three sockets of a process. One thread uses it at a time."""
+
+    def __init__(self, fork_server: ForkServer, *, is_reused: bool) -> None:
+        self.is_reused = is_reused
+        self.pid: int | None = None  # known once its first call has started
+        self.has_exited = False
+        self._environment: Environment | None = None
+        self._compared_at = -math.inf
+        self._max_memory: int | None = None
+        self._unsent = bytearray()
+        with ExitStack() as ours, ExitStack() as theirs:
+            pairs = [socket.socketpair() for _ in range(3)]
+            self._lifeline, self._channel, self._logs = [ours.enter_context(end) for end, _ in pairs]
+            fork_server.fork([theirs.enter_context(end) for _, end in pairs])
+            self.logs = LogReceiver(self._logs)
+            self._sockets = ours.pop_all()
+        self._received = {self._channel: bytearray(), self._lifeline: bytearray()}
+        self._open = {end.fileno(): end for end in self._received}
+        self._poll = select.poll()
+        for end in self._received:
+            end.setblocking(False)
+            self._poll.register(end, select.POLLIN)
+
+    @property
+    def was_forked(self) -> bool:
+        return self.pid is not None or bool(self._received[self._lifeline])
+
+    @property
+    def is_sending_result(self) -> bool:
+        return self._received[self._channel][:1] == Kind.RESULT.to_bytes()
+
+    @property
+    def exit(self) -> Exit:
+        """What the supervisor has reported, or the exit code 1 if it hasn't."""
+        reply = self._received[self._lifeline]
+        return pickle.loads(reply) if reply else Exit(1)
+
+    def can_take(self, limits: Limits) -> bool:
+        """Return whether this idle process is alive, and earlier calls have left it within these limits."""
+        self._exchange(0)
+        if len(self._open) < len(self._received) or self._received[self._lifeline]:
+            return False
+        if limits.max_memory is None or self.pid is None:
+            return True
+        return measure_memory([self.pid], limits.max_memory << 20) < limits.max_memory << 20
+
+    def call(self, pickled: bytes, limits: Limits, recycling: Recycling) -> None:
+        """Send a call, along with what has changed since the last one."""
+        if limits.max_memory != self._max_memory:
+            self._max_memory = limits.max_memory
+            with suppress(OSError):  # The supervisor is gone, which `receive()` will notice.
+                self._lifeline.send(Message(Kind.MEMORY_LIMIT, b"%d" % (limits.max_memory or 0)).encode())
+        if time.monotonic() - self._compared_at > ENVIRONMENT_INTERVAL:
+            self._compared_at = time.monotonic()
+            if (environment := _describe_environment(recycling)) != self._environment:
+                self._environment = environment
+                self.send(Message(Kind.ENVIRONMENT, pickle.dumps(environment)))
+        self.logs.use_current_context()
+        self.send(Message(Kind.CALL, pickled))
+
+    def send(self, message: Message) -> None:
+        """Send a message without blocking. `receive()` sends what the socket doesn't take at once."""
+        self._unsent += message.encode()
+        self._write()
+
+    def receive(self, seconds: float) -> Message | None:
+        """Return the next message. Return None if it isn't complete after one wait of up to `seconds`."""
+        buffer = self._received[self._channel]
+        if (message := take_message(buffer)) is not None or self.has_exited:
+            return message
+        # A daemon that the code has forked may keep the channel open, so do not wait for it to close.
+        is_gone = bool(self._received[self._lifeline]) or not self._open
+        if not self._exchange(0 if is_gone else seconds) and is_gone:
+            self.has_exited = True
+        return take_message(buffer)
+
+    def report_failover(self, using: str, instant: float) -> None:
+        """Make the process cut the connections that it opened before `instant`. Any thread may call this."""
+        if self.pid is not None and not self.has_exited:
+            with suppress(OSError):  # It has just exited.
+                self._logs.sendall(Message(Kind.FAILOVER, pickle.dumps((using, instant))).encode())
+                os.kill(self.pid, signal.SIGURG)
+
+    def ask_to_exit(self) -> None:
+        with suppress(OSError):  # It has already exited.
+            self._channel.shutdown(socket.SHUT_WR)
+
+    def wait_for_exit(self, deadline: float) -> list[Message]:
+        """Wait until the process has exited or the monotonic `deadline`, and return its last messages."""
+        messages = []
+        while not self.has_exited and (left := deadline - time.monotonic()) > 0:
+            if (message := self.receive(left)) is not None:
+                messages.append(message)
+        return messages
+
+    def kill(self) -> list[Message]:
+        """Kill the process and its descendants unless it has exited, and return its last messages."""
+        if self._lifeline in self._open.values():
+            with suppress(OSError):  # The supervisor has just exited.
+                self._lifeline.shutdown(socket.SHUT_WR)
+        elif self.pid is not None and self._open and not self._received[self._lifeline]:
+            with suppress(ProcessLookupError):  # The supervisor was killed.
+                os.killpg(self.pid, signal.SIGKILL)
+        return [] if self.pid is None else self.wait_for_exit(time.monotonic() + EXIT_TIMEOUT)
+
+    def close(self) -> None:
+        self._sockets.close()
+
+    def _exchange(self, seconds: float) -> bool:
+        """Wait up to `seconds` to read or write, and return whether either was possible."""
+        events = self._poll.poll(max(seconds, 0) * 1000)
+        for descriptor, _ in events:
+            end = self._open[descriptor]
+            try:
+                data = end.recv(CHUNK_SIZE)
+            except BlockingIOError:
+                continue
+            except ConnectionError:
+                data = b""
+            self._received[end] += data
+            if not data:
+                self._poll.unregister(self._open.pop(descriptor))
+        if self._unsent:
+            self._write()
+        return bool(events)
+
+    def _write(self) -> None:
+        try:
+            del self._unsent[: self._channel.send(self._unsent)]
+        except BlockingIOError:
+            pass
+        except OSError:  # The process has died, which `receive()` will notice.
+            self._unsent.clear()
+        if self._channel.fileno() in self._open:
+            self._poll.modify(self._channel, select.POLLIN | (select.POLLOUT if self._unsent else 0))
+
+
+def _describe_environment(recycling: Recycling) -> Environment:
+    databases = {
+        alias: (
+            given["NAME"],
+            {name: value for name, value in given["OPTIONS"].items() if type(value) is int},
+        )
+        for alias, given in connections.settings.items()
+    }
+    return Environment(os.getcwd(), sys.path.copy(), databases, get_levels(), recycling)
+
+
+class ProcessPool:
+    """Lends task processes to any thread. The callers' slots limit how many there are."""
+
+    def __init__(self) -> None:
+        self.fork_server = ForkServer()
+        self.prefork: Prefork | None = None  # set while `run_queues` follows such settings
+        self._all: set[TaskProcess] = set()
+        self._idle: list[TaskProcess] = []
+        self._lock = threading.Lock()  # guards taking a process from `_idle`
+
+    @property
+    def recycling(self) -> Recycling:
+        return Recycling() if self.prefork is None else self.prefork.recycling
+
+    def borrow(self, limits: Limits) -> TaskProcess:
+        """Return a process for one call. Pass it to `give_back()` or `remove()` afterwards."""
+        for process in self._take_idle() if limits.reuses_process else ():
+            if process.can_take(limits):
+                return process
+            self.retire([process])
+        self._all.add(process := TaskProcess(self.fork_server, is_reused=limits.reuses_process))
+        return process
+
+    def give_back(self, process: TaskProcess) -> None:
+        self._idle.append(process)
+
+    def remove(self, process: TaskProcess) -> list[Message]:
+        """Kill a process unless it has exited, handle its last log records, and return its last messages."""
+        self._all.discard(process)
+        with closing(process):
+            messages = process.kill()
+            process.logs.finish()
+        return messages
+
+    def retire(self, processes: list[TaskProcess]) -> None:
+        """Let processes that have no call send their shutdown signals and exit."""
+        deadline = time.monotonic() + EXIT_TIMEOUT
+        for process in processes:
+            process.ask_to_exit()
+        for process in processes:
+            process.wait_for_exit(deadline)
+            self.remove(process)
+
+    def retire_idle(self) -> None:
+        self.retire(list(self._take_idle()))
+
+    def disconnect_idle(self) -> None:
+        """Ask the idle processes to close their database connections."""
+        with self._lock:
+            for process in self._idle:
+                process.send(Message(Kind.DISCONNECT))
+
+    def report_failover(self, using: str, instant: float) -> None:
+        for process in self._all.copy():
+            process.report_failover(using, instant)
+
+    def measure_largest(self) -> int:
+        """Return the resident bytes of the largest reused process."""
+        pids = [each.pid for each in self._all.copy() if each.is_reused and each.pid is not None]
+        return max(map(measure_resident_memory, pids), default=0)
+
+    def forget(self) -> None:
+        """Close the sockets that a fork has inherited. They would keep a dead worker's processes alive."""
+        for process in self._all:
+            process.close()
+        self._all, self._idle, self._lock = set(), [], threading.Lock()
+
+    def _take_idle(self) -> Iterator[TaskProcess]:
+        while True:
+            with self._lock:
+                if not self._idle:
+                    return
+                process = self._idle.pop()
+            yield process
+
+
+pool = ProcessPool()
+atexit.register(pool.retire_idle)
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=pool.forget)
