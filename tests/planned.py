@@ -20,7 +20,7 @@ class Wanted(NamedTuple):
 
     `walks_graves`: it reads from the head, which a graveyard may fill. `sorts`: the few rows an index found.
     `inserts`: an index serves it at most to find conflicts.
-    `instead`: where few rows have the status it asks for, the planner may take this index for its own.
+    `is_full_pass`: it reads all of a feature's partial index, but only now and then, and never for each run.
     """
 
     params: dict[str, Any]
@@ -28,7 +28,7 @@ class Wanted(NamedTuple):
     walks_graves: bool = False
     sorts: bool = False
     inserts: bool = False
-    instead: tuple[str, ...] = ()
+    is_full_pass: bool = False
 
 
 IDS = [f"live{number:08}" for number in range(20)]
@@ -109,6 +109,8 @@ SUSPENDED = {
 }
 VALUE = {"value": "1", "serialization": "json"}
 SCHEDULABLE: dict[str, Any] = {"declared": [], "opened": ["benchmark"], "put_off": ["s1"]}
+DUE = {"batch": 100, "refused": [], "lookback": 1.0}
+LOOKBACKS = dict.fromkeys(("promotion", "deadline", "expiry", "waking", "schedule"), 1.0)
 KEYS_OF_PLAN = {
     "keys": "k1\x1fk2",
     "oldest": "oldest\x1foldest",
@@ -132,7 +134,7 @@ CLAIM = {
     "update_adopted": Wanted({"executor": ME, "ids": IDS, "tokens": TOKENS}, 9000, walks_graves=True),
     "lock_unstarted_run": Wanted({"id": IDS[0], "even_if_overdue": True}, 50),
     "lock_run_if_free": Wanted({"id": IDS[0]}, 50),
-    "update_claimed_woken": Wanted({"slots": 20, **MINE}, sorts=True),
+    "update_claimed_woken": Wanted({"slots": 20, **MINE, **COUNTED, "lookback": 1.0}, sorts=True),
     "update_claimed_planned": Wanted({"ids": IDS, **MINE, **KEYS_OF_PLAN}, 900),
     "lock_planned_runs": Wanted({"ids": IDS, **MINE}, 200),
     "select_still_waiting": Wanted({"ids": IDS, **MINE}),
@@ -173,7 +175,15 @@ CLAIM = {
     "select_new_arrivals": Wanted({"xmax": "xmax", "running": ["0"], "most": 1000}, sorts=True),
     "select_waiting_groups_and_priorities": Wanted({"queue": QUEUE, "most": 100}, 700, walks_graves=True),
     "select_waiting_priorities": Wanted({"queue": QUEUE}, walks_graves=True),
-    "select_queue_work": Wanted({"queues": [QUEUE, "other"], "from_front": ["other"], **READY}),
+    "select_queue_work": Wanted(
+        {
+            "queues": [QUEUE, "other"],
+            "from_front": ["other"],
+            "lookbacks": [1.0, 1.0],
+            "horizon": 10.0,
+            **READY,
+        }
+    ),
     "insert_starts_of_claim": Wanted({"ids": IDS, "buckets": ["b"] * 20, **MINE}, 300),
 }
 LINE = {
@@ -181,8 +191,10 @@ LINE = {
     "insert_run": Wanted({**ENQUEUED, "id": COPIES[0], "input": "[]"}, inserts=True),
     "insert_runs": Wanted(ENQUEUED, 900, inserts=True, sorts=True),
     "insert_runs_with_new_ids": Wanted(ENQUEUED, 900, inserts=True, sorts=True),
-    "update_delayed_now_due": Wanted({"batch": 100, "refused": []}, 500, sorts=True),
-    "select_next_due_times": Wanted(SCHEDULABLE, 50),
+    "update_delayed_now_due": Wanted(DUE, 500, sorts=True),
+    "select_next_due_times": Wanted(
+        {**SCHEDULABLE, **LOOKBACKS, "horizon": 10.0, "first_change": "cursor"}, 50
+    ),
     "update_debounce_begun": Wanted({"id": IDS[0], "max_wait": timedelta(1)}, 50),
     "update_debounced": Wanted(
         {
@@ -281,7 +293,7 @@ WAITS = {
     "select_results": Wanted({"ids": IDS, "most": 1000}, 200, sorts=True),
     "select_event": Wanted({"workflow": IDS[0], "key": "key"}, 20),
     "update_woken": Wanted({"ended": IDS, **TOPICS}, 400, sorts=True),
-    "update_woken_now_due": Wanted({"batch": 100, "refused": []}, 500, sorts=True),
+    "update_woken_now_due": Wanted(DUE, 500, sorts=True),
 }
 MAILBOX = {
     "insert_messages": Wanted(MESSAGE, 400, inserts=True),
@@ -312,7 +324,6 @@ CONTROL = {
         {"ids": IDS, "steps": [2] * len(IDS), "failed_ids": [], "failed_steps": []},
         600,
         sorts=True,
-        instead=("durable_children",),
     ),
     "insert_forks": Wanted({"ids": IDS, "copies": COPIES, "app_version": None, "step": 3}, 2000, sorts=True),
     "update_places_freed": Wanted({"ids": IDS, "tokens": TOKENS}, 900, sorts=True),
@@ -325,10 +336,12 @@ CONTROL = {
     "update_priority_or_attributes": Wanted({"ids": IDS, "priority": 3, "attributes": None}, 900, sorts=True),
 }
 MAINTENANCE = {
-    "update_past_deadline": Wanted({"batch": 100, "error": "late", "refused": []}, 400),
-    "update_expired": Wanted({"batch": 100, "error": "late", "refused": []}, 400),
+    "update_past_deadline": Wanted({**DUE, "error": "late"}, 400),
+    "update_expired": Wanted({**DUE, "error": "late"}, 400),
     "select_lost_workers": Wanted({}, 1000, walks_graves=True),
-    "update_follow_up_versions": Wanted({"undo": "django_durable.undo", "batch": 100}, sorts=True),
+    "update_follow_up_versions": Wanted(
+        {"undo": "django_durable.undo", "batch": 100}, sorts=True, is_full_pass=True
+    ),
     "delete_worker": Wanted({"executor": ME}, 50),
     "update_runs_of_crashed": Wanted(
         {"executor": ME, "batch": 100, "max_claims": 5, "refused": []}, 400, sorts=True
@@ -338,11 +351,11 @@ MAINTENANCE = {
     "select_pruning_range": Wanted(
         {"status": "SUCCESS", "age": timedelta(30), "resume_at": None, "many": 100}, 500
     ),
-    "select_keep_periods": Wanted({}, 50),
+    "select_keep_periods": Wanted({}, 50, is_full_pass=True),
     "delete_old_starts": Wanted({"after": "", "buckets": 100, "batch": 100}, 1500),
 }
 SCHEDULES = {
-    "lock_due_schedules": Wanted({**SCHEDULABLE, "batch": 100}, 50, sorts=True),
+    "lock_due_schedules": Wanted({**SCHEDULABLE, **DUE}, 50, sorts=True),
     "update_fired_schedules": Wanted(
         {"names": ["s2"], "next": [NOW], "fired": [NOW], "problems": [None]}, 50
     ),
@@ -351,13 +364,17 @@ ADMIN = {
     "select_recent_ends": Wanted({"whole": 3600, "seconds": 120, "most": 500}, 1000, sorts=True),
     "select_open_retries": Wanted({"ids": IDS}, 200, sorts=True),
     "select_attention_counts": Wanted(
-        {"topic": "message approval ", "after_topic": "message approval z", "event": "approval", "most": 100}
+        {"topic": "message approval ", "after_topic": "message approval z", "event": "approval", "most": 100},
+        is_full_pass=True,
     ),
-    "select_failure_causes": Wanted({"most": 100}),
+    "select_failure_causes": Wanted({"most": 100}, is_full_pass=True),
     "select_recent_failures": Wanted({"seconds": 3600, "most": 500}, 1000, sorts=True),
 }
 EXPECTED = {**CLAIM, **LINE, **EXECUTION, **WAITS, **MAILBOX, **CONTROL, **MAINTENANCE, **ADMIN, **SCHEDULES}
 NOT_EXPLAINED = {
+    **dict.fromkeys(
+        ("insert_own_step", "insert_own_step_and_result"), "one run by id, for the Celery adapter"
+    ),
     "select_vacuum_lag": "reads only the statistics of the table",
     "select_broken_invariants": "reads all runs, on request",
     "update_turns": "needs a lock and rows of its own; tests/runs/test_turns.py counts what it reads",

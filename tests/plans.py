@@ -21,7 +21,10 @@ ROWS = size(25_000, thorough=100_000)
 PINNED, PRUNED = "pinned horizon", "pinned horizon, pruned"
 UNANALYZED = "no statistics"
 JOINED = "\x1f"
-STATES = ("fresh statistics", PINNED, PRUNED)
+EMPTY, IDLE = "analyzed while empty", "analyzed while idle"
+DEAD = "dead entries in every partial index"
+WITHOUT_DEAD_ROWS = ("fresh statistics", IDLE, EMPTY)
+STATES = (*WITHOUT_DEAD_ROWS, PINNED, PRUNED, DEAD)
 HOW = ("", ", planned in general")  # with its parameters at hand, or for any, as one that is sent often
 BIG = (
     "durable_workflow_status",
@@ -61,6 +64,9 @@ def states() -> Iterator[tuple[str, dict[str, Any]]]:
     from tests.benchmarks.pinned import hold_snapshot
 
     with closing(connection.copy()) as pin, connection.cursor() as cursor:
+        cursor.execute("ALTER SYSTEM SET autovacuum = off")
+        cursor.execute("SELECT pg_reload_conf()")
+        cursor.execute("TRUNCATE durable_queue, durable_limit, durable_workflow_status")
         load(cursor)
         places = arrive(cursor)
         yield UNANALYZED, places
@@ -74,6 +80,34 @@ def states() -> Iterator[tuple[str, dict[str, Any]]]:
             cursor.execute(changes)
             cursor.execute("VACUUM ANALYZE durable_workflow_status")
             yield state, arrive(cursor)
+        cursor.execute("DELETE FROM durable_workflow_status WHERE id LIKE 'live%'")
+        leave_dead_entries(cursor)
+        yield DEAD, arrive(cursor)
+        pin.close()
+        for state in (IDLE, EMPTY):
+            analyze_without_work(cursor, ended=2000 if state == IDLE else 0)
+            load(cursor)
+            yield state, arrive(cursor)
+
+
+def analyze_without_work(cursor: Any, ended: int) -> None:
+    """Take statistics as autovacuum does when only ended runs are left. The tables keep their pages."""
+    for table in (*BIG, "durable_turn", "durable_undo", "durable_queue", "durable_limit"):
+        cursor.execute(f"DELETE FROM {table}")
+    cursor.execute(LOAD_ENDED, [ended])
+    cursor.execute("VACUUM (ANALYZE, TRUNCATE false)")
+
+
+def leave_dead_entries(cursor: Any) -> None:
+    """Under a held snapshot, leave entries in every partial index, with times in the past and the future."""
+    cursor.execute(PARTIAL_INDEXES)
+    indexes = cursor.fetchall()
+    cursor.execute(LOAD_PASSING)
+    for name, table, condition in indexes:
+        cursor.execute(f"SELECT count(*) FROM {table} WHERE {condition}")
+        assert cursor.fetchone()[0] >= 1000, f"LOAD_PASSING has too few rows for {name}"
+    cursor.execute(DELETE_PASSING)
+    cursor.execute("VACUUM ANALYZE")
 
 
 def arrive(cursor: Any) -> dict[str, Any]:
@@ -87,9 +121,6 @@ def load(cursor: Any) -> None:
     from django_durable.models import Limit, Queue
     from tests.benchmarks.data_sets import LOAD_READY, LOAD_RUNNING
 
-    cursor.execute("ALTER SYSTEM SET autovacuum = off")
-    cursor.execute("SELECT pg_reload_conf()")
-    cursor.execute("TRUNCATE durable_queue, durable_limit, durable_workflow_status")
     Queue.objects.create(name=QUEUE)
     Limit.objects.bulk_create([Limit(key=f"k{number}", max_running=5) for number in range(1000)])
     ready = LOAD_READY.format(n=ROWS, queue=QUEUE, key="'k' || mod(i, 400)", partition="NULL", priority="0")
@@ -190,6 +221,55 @@ FROM (
     SELECT i, (ARRAY['DELAYED', 'WAITING', 'SUCCESS', 'ERROR'])[1 + mod(i, 4)] AS status
     FROM generate_series(1, 4000) AS i
 ) AS given
+"""
+LOAD_ENDED = """
+INSERT INTO durable_workflow_status (
+    id, name, status, queue, priority, completed_at,
+    attempt, max_attempts, claims, created_at, updated_at, input, serialization, attributes, headers, awaited
+)
+SELECT 'idle' || i, 'benchmark', 'SUCCESS', 'default', 0, now(),
+    0, 1, 0, now(), now(), '[[], {}]', 'json', '{}', '{}', false
+FROM generate_series(1, %s) AS i
+"""
+# Limits are configuration, so no rows pass through their index.
+PARTIAL_INDEXES = """
+SELECT indexrelid::regclass::text, indrelid::regclass::text, pg_get_expr(indpred, indrelid)
+FROM pg_index
+WHERE indpred IS NOT NULL AND indrelid::regclass::text ~ '^durable_(?!limit|celery)'
+"""
+LOAD_PASSING = """
+INSERT INTO durable_workflow_status (
+    id, name, status, queue, priority, line, group_line, enqueued_xid, claim_seq, executor_id, completed_at,
+    delay_until, wake_at, deadline, expires_at, wait_topic, wait_topics,
+    parent_id, partition_key, limit_key, schedule_name, deduplication_id, attributes, headers,
+    attempt, max_attempts, claims, created_at, updated_at, input, serialization, awaited
+)
+SELECT
+    id, 'django_durable.undo', status, 'default', 0, line, line, line::text::xid8,
+    CASE WHEN i <= 1000 THEN 0 END, gen_random_uuid(),
+    CASE WHEN status IN ('SUCCESS', 'ERROR', 'CANCELLED') THEN now() - interval '2 hours' END,
+    at, at, at, at, 'any', ARRAY[id], id, id, id, id, id, '{"a": 1}',
+    jsonb_build_object(
+        'turn', id, 'unique_call', id, 'keep', 60, 'preferred_version', '1', 'durable.about', ARRAY[id]
+    ),
+    0, 1, 0, now(), now(), '[[], {}]', 'json', false
+FROM generate_series(1, 2000) AS i,
+    unnest('{ENQUEUED,DELAYED,WAITING,SUCCESS,ERROR,CANCELLED}'::text[]) AS status,
+    LATERAL (
+        SELECT 'passing' || status || i AS id, CASE WHEN status = 'ENQUEUED' THEN 3 END AS line,
+            now() + (mod(i, 2) - 0.5) * interval '8 hours' + random() * interval '1 hour' AS at
+    ) AS own;
+INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+SELECT 'passing' || i, 't', '1', 'json', 'key', now() FROM generate_series(1, 2000) AS i;
+UPDATE durable_schedule SET next_at = next_at - interval '10 years'
+"""
+DELETE_PASSING = """
+DELETE FROM durable_workflow_status WHERE id LIKE 'passing%';
+DELETE FROM durable_turn;
+DELETE FROM durable_message WHERE workflow_id LIKE 'passing%';
+UPDATE durable_event_history SET step = -1 - step WHERE step > 2;
+UPDATE durable_stream_entry SET step = 0 WHERE step > 2;
+UPDATE durable_schedule SET next_at = next_at + interval '10 years 2 days'
 """
 LOAD_STARTS = """
 INSERT INTO durable_rate_start (bucket, started_at)

@@ -20,18 +20,18 @@ from collections.abc import Callable, Iterable, Sequence
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 from functools import partial
+from itertools import filterfalse
 from uuid import UUID
 
 from django.db import OperationalError, connections
 from psycopg.errors import LockNotAvailable
 
-from django_durable.claims.cursors import Cursors
+from django_durable.claims.cursors import Cursors, TimerCursors
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.limited import ClaimResult, LimitedClaim
 from django_durable.claims.rates import uncount_starts
 from django_durable.claims.readers import CursorReader, FrontReader, Reader
 from django_durable.claims.usage import ClaimNumbers, UsageCounter, build_count_params, build_counts
-from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, describe_holders, find_holders
@@ -42,7 +42,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.models.transitions import announce_claims, has_claim_receivers
 from django_durable.models.workflow import Claim
 from django_durable.planner.capacity import get_group
-from django_durable.planner.limits import QueueLimits
+from django_durable.planner.limits import QueueLimits, queue_bucket
 
 __all__ = ["ClaimResult", "Claimer"]
 
@@ -61,7 +61,7 @@ class QueueHints:
     limits: QueueLimits | None = None
     has_limited_keys: bool = False
     has_woken: bool | None = None  # None until the first poll; until then, every claim looks for woken runs.
-    wakes_in: float | None = None  # seconds until the next run wakes, as of the last poll
+    wakes_in: float | None = None  # seconds until the next run may wake, as of the last poll
     served: set[str] = field(default_factory=set)  # the groups that this round has served
     has_yielded: bool = False  # whether the last claim left the queue to its peers
     has_met_peers: bool = False  # whether the last plan had runs or limits that peers got first
@@ -110,6 +110,7 @@ class Claimer:
         self.using = using
         self.hints: defaultdict[str, QueueHints] = defaultdict(QueueHints)
         self.cursors = Cursors(using)
+        self.wake_cursors = TimerCursors(using)
         self.numbers = ClaimNumbers(using)
 
     @property
@@ -121,6 +122,7 @@ class Claimer:
         """Set the identity. Drop the cursors if this worker may now start runs that they have skipped."""
         if identity.ready != self._identity.ready:
             self.cursors.forget()
+            self.wake_cursors.forget()
         self._identity = identity
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
@@ -130,26 +132,46 @@ class Claimer:
         return [queue for queue in queues if queue in found]
 
     def _poll(self, queues: Sequence[str]) -> set[str]:
-        with_cursors = {queue for queue in queues if self.cursors.is_used_for(queue)}
-        from_front = [queue for queue in queues if queue not in with_cursors]
-        params = {"queues": list(queues), "from_front": from_front, **self.identity.ready}
-        is_auto = settings().cursors == "auto" and any(map(self.cursors.is_allowed_for, queues))
-        queries: list[Statement] = [("select_queue_work", params)]
-        queries += self.cursors.build_poll() if with_cursors else []
-        queries += [("select_vacuum_lag", {})] if is_auto else []
+        cursors, wake_cursors = self.cursors, self.wake_cursors
+        with_cursors = set(filter(cursors.is_used_for, queues))
+        arrival_poll = cursors.build_poll() if with_cursors else []
+        were_empty = set(filter(cursors.is_empty, queues)) if arrival_poll else set()
+        from_front = [queue for queue in queues if queue not in with_cursors and queue not in were_empty]
+        horizon, lag_check = wake_cursors.begin_read(queues), cursors.build_lag_check(queues)
+        params = {
+            "queues": list(queues),
+            "from_front": from_front,
+            "lookbacks": statements.plain_array(map(wake_cursors.get_lookback, queues)),
+            "horizon": horizon,
+            **self.identity.ready,
+        }
+        queries = [("select_queue_work", params), *arrival_poll, *lag_check]
         rows, *arrivals = statements.fetch_all(queries, self.using)
-        lag = arrivals.pop()[0] if is_auto else (0, 0)
-        self.cursors.apply_poll(arrivals)
-        found = set(filter(self.cursors.may_have_runs, with_cursors))
-        for queue in queues:
-            self.hints[queue].has_woken, self.hints[queue].wakes_in = False, None
-        for queue, has_queued, has_woken, wakes_in, *limits in rows:
-            hints = self.hints[queue]
-            hints.has_woken, hints.wakes_in, hints.limits = has_woken, wakes_in, QueueLimits(*limits)
-            if has_queued or has_woken:
-                found.add(queue)
+        lag = arrivals.pop()[0] if lag_check else (0, 0)
+        wake_cursors.choose(queues, *lag)
+        found = self._record_work(queues, rows, horizon)
+        if arrival_poll:
+            cursors.record_empty(newly_empty := [queue for queue in from_front if queue not in found])
+            were_empty.update(newly_empty)
+        cursors.apply_poll(arrivals)
+        found.update(filter(cursors.may_have_runs, with_cursors), filterfalse(cursors.is_empty, were_empty))
         # A queue that has never had work for this worker is not worth a full pass.
-        self.cursors.choose((queue for queue in queues if self.hints[queue].limits is not None), *lag)
+        cursors.choose((queue for queue in queues if self.hints[queue].limits is not None), *lag)
+        return found
+
+    def _record_work(self, queues: Sequence[str], rows: Rows, horizon: float | None) -> set[str]:
+        """Record the rows of select_queue_work, and return the queues that have work."""
+        found = set()
+        for queue in queues:
+            self.hints[queue].has_woken, self.hints[queue].wakes_in = False, horizon
+            self.wake_cursors.advance(queue, None)
+        for queue, has_queued, first_wake, next_wake, *limits in rows:
+            hints = self.hints[queue]
+            hints.limits, hints.wakes_in = QueueLimits(*limits), next_wake or horizon
+            hints.has_woken = first_wake is not None and first_wake <= 0 and not hints.limits.paused
+            self.wake_cursors.advance(queue, first_wake)
+            if has_queued or hints.has_woken:
+                found.add(queue)
         return found
 
     def expect_work(self, queue: str) -> None:
@@ -279,11 +301,17 @@ class Claimer:
                 self._announce(result)
         return result
 
+    def _add_woken(self, claim: Claim, slots: int, *, ahead: bool = False) -> None:
+        oldest = self.numbers.oldest.get(queue_bucket(claim.queue))
+        claim.add_woken(
+            slots, ahead=ahead, lookback=self.wake_cursors.get_lookback(claim.queue), oldest=oldest
+        )
+
     def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs and then the first queued ones, in one round trip."""
         claim, hints = reader.claim, self.hints[reader.claim.queue]
         if hints.has_woken is not False:
-            claim.add_woken(request.slots, ahead=request.is_ahead)
+            self._add_woken(claim, request.slots, ahead=request.is_ahead)
         queued = reader.take_first(request.slots)
         claim.send()
         woken = claim.woken
@@ -295,7 +323,7 @@ class Claimer:
         """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
         claim, hints, slots = reader.claim, self.hints[reader.claim.queue], request.slots
         if hints.has_woken is not False:
-            claim.add_woken(slots)
+            self._add_woken(claim, slots)
         if request.waits and not claim.woken:  # A claim that holds locks must not wait.
             claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
         result = self._plan(reader, request, hints.limits or QueueLimits())

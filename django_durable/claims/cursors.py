@@ -1,4 +1,4 @@
-"""Decides when a claim may start at a cursor, and keeps the cursors valid.
+"""Decides when a claim or a read of timers may start at a cursor, and keeps the cursors valid.
 
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", each poll asks the server whether the horizon is
@@ -61,6 +61,8 @@ JITTER = 0.25
 # The interval between full passes is multiplied by this factor, because polls find all rows except those that
 # were edited by hand.
 FULL_PASS_FACTOR = 30
+# A timer is noticed without a full pass if its transaction commits within this many seconds of its due time.
+COMMIT_MARGIN = 1.0
 LASTING_ERRORS = frozenset({ErrorKind.BAD_STATEMENT, ErrorKind.BAD_VALUE})
 
 T = TypeVar("T")
@@ -80,27 +82,23 @@ class Snapshot(NamedTuple):
         return cls(int(xmax), tuple(int(xid) for xid in running.split(",") if xid))
 
 
-class Cursors:
-    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect.
-
-    All queues share the snapshot of the last poll. A queue that gets cursors later misses nothing, because
-    its full pass runs after that snapshot.
-    """
+class CursorSwitch:
+    """Decides which queues are read from cursors. A kind of timer counts as a queue here."""
 
     def __init__(self, using: str) -> None:
         self.using = using
-        self._seen = Snapshot(0, ())
-        self._since = ""  # a marker that changes whenever the server may have lost committed transactions
-        self._cursors: dict[str, QueueCursors] = {}
-        self._rivals: dict[str, Rivals] = {}
-        self._due: dict[str, float] = {}
         self._needed_until: dict[str, float] = {}
-        self._last_listing: dict[str, int] = {}
         self._off_until: dict[str, float] = {}
-        self._connection: object = None
-        # The time of the last poll, for each queue whose next claim may reuse it.
-        self._polled_at: dict[str, float] = {}
         self._has_warned = False
+
+    def forget(self, queue: str | None = None) -> None:
+        """Drop the cursors of this queue, or of all, so that the next read is a full pass."""
+        raise NotImplementedError
+
+    def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
+        """Build the query whose row `choose` needs, unless there is nothing to choose."""
+        is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
+        return [("select_vacuum_lag", {})] if is_auto else []
 
     def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
         """Call `read`. If the server rejects it, forbid cursors for these queues, if any, and repeat it."""
@@ -140,6 +138,75 @@ class Cursors:
             del self._needed_until[queue]
             self.forget(queue)
 
+    def _back_off(self, queue: str, seconds: float) -> None:
+        self._off_until[queue] = time.monotonic() + seconds
+        self.forget(queue)
+
+
+class TimerCursors(CursorSwitch):
+    """Bounds the reads of indexes that are ordered by a due time.
+
+    A read starts shortly before the previous one took place, or before the first row that was due then. So a
+    row that is locked stays in view. A row that appears behind the cursor, because its transaction was slow
+    or its time was set in the past, is left to the next full pass. Dead entries lie in the future too, so a
+    read ends at a *horizon*, and the caller must read again by then.
+
+    Bounds are sent as seconds from now, which makes them independent of the server's clock.
+    """
+
+    def __init__(self, using: str) -> None:
+        super().__init__(using)
+        self._cursors: dict[str, float] = {}  # monotonic times
+        self._read_at = 0.0
+        self._full_pass_at = 0.0
+
+    def forget(self, queue: str | None = None) -> None:
+        if queue is None:
+            self._cursors.clear()
+        else:
+            self._cursors.pop(queue, None)
+
+    def begin_read(self, queues: Iterable[str]) -> float | None:
+        """Start a full pass if one is due. Return the seconds to the horizon, or None without cursors."""
+        self._read_at = now = time.monotonic()
+        if not any(map(self.is_used_for, queues)):
+            return None
+        if now >= self._full_pass_at:
+            self.forget()
+            self._full_pass_at = now + max(settings().full_discovery_interval, COMMIT_MARGIN)
+        return self._full_pass_at - now
+
+    def get_lookback(self, queue: str) -> float | None:
+        """Return how many seconds before now a read must start, or None if it starts at the front."""
+        cursor = self._cursors.get(queue)
+        return None if cursor is None or not self.is_used_for(queue) else time.monotonic() - cursor
+
+    def advance(self, queue: str, due_in: float | None) -> None:
+        """Record in how many seconds the first row of the read is due, if it found one."""
+        if self.is_used_for(queue):
+            self._cursors[queue] = self._read_at + min(due_in or 0.0, 0.0) - COMMIT_MARGIN
+
+
+class Cursors(CursorSwitch):
+    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect.
+
+    All queues share the snapshot of the last poll. A queue that gets cursors later misses nothing, because
+    its full pass runs after that snapshot.
+    """
+
+    def __init__(self, using: str) -> None:
+        super().__init__(using)
+        self._seen = Snapshot(0, ())
+        self._since = ""  # a marker that changes whenever the server may have lost committed transactions
+        self._cursors: dict[str, QueueCursors] = {}
+        self._rivals: dict[str, Rivals] = {}
+        self._empty_until: dict[str, float] = {}
+        self._due: dict[str, float] = {}
+        self._last_listing: dict[str, int] = {}
+        self._connection: object = None
+        # The time of the last poll, for each queue whose next claim may reuse it.
+        self._polled_at: dict[str, float] = {}
+
     def record_listing(self, queue: str, groups: int) -> None:
         """Turn cursors on if two claims in a row had to list many groups.
 
@@ -148,6 +215,14 @@ class Cursors:
         if min(groups, self._last_listing.get(queue, 0)) >= MANY_GROUPS:
             self._needed_until[queue] = time.monotonic() + KEEP_FOR
         self._last_listing[queue] = groups
+
+    def record_empty(self, queues: Iterable[str]) -> None:
+        """Record that a read from the front found nothing. Call this before applying the poll after it."""
+        self._empty_until |= {queue: time.monotonic() + self._interval() for queue in queues}
+
+    def is_empty(self, queue: str) -> bool:
+        """Return whether nothing has arrived in a queue without cursors since it was found empty."""
+        return time.monotonic() < self._empty_until.get(queue, 0.0)
 
     def may_have_runs(self, queue: str) -> bool:
         """Return whether the queue has cursors that may lead to runs, or needs a full pass."""
@@ -176,6 +251,7 @@ class Cursors:
             self.forget()
         self._seen = Snapshot.parse(snapshot)
         for arrival in (Arrival(*row[2:6]) for row in results[0] if row[2] is not None):
+            self._empty_until.pop(arrival.queue, None)
             for queue in self._rivals.keys() & self._cursors.keys():
                 self._rivals[queue].move_back(arrival)
             if arrival.queue in self._cursors:
@@ -217,11 +293,12 @@ class Cursors:
         return self._rivals[queue]
 
     def forget(self, queue: str | None = None) -> None:
-        """Drop the cursors of this queue, or of all, so that the next claim begins with a full pass."""
         if queue is None:
             self._cursors.clear()
         else:
             self._cursors.pop(queue, None)
+        if not self._cursors:  # Arrivals are no longer followed.
+            self._empty_until.clear()
 
     def _fetch_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Rows]:
         queries = self.build_poll(most)
@@ -269,10 +346,6 @@ class Cursors:
         rows = statements.fetch(walk, {"queue": queue, "most": MAX_CURSORS + 1}, self.using)
         group = () if by_group else (WHOLE_QUEUE,)
         return [Arrival(queue, *group, *row) for row in rows]
-
-    def _back_off(self, queue: str, seconds: float) -> None:
-        self._off_until[queue] = time.monotonic() + seconds
-        self.forget(queue)
 
     def _is_due(self, queue: str) -> bool:
         return time.monotonic() >= self._due.get(queue, 0.0)

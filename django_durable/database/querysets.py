@@ -1,4 +1,4 @@
-"""Counts and filters the application's querysets in ways that scale to large tables."""
+"""Counts and filters querysets in ways that scale to large tables."""
 
 from __future__ import annotations
 
@@ -6,7 +6,8 @@ import json
 from typing import Any
 
 from django.db import OperationalError, connections, transaction
-from django.db.models import BooleanField, Func, Model, QuerySet
+from django.db.models import BooleanField, Func, Model, Q, QuerySet
+from django.db.models.functions import Coalesce
 
 from django_durable import sql
 from django_durable.database.errors import ErrorKind, classify_error
@@ -29,6 +30,11 @@ def count_or_estimate(rows: QuerySet[Any, Any]) -> int:
         if classify_error(error) is not ErrorKind.TIME_LIMIT:
             raise
     return int(json.loads(rows.explain(format="json"))[0]["Plan"]["Plan Rows"])
+
+
+def unindexed(**lookups: Any) -> Func:
+    """Return a filter that no index can serve, so that the query's other conditions choose the index."""
+    return Coalesce(Q(**lookups), False, output_field=BooleanField())
 
 
 def filter_by_keys(queryset: QuerySet[Any], keys: list[Any]) -> QuerySet[Any]:

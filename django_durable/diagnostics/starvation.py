@@ -7,6 +7,7 @@ from collections.abc import Sequence
 from functools import lru_cache
 
 from django_durable.core.run import Run
+from django_durable.database.querysets import unindexed
 from django_durable.diagnostics.reasons import Cause
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.models import Queue, WorkflowStatus
@@ -26,7 +27,7 @@ def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
     """Warn if waiting runs, including this one, fill a key's limit, so that none can continue."""
     if run.limit_key is None or (using, f"limit {run.limit_key}") in _logged:
         return
-    same_key = WorkflowStatus.objects.using(using).filter(pk__in=awaited, limit_key=run.limit_key)
+    same_key = WorkflowStatus.objects.using(using).filter(unindexed(limit_key=run.limit_key), pk__in=awaited)
     for workflow_id in same_key.filter(claim_seq=None, completed_at=None).values_list("pk", flat=True)[:1]:
         if any(reason.cause is Cause.LIMIT_BLOCKS_ITSELF for reason in why_waiting(workflow_id, using)):
             _logged.add((using, f"limit {run.limit_key}"))

@@ -1,4 +1,7 @@
-"""Queues the runs that are due, passes turns on, and cancels those that are overdue."""
+"""Queues the runs that are due, passes turns on, and cancels those that are overdue.
+
+A `lookback` leaves out the runs that were due more than that many seconds ago. See `TimerCursors`.
+"""
 
 from __future__ import annotations
 
@@ -32,18 +35,27 @@ class OverdueRuns:
         return len(self.timed_out) + len(self.expired)
 
 
-def cancel_overdue(using: str, batch: int = BATCH) -> OverdueRuns:
+def cancel_overdue(
+    using: str,
+    batch: int = BATCH,
+    *,
+    deadline_lookback: float | None = None,
+    expiry_lookback: float | None = None,
+) -> OverdueRuns:
     """Cancel one batch of timed-out runs and one batch of expired runs, most overdue first."""
-    timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch)
+    timed_out = _cancel("time_out", "update_past_deadline", "deadline", using, batch, deadline_lookback)
     for run_id, name in timed_out.items():
         extra = {"event": "timed_out", "workflow_id": run_id, "workflow": name}
         logger.warning("%s %s was cancelled because it passed its deadline", name, run_id, extra=extra)
-    return OverdueRuns(tuple(timed_out), tuple(_cancel("expire", "update_expired", "expired", using, batch)))
+    expired = _cancel("expire", "update_expired", "expired", using, batch, expiry_lookback)
+    return OverdueRuns(tuple(timed_out), tuple(expired))
 
 
-def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> dict[str, str]:
+def _cancel(
+    verb: str, statement: str, reason: str, using: str, batch: int, lookback: float | None
+) -> dict[str, str]:
     """Cancel one batch of runs, and return their workflow names by id."""
-    params = {"batch": batch, "error": describe(WorkflowCancelled("", reason))}
+    params = {"batch": batch, "lookback": lookback, "error": describe(WorkflowCancelled("", reason))}
 
     def cancel(refused: list[str]) -> dict[str, str]:
         cancelled: dict[str, str] = dict(statements.fetch(statement, params | {"refused": refused}, using))
@@ -58,36 +70,37 @@ def _cancel(verb: str, statement: str, reason: str, using: str, batch: int) -> d
     return cancelled
 
 
-def pass_turns(using: str, batch: int = BATCH) -> int:
+def pass_turns(using: str, batch: int = BATCH, *, first_change: int = 0) -> int:
     """Check up to `batch` changes of turns, and make the next run of each free key due.
 
     Return how much was done. Unless that is zero, call `enqueue_delayed` next.
     """
-    _, [(done,)] = statements.fetch_all([("lock_turns", {}), ("update_turns", {"batch": batch})], using)
+    params = {"batch": batch, "first_change": first_change}
+    _, [(done,)] = statements.fetch_all([("lock_turns", {}), ("update_turns", params)], using)
     return int(done)
 
 
-def enqueue_delayed(using: str, batch: int = BATCH) -> Counter[str]:
+def enqueue_delayed(using: str, batch: int = BATCH, *, lookback: float | None = None) -> Counter[str]:
     """Queue up to `batch` delayed runs that are due, and return the count for each queue."""
-    return _enqueue("promote", "update_delayed_now_due", using, batch)
+    return _enqueue("promote", "update_delayed_now_due", using, batch, lookback)
 
 
-def enqueue_woken(using: str, batch: int = BATCH) -> Counter[str]:
+def enqueue_woken(using: str, batch: int = BATCH, *, lookback: float | None = None) -> Counter[str]:
     """Requeue up to `batch` woken runs per queue, and return the count for each queue.
 
     This applies only to queues in which waiting runs don't count toward concurrency limits.
     """
-    return _enqueue("wake", "update_woken_now_due", using, batch)
+    return _enqueue("wake", "update_woken_now_due", using, batch, lookback)
 
 
-def _enqueue(verb: str, statement: str, using: str, batch: int) -> Counter[str]:
+def _enqueue(verb: str, statement: str, using: str, batch: int, lookback: float | None) -> Counter[str]:
     """Move one batch of runs into their queues, earliest first.
 
     All workers can do this concurrently, because each row goes to only one of them.
     """
 
     def move(refused: list[str]) -> list[tuple[str, str, str]]:
-        rows = statements.fetch(statement, {"batch": batch, "refused": refused}, using)
+        rows = statements.fetch(statement, {"batch": batch, "lookback": lookback, "refused": refused}, using)
         announce(verb, [workflow_id for workflow_id, _, status in rows if status == Status.ENQUEUED], using)
         if queues := {queue for _, queue, _ in rows}:
             notify_workers(using, READY + queues.pop() if len(queues) == 1 else RUNS)

@@ -102,6 +102,10 @@ class EventHistory(models.Model):
 
     class Meta(OnPostgreSQL):
         db_table = "durable_event_history"
+        # continue_as_new() gives negative steps to the values that it keeps.
+        indexes = [
+            models.Index(fields=["workflow", "step"], condition=Q(step__gte=0), name="durable_event_round")
+        ]
 
     def __str__(self) -> str:
         return f"{self.workflow_id} {self.key} {self.step}"
@@ -124,7 +128,7 @@ class Message(models.Model):
     class Meta(OnPostgreSQL):
         db_table = "durable_message"
         indexes = [
-            models.Index(fields=["workflow", "topic", "id"], name="durable_mailbox"),
+            models.Index(fields=["workflow", "consumed_step"], name="durable_message_step"),
             models.Index(
                 fields=["workflow", "topic", "id"],
                 condition=Q(consumed_step__isnull=True),
@@ -164,6 +168,10 @@ class StreamEntry(models.Model):
 
     class Meta(OnPostgreSQL):
         db_table = "durable_stream_entry"
+        # continue_as_new() sets the step of all entries to zero.
+        indexes = [
+            models.Index(fields=["workflow", "step"], condition=Q(step__gt=0), name="durable_stream_round")
+        ]
 
     def __str__(self) -> str:
         return f"{self.workflow_id} {self.key} {self.position}"

@@ -127,9 +127,16 @@ class Claim:
 
     # Claims that need no plan
 
-    def add_woken(self, slots: int, *, ahead: bool = False) -> None:
-        """Claim suspended runs that are due. `take_first` and `take_after` then fill only the slots left."""
-        self._woken = self.add("update_claimed_woken", slots=slots, ahead=ahead)
+    def add_woken(
+        self, slots: int, *, ahead: bool = False, lookback: float | None = None, oldest: int = 0
+    ) -> None:
+        """Claim suspended runs that are due. `take_first` and `take_after` then fill only the slots left.
+
+        `lookback` comes from `TimerCursors`, and `oldest` from `OldestInFlight`. Both skip dead rows.
+        """
+        self._woken = self.add(
+            "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
+        )
 
     @property
     def woken(self) -> list[Run]:
@@ -309,8 +316,8 @@ INDEXES = [
     ),
     ElementsIndex(
         fields=["wait_topics"],
-        condition=Q(status=Status.WAITING, wait_topic="any"),
-        name="durable_waiters_for_several",
+        condition=Q(status=Status.WAITING, wait_topics__isnull=False),
+        name="durable_wait_topics",
     ),
     models.Index(
         fields=["deadline"],
@@ -325,7 +332,8 @@ INDEXES = [
     models.Index(fields=["completed_at"], condition=Q(completed_at__isnull=False), name="durable_settled"),
     models.Index(fields=["parent"], condition=Q(parent__isnull=False), name="durable_children"),
     # Lists read this index backward. A descending one would grow at its left edge, and stay half empty.
-    models.Index(fields=["created_at", "id"], name="durable_created"),
+    # It has no `id`, or PostgreSQL could scan all of it for a lookup by id.
+    models.Index(fields=["created_at"], name="durable_created_at"),
     models.Index(
         fields=["status", "-created_at", "-id"],
         condition=Q(status__in=sorted(FINAL - {Status.SUCCESS})),

@@ -112,11 +112,11 @@ def find_existing(
             _keep_dropped_arguments(workflow_id, given, using)
         return workflow_id
     live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)
-    holder: str | None = (
-        live.filter(deduplication_id=options.deduplication_id).values_list("id", flat=True).first()
-    )
-    if holder is None and call_hash is not None:
-        holder = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True).first()
+    # first() would order by id, which lets PostgreSQL read the whole primary key.
+    holders = live.filter(deduplication_id=options.deduplication_id).values_list("id", flat=True)
+    if not holders and call_hash is not None:
+        holders = with_call_hash(live).filter(call_hash=call_hash).values_list("id", flat=True)
+    holder: str | None = next(iter(holders), None)
     for turn_id in (options.deduplication_id, call_hash):
         if holder is None and turn_id is not None:
             holder = next(iter(list_runs_in_turn(_build_turn_key(queue, turn_id), using)), None)
@@ -207,7 +207,9 @@ def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) ->
 def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
     """Warn that the run has different arguments, and store the new ones for its page in the admin."""
     logger.warning(OTHER_ARGUMENTS, workflow_id)
-    messages = Message.objects.using(using).filter(workflow_id=workflow_id, topic=DROPPED_ARGUMENTS)
+    messages = Message.objects.using(using).filter(
+        workflow_id=workflow_id, topic=DROPPED_ARGUMENTS, consumed_step=None
+    )
     known = list(messages.values_list("payload", flat=True)[:MAX_KEPT])
     if len(known) < MAX_KEPT and given[:KEPT_CHARACTERS] not in known:
         messages.create(

@@ -91,23 +91,23 @@ class Scheduler:
         skipped = [*self._retry_at, *declared_elsewhere(self.using)]
         return {"declared": list(declared), "opened": schedulable_names(), "put_off": skipped}
 
-    def run_once(self) -> int:
+    def run_once(self, lookback: float | None = None) -> int:
         """Fire one batch of due schedules, and return how many there were.
 
         An error in one schedule, or a locked row that it needs, does not stop the others.
         """
         try:
-            return self._fire_batch(self.batch)
+            return self._fire_batch(self.batch, lookback)
         except Exception as error:
             if is_connection_lost(error) or is_read_only(error):
                 raise
-            return self._fire_one_by_one()
+            return self._fire_one_by_one(lookback)
 
-    def _fire_one_by_one(self) -> int:
+    def _fire_one_by_one(self, lookback: float | None) -> int:
         taken = 0
         for _ in range(self.batch):
             try:
-                if not self._fire_batch(1):
+                if not self._fire_batch(1, lookback):
                     break
             except Exception as error:
                 if is_connection_lost(error) or is_read_only(error) or not self._locked:
@@ -127,10 +127,11 @@ class Scheduler:
             extra = {"event": "schedule_failed", "schedule": row.name}
             logger.error(message, row.name, RETRY_DELAY, exc_info=error, extra=extra)
 
-    def _fire_batch(self, batch: int) -> int:
+    def _fire_batch(self, batch: int, lookback: float | None) -> int:
         self._locked = []
         with transaction(self.using), short_lock_waits(self.using):
-            rows = statements.fetch("lock_due_schedules", {**self.may_fire, "batch": batch}, self.using)
+            params = {**self.may_fire, "batch": batch, "lookback": lookback}
+            rows = statements.fetch("lock_due_schedules", params, self.using)
             self._locked = [DueSchedule(*map(_in_utc, row)) for row in rows]
             fired = [fire(row) for row in self._locked]
             enqueue_runs(fired, self.using)

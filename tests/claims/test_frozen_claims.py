@@ -21,7 +21,7 @@ from tests.testapp.workflows import echo
 ASKED = {
     "update_claimed_after_cursor": {"rank": 0, "line": 0, "most": 10, "slots": 5, **MINE},
     "update_claimed_from_front": {"slots": 5, **MINE},
-    "update_claimed_woken": {"slots": 5, "ahead": False, **MINE},
+    "update_claimed_woken": {"slots": 5, "lookback": None, "oldest": 0, **MINE},
     "lock_limits": {"keys": "k"},
     "lock_planned_runs": {"ids": IDS[:1], "queue": QUEUE, **READY},
     "lock_queue": {"queue": QUEUE},

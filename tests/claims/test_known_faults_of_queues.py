@@ -154,12 +154,12 @@ def test_a_delayed_run_is_not_claimed_early_and_runs_that_are_due_keep_their_ord
     worker = claimer()
     past = [run.id for name, run in runs.items() if WHENS[name](now) <= now]
     assert claimed(worker) == past
-    statements.change("update_delayed_now_due", {"batch": 100, "refused": []}, "default")
+    statements.change("update_delayed_now_due", {"batch": 100, "refused": [], "lookback": None}, "default")
     assert claimed(worker) == []
     late = WorkflowStatus.objects.filter(status=Status.DELAYED)
     assert set(late.values_list("id", flat=True)) == {run.id for run in runs.values()} - set(past)
     late.update(delay_until=Now() - timedelta(milliseconds=1))
-    statements.change("update_delayed_now_due", {"batch": 100, "refused": []}, "default")
+    statements.change("update_delayed_now_due", {"batch": 100, "refused": [], "lookback": None}, "default")
     assert len(claimed(worker)) == len(runs) - len(past)
 
 

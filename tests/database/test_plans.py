@@ -1,9 +1,9 @@
 """Each statement on a big table uses the indexes that its header names, whatever the statistics say.
 
-In three states: with many rows and fresh statistics, and twice with a graveyard of claimed rows that a
-held snapshot keeps in every index, while the statistics say that none stands in line, or, where they were
-pruned after, that the table is as good as empty. On the wheel's PostgreSQL, with 25,000 rows;
-with THOROUGH=1, with 100,000 and on this machine's own too.
+The statistics are fresh, or were taken before a burst while the tables were idle or empty. Or a held snapshot
+keeps dead entries in the indexes: of claimed runs, of pruned runs, and then of every feature.
+
+The tests use the wheel's PostgreSQL and 25,000 rows; with THOROUGH=1, 100,000 and this machine's server too.
 """
 
 from __future__ import annotations
@@ -20,13 +20,15 @@ import pytest
 
 from django_durable import sql
 from tests.planned import EXPECTED, NOT_EXPLAINED
-from tests.plans import BIG, HOW, STATES, UNANALYZED
+from tests.plans import BIG, DEAD, EMPTY, HOW, IDLE, STATES, UNANALYZED, WITHOUT_DEAD_ROWS
 from tests.sizes import size
 
 ROOT = Path(__file__).resolve().parents[2]
-FRESH = STATES[0]
 KEYS = ("durable_workflow_status_pkey", "durable_limit_pkey", "durable_step_output_pkey")
 NEVER_RUN = re.compile(r"-> +Sort [^>]*-> +Result [^>]*One-Time Filter: false")  # no row comes to be sorted
+WHOLE_KEY = re.compile(
+    rf"(?:using|Index Scan on) (?:{'|'.join(BIG)})_pkey\b.*$(?!\n +Index Cond)", re.MULTILINE
+)
 SERVERS = size(["wheel"], thorough=["wheel", "system"])
 
 
@@ -60,13 +62,14 @@ def test_a_statement_uses_only_the_indexes_that_its_header_names(plans, state, s
     for facts in (plans[state][statement + how] for how in HOW):
         assert facts["indexes"] or EXPECTED[statement].inserts, facts["plan"]
         assert set(facts["indexes"]) <= promised(statement), facts["plan"]
+        assert not WHOLE_KEY.search(facts["plan"]), facts["plan"]
         assert not re.search(rf"Seq Scan on (?:{'|'.join(BIG)})", facts["plan"]), facts["plan"]
 
 
 def promised(statement: str) -> set[str]:
     """The indexes of the header, and the keys by which rows and limits are joined."""
     header = sql.statements()[statement].read_text().partition("--   locks")[0]
-    return {*re.findall(r"durable_\w+", header), *KEYS, *EXPECTED[statement].instead}
+    return {*re.findall(r"durable_\w+", header), *KEYS}
 
 
 def test_every_statement_on_a_big_table_is_explained():
@@ -82,12 +85,15 @@ def test_every_statement_on_a_big_table_is_explained():
         (name, state)
         for name, wanted in EXPECTED.items()
         for state in STATES
-        if not wanted.walks_graves or state == FRESH
+        if state in WITHOUT_DEAD_ROWS or not (wanted.walks_graves or (wanted.is_full_pass and state == DEAD))
     ],
 )
 def test_a_statement_touches_few_buffers(plans, state, statement):
     for facts in (plans[state][statement + how] for how in HOW):
-        assert facts["buffers"] <= EXPECTED[statement].buffers, facts["plan"]
+        # The rows of a burst have not been vacuumed, so even an index-only scan visits them.
+        visits = re.findall(r"Heap Fetches: (\d+)", facts["plan"]) if state in (IDLE, EMPTY) else []
+        budget = EXPECTED[statement].buffers
+        assert facts["buffers"] <= budget + min(sum(map(int, visits)), budget), facts["plan"]
 
 
 @pytest.mark.parametrize("state", STATES)

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import re
 from uuid import uuid4
 
 import pytest
@@ -37,8 +36,7 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
                 plans[name] = "\n".join(line for (line,) in cursor.fetchall())
     for plan in plans.values():
         assert "durable_workflow_status_pkey" in plan, plan
-        # Reading another index is cheap only once, not for each row.
-        assert not re.search(r"durable_created.*\n.*Index Cond: \(id = \w+\.", plan), plan
+        assert "durable_created" not in plan, plan
     assert "Tid Scan" in plans["update_outcomes"]
 
 

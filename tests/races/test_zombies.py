@@ -61,7 +61,9 @@ def ended_by_its_successor(run):
 
 def timed_out(run):
     WorkflowStatus.objects.filter(pk=run.id).update(deadline=Now() - timedelta(seconds=1))
-    statements.fetch("update_past_deadline", {"batch": 10, "error": "{}", "refused": []}, USING)
+    statements.fetch(
+        "update_past_deadline", {"batch": 10, "error": "{}", "refused": [], "lookback": None}, USING
+    )
 
 
 def released(run):

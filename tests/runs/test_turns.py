@@ -294,7 +294,7 @@ def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute
         for name in ("set_plans_and_timeouts", "set_sorts_forbidden", "lock_turns"):
             cursor.execute(sql.load(name))
         explain = f"EXPLAIN (ANALYZE, FORMAT JSON) {sql.load('update_turns')}"
-        cursor.execute(explain, {"batch": 500})
+        cursor.execute(explain, {"batch": 500, "first_change": 0})
         plan = cursor.fetchone()[0][0]["Plan"]
     assert Turn.objects.get(workflow_id=runs[keys].id).state == "current"
 

@@ -11,6 +11,7 @@ from django.db import IntegrityError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import control, schedule, schedules, workflow
+from django_durable.database import notifications
 from django_durable.exceptions import Deduplicated, DurableError, InvalidSchedule, UnknownWorkflow
 from django_durable.models import Queue, Schedule, WorkflowStatus
 from django_durable.runs import enqueue
@@ -160,7 +161,9 @@ def test_a_long_pause_is_not_made_up_for(report):
     assert Schedule.objects.get().next_at > datetime.now(UTC)
 
 
-def test_setting_or_resuming_a_schedule_sends_a_notice(report):
+@pytest.mark.django_db(transaction=True)
+def test_setting_or_resuming_a_schedule_sends_a_notice(report, monkeypatch):
+    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(notifications.PER_SECOND))
     for change in (
         lambda: schedules.set("nightly", report, cron=HOURLY),
         lambda: schedules.pause("nightly") and schedules.resume("nightly"),

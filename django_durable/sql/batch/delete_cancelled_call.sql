@@ -4,7 +4,6 @@
 --   returns    the run's id
 WITH {{own_run}}, forgotten AS (
     DELETE FROM durable_step_output AS s
-    USING owned
-    WHERE s.workflow_id = owned.id AND s.step = %(step)s AND s.name = %(name)s
+    WHERE s.workflow_id = (SELECT owned.id FROM owned) AND s.step = %(step)s AND s.name = %(name)s
 )
 SELECT owned.id FROM owned

@@ -1,6 +1,6 @@
 -- Record that a body cancelled a call, replacing any result that the call has recorded meanwhile.
 -- A child that the call started is kept. A message that it received can be received again.
---   indexes    durable_step_output_pkey, durable_mailbox
+--   indexes    durable_step_output_pkey, durable_message_step
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, recorded AS (
@@ -15,9 +15,6 @@ WITH {{own_run}}, recorded AS (
 ), returned AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL
-    FROM owned
-    WHERE m.workflow_id = owned.id AND m.consumed_step = %(step)s
-        -- Only a call with a checkpoint has received one. This spares the others a read of all the run's messages.
-        AND (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = %(id)s::text AND s.step = %(step)s)
+    WHERE m.workflow_id = (SELECT owned.id FROM owned) AND m.consumed_step = %(step)s
 )
 SELECT owned.id FROM owned

@@ -15,5 +15,5 @@ WITH owned AS MATERIALIZED (
     FROM {{given_steps}}
     JOIN owned ON owned.id = s.workflow_id AND owned.claim_token = s.token
     WHERE s.previous IS NULL
-        OR (SELECT true FROM durable_step_output AS p WHERE p.workflow_id = s.workflow_id AND p.step = s.previous)
+        OR (SELECT true FROM durable_step_output AS p WHERE p.workflow_id = owned.id AND p.step = s.previous)
 ), {{write_steps}}

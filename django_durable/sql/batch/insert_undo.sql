@@ -6,8 +6,7 @@
 WITH {{own_run}}, marked AS (
     UPDATE durable_workflow_status AS w
     SET headers = {{added_headers}}
-    FROM owned
-    WHERE w.id = owned.id AND w.headers #>> '{undo,run}' IS DISTINCT FROM w.id
+    WHERE w.id = (SELECT owned.id FROM owned) AND w.headers #>> '{undo,run}' IS DISTINCT FROM w.id
     RETURNING w.id
 ), stale AS (
     DELETE FROM durable_undo AS u WHERE u.workflow_id = (SELECT marked.id FROM marked)

@@ -5,4 +5,4 @@
 WITH {{own_run}}
 UPDATE durable_workflow_status AS w
 SET headers = {{added_headers}}
-FROM owned WHERE w.id = owned.id
+WHERE w.id = (SELECT owned.id FROM owned)

@@ -3,44 +3,54 @@
 -- that none is delivered twice. The header `restarts` gives the steps new idempotency keys, and children new ids.
 -- The header `restarted_at` tells retention which children belong to earlier rounds, and `earlier_usage` lets
 -- agents add to what those rounds have used.
---   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_message_once,
---              durable_stream_entry_pkey, durable_event_history_pkey, durable_undo_of_run
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_message_step, durable_message_pkey,
+--              durable_stream_round, durable_event_round, durable_event_history_pkey, durable_undo_of_run
+--   planner    no sorts
 --   locks      the rows it writes
 --   returns    the run's id
 WITH {{own_run}}, steps AS (
     DELETE FROM durable_step_output AS s
-    USING owned
-    WHERE s.workflow_id = owned.id
+    WHERE s.workflow_id = (SELECT owned.id FROM owned)
 ), undos AS (
     DELETE FROM durable_undo AS u WHERE u.workflow_id = (SELECT owned.id FROM owned)
-), received AS (
-    DELETE FROM durable_message AS m
-    USING owned
-    WHERE m.workflow_id = owned.id AND m.consumed_step IS NOT NULL AND m.idempotency_key IS NULL
+), received AS MATERIALIZED (
+    SELECT m.id, m.idempotency_key
+    FROM durable_message AS m
+    WHERE m.workflow_id = (SELECT owned.id FROM owned) AND m.consumed_step > 0
+), forgotten AS (
+    DELETE FROM durable_message AS m WHERE m.id = ANY(ARRAY(SELECT id FROM received WHERE idempotency_key IS NULL))
 ), known AS (
     UPDATE durable_message AS m
     SET consumed_step = 0
-    FROM owned
-    WHERE m.workflow_id = owned.id AND m.consumed_step > 0 AND m.idempotency_key IS NOT NULL
+    WHERE m.id = ANY(ARRAY(SELECT id FROM received WHERE idempotency_key IS NOT NULL))
 ), streams AS (
     UPDATE durable_stream_entry AS t
     SET step = 0
-    FROM owned
-    WHERE t.workflow_id = owned.id AND t.step > 0
-), newest AS MATERIALIZED (
-    SELECT DISTINCT ON (h.key) h.key, h.step, least(min(h.step) OVER (PARTITION BY h.key), 0) - 1 AS before
-    FROM durable_event_history AS h
-    WHERE h.workflow_id = (SELECT owned.id FROM owned)
-    ORDER BY h.key, h.set_at DESC, h.step DESC
+    WHERE t.ctid = ANY(ARRAY(
+        SELECT e.ctid FROM durable_stream_entry AS e
+        WHERE e.workflow_id = (SELECT owned.id FROM owned) AND e.step > 0
+        ORDER BY e.step
+    ))
+), keys AS MATERIALIZED (
+    SELECT h.workflow_id, h.key FROM durable_event_history AS h
+    WHERE h.workflow_id = (SELECT owned.id FROM owned) AND h.step >= 0
+    ORDER BY h.step
+), history AS MATERIALIZED (
+    SELECT found.*
+    FROM (SELECT DISTINCT * FROM keys) AS given
+    CROSS JOIN LATERAL (
+        SELECT h.ctid AS address, least(min(h.step) OVER (), 0) - 1 AS before,
+            row_number() OVER (ORDER BY h.set_at DESC, h.step DESC) = 1 AS is_newest
+        FROM durable_event_history AS h
+        WHERE h.workflow_id = given.workflow_id AND h.key = given.key
+    ) AS found
 ), events AS (
     UPDATE durable_event_history AS h
-    SET step = newest.before
-    FROM owned, newest
-    WHERE h.workflow_id = owned.id AND h.key = newest.key AND h.step = newest.step
+    SET step = history.before
+    FROM history
+    WHERE h.ctid = history.address AND history.is_newest
 ), overwritten AS (
-    DELETE FROM durable_event_history AS h
-    USING owned, newest
-    WHERE h.workflow_id = owned.id AND h.key = newest.key AND h.step <> newest.step
+    DELETE FROM durable_event_history AS h WHERE h.ctid = ANY(ARRAY(SELECT address FROM history WHERE NOT is_newest))
 )
 UPDATE durable_workflow_status AS w
 SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_at = clock_timestamp(),
@@ -48,6 +58,5 @@ SET input = %(input)s, serialization = %(serialization)s, attempt = 0, updated_a
         'restarts', coalesce((w.headers ->> 'restarts')::bigint, 0) + 1, 'restarted_at', clock_timestamp(),
         'earlier_usage', w.attributes -> 'usage'
     )
-FROM owned
-WHERE w.id = owned.id
+WHERE w.id = (SELECT owned.id FROM owned)
 RETURNING w.id

@@ -2,7 +2,7 @@
 -- If the statement is repeated after a lost response, it returns the same message.
 -- ANY and ORDER BY rule out the primary key, in whose order all the messages that were received come first.
 --   indexes    durable_message_unread, durable_message_pkey, durable_step_output_pkey
---   planner    ignores sorts
+--   planner    no sorts
 --   locks      the message
 --   returns    its payload and serialization; nothing if there is none
 WITH {{new_call}}, done AS (

@@ -5,7 +5,6 @@
 WITH {{own_run}}, ended AS (
     UPDATE durable_step_output AS s
     SET completed_at = greatest(clock_timestamp(), to_timestamp(%(until)s))
-    FROM owned
-    WHERE s.workflow_id = owned.id AND s.step = %(step)s
+    WHERE s.workflow_id = (SELECT owned.id FROM owned) AND s.step = %(step)s
 )
 SELECT owned.id FROM owned

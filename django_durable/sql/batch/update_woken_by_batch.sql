@@ -1,6 +1,6 @@
 -- Wake the runs that wait for the outcomes, messages and events of a batch. If one of them is locked, skip the writes
 -- that would wake it. No other run can begin to wait for these writes, because that needs a lock that the batch holds.
---   indexes    durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   indexes    durable_waiters, durable_wait_topics, durable_workflow_status_pkey
 --   planner    no sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    the skipped runs, and the queue of each woken run; null for a run that must return to its queue first
@@ -23,7 +23,6 @@ WITH ended AS MATERIALIZED (
     WHERE w.id = ANY(ARRAY(
             SELECT waiters.id FROM waiters WHERE waiters.writer <> ALL(ARRAY(SELECT blocked.writer FROM blocked))
         ))
-        -- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
         AND w.status || '' = 'WAITING'
     RETURNING CASE WHEN w.claim_seq IS NOT NULL THEN w.queue END AS queue
 )

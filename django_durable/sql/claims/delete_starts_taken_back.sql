@@ -20,7 +20,7 @@ WITH held AS MATERIALIZED (
         concat_ws(E'\x1f', 'partition', held.queue, coalesce(held.partition_key, '')),
         E'limit\x1f' || held.limit_key
     ]) AS bucket (name)
-    WHERE NOT EXISTS (SELECT FROM durable_step_output AS s WHERE s.workflow_id = held.id)
+    WHERE (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = held.id LIMIT 1) IS NULL
     GROUP BY bucket.name, held.claim
 )
 DELETE FROM durable_rate_start AS gone

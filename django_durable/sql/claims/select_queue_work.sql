@@ -2,13 +2,13 @@
 -- Only the queues in `from_front` are checked for queued runs; the others have cursors.
 -- The next wake time is needed even if a run has already woken, because a full partition may hold that run back.
 --   indexes    durable_line and durable_wake, up to three seeks per queue
---   planner    long-lived
+--   planner    no sorts, long-lived
 --   locks      nothing
---   returns    name, whether a run is queued, whether one has woken, the seconds until the next one wakes, and the
---              columns of planner.limits.QueueLimits
-SELECT given.name, queued.line IS NOT NULL, coalesce(first.wake_at <= statement_timestamp(), false),
+--   returns    name, whether a run is queued, the seconds until the first wake time and until the first in the
+--              future, and the columns of planner.limits.QueueLimits
+SELECT given.name, queued.line IS NOT NULL, extract(epoch FROM first.wake_at - statement_timestamp())::float8,
     extract(epoch FROM later.wake_at - statement_timestamp())::float8, {{queue_limit_columns}}
-FROM unnest(%(queues)s::text[]) AS given (name)
+FROM unnest(%(queues)s::text[], %(lookbacks)s::float8[]) AS given (name, lookback)
 JOIN durable_queue AS q ON q.name = given.name
 LEFT JOIN LATERAL (
     SELECT w.line
@@ -20,7 +20,8 @@ LEFT JOIN LATERAL (
 LEFT JOIN LATERAL (
     SELECT w.wake_at
     FROM durable_workflow_status AS w
-    WHERE q.paused_at IS NULL AND w.queue = given.name AND w.status = 'WAITING' AND w.wake_at IS NOT NULL
+    WHERE w.queue = given.name AND w.status = 'WAITING' AND w.wake_at <= {{horizon}}
+        AND w.wake_at >= coalesce(statement_timestamp() - make_interval(secs => given.lookback), '-infinity')
         AND w.claim_seq IS NOT NULL AND {{allowed_version}}
     ORDER BY w.wake_at
     LIMIT 1
@@ -28,7 +29,7 @@ LEFT JOIN LATERAL (
 LEFT JOIN LATERAL (
     SELECT w.wake_at
     FROM durable_workflow_status AS w
-    WHERE first.wake_at IS NOT NULL
+    WHERE first.wake_at IS NOT NULL AND q.paused_at IS NULL AND w.wake_at <= {{horizon}}
         AND w.queue = given.name AND w.status = 'WAITING' AND w.wake_at > statement_timestamp()
         AND w.claim_seq IS NOT NULL AND {{allowed_version}}
     ORDER BY w.wake_at

@@ -1,8 +1,8 @@
 -- Claim suspended runs that are due. They still count toward the shared limits, so only per-worker limits apply.
 -- With partition_worker_concurrency, the first due runs may all belong to partitions that are full in this worker. The
 -- statement then reads up to 10,000 due runs, chooses those that fit, and locks the first of these.
---   indexes    durable_wake; durable_owned if the queue has a per-worker limit
---   planner    long-lived
+--   indexes    durable_wake; durable_in_flight if the queue has a per-worker limit
+--   planner    no sorts, long-lived
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows that are due and fit
 --   returns    claimed_run_columns of the claimed runs, or one row of nulls. It also sets slots_left for the next statement
 WITH allowed AS MATERIALIZED (
@@ -15,7 +15,7 @@ WITH allowed AS MATERIALIZED (
 ), own AS MATERIALIZED (
     SELECT coalesce(w.partition_key, '') AS partition, count(*) AS running
     FROM durable_workflow_status AS w
-    WHERE w.executor_id = %(executor)s AND w.queue = %(queue)s
+    WHERE w.queue = %(queue)s AND w.claim_seq >= %(oldest)s AND coalesce(w.executor_id = %(executor)s, false)
         AND EXISTS (SELECT FROM allowed WHERE num_nonnulls(allowed.most, allowed.of_partition) > 0)
     GROUP BY coalesce(w.partition_key, '')
 ), worker AS MATERIALIZED (
@@ -24,7 +24,7 @@ WITH allowed AS MATERIALIZED (
 ), due AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
-    WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp()
+    WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND {{is_due w.wake_at}}
         AND w.claim_seq IS NOT NULL AND {{allowed_version}}
     ORDER BY w.wake_at
     LIMIT coalesce((SELECT worker.capacity FROM worker WHERE worker.of_partition IS NULL), 0)
@@ -34,7 +34,7 @@ WITH allowed AS MATERIALIZED (
     FROM (
         SELECT w.id, w.wake_at, coalesce(w.partition_key, '') AS partition
         FROM durable_workflow_status AS w
-        WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp()
+        WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND {{is_due w.wake_at}}
             AND w.claim_seq IS NOT NULL AND {{allowed_version}}
         ORDER BY w.wake_at
         LIMIT coalesce((SELECT 10000 FROM worker WHERE worker.of_partition IS NOT NULL AND worker.capacity > 0), 0)
@@ -60,7 +60,7 @@ WITH allowed AS MATERIALIZED (
     UPDATE durable_workflow_status AS w
     SET {{started_columns}}, wake_at = NULL, wait_topic = NULL, updated_at = clock_timestamp()
     WHERE w.id = ANY(ARRAY(SELECT due.id FROM due UNION ALL SELECT held.id FROM held))
-        AND w.status = 'WAITING' AND w.wake_at <= statement_timestamp() AND w.queue = %(queue)s
+        AND w.status || '' = 'WAITING' AND w.wake_at <= statement_timestamp() AND w.queue = %(queue)s
     RETURNING {{claimed_run_columns}}
 ), remaining AS MATERIALIZED (
     SELECT set_config(

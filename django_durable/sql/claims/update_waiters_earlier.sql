@@ -6,6 +6,6 @@ WITH moved AS (
     UPDATE durable_rate_waiter AS t
     SET due_at = least(t.due_at, to_timestamp(given.due))
     FROM unnest(%(calls)s::text[], %(dues)s::float8[]) AS given (call, due)
-    WHERE t.call = given.call
+    WHERE t.call = ANY(ARRAY[given.call])
     RETURNING t.workflow_id, t.due_at
 ), {{wake_waiting_steps}}

@@ -16,8 +16,8 @@ w.executor_id IS NULL
         WHERE undone.id = w.headers ->> 'follows' AND undone.headers -> 'follow_ups' ? w.id
     ) IS NULL)
     AND (w.status = 'SUCCESS' OR NOT w.headers ? 'is_backfill')
-    AND NOT EXISTS (
-        SELECT FROM durable_workflow_status AS starter
+    AND (
+        SELECT true FROM durable_workflow_status AS starter
         WHERE starter.id = w.parent_id AND starter.status <> 'SUCCESS' AND CASE
             WHEN w.completed_at < (starter.headers ->> 'restarted_at')::timestamptz THEN EXISTS (
                 SELECT
@@ -26,15 +26,18 @@ w.executor_id IS NULL
                     UNION ALL
                     SELECT m.payload, m.serialization
                     FROM durable_message AS m
-                    WHERE m.workflow_id = starter.id AND m.consumed_step IS DISTINCT FROM 0
+                    WHERE m.workflow_id = starter.id AND m.consumed_step IS NULL
+                    UNION ALL
+                    SELECT m.payload, m.serialization
+                    FROM durable_message AS m
+                    WHERE m.workflow_id = starter.id AND m.consumed_step > 0
                     UNION ALL
                     SELECT e.value, e.serialization FROM durable_event AS e WHERE e.workflow_id = starter.id
                 ) AS known (payload, serialization)
                 WHERE known.serialization <> 'json' OR strpos(known.payload, to_json(w.id)::text) > 0
             ) OR (
-                -- not EXISTS, for which a plan made while the table was small reads all of it
                 SELECT true FROM durable_step_output AS s WHERE s.workflow_id = starter.id AND s.child = w.id LIMIT 1
             ) IS NOT NULL
             ELSE true
         END
-    )
+    ) IS NULL

@@ -1,5 +1,4 @@
 -- Select the limit that applies to the key in the argument: its own row, or else the longest pattern that matches.
--- LIMIT keeps this a lookup for each key, where a join might read all limits.
 SELECT chosen.*, chosen.xmin AS written_by
 FROM durable_limit AS chosen
 WHERE chosen.key = CASE WHEN NOT {{any_patterns}} THEN {{}} ELSE coalesce(

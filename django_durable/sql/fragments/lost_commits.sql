@@ -13,7 +13,6 @@ ARRAY(
             {{run_by_id witness.id}}
         ) IS NOT TRUE
         WHEN witness.step IS NULL THEN true
-        -- not EXISTS, for which the planner may read the whole table
         WHEN (SELECT true FROM durable_step_output AS s WHERE s.workflow_id = witness.id AND s.step = witness.step)
             THEN false
         ELSE current_setting('transaction_isolation') = 'read committed'

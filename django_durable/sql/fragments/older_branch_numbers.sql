@@ -6,7 +6,9 @@
 older AS MATERIALIZED (
     SELECT given.id, min(place.first) AS first, min(place.last) AS last
     FROM given
-    JOIN durable_step_output AS b ON b.workflow_id = given.id AND b.step >= 1000000
+    CROSS JOIN LATERAL (
+        SELECT * FROM durable_step_output AS b WHERE b.workflow_id = given.id AND b.step >= 1000000 OFFSET 0
+    ) AS b
     CROSS JOIN LATERAL (
         SELECT b.step / 1000 * 1000 AS first, b.step / 1000 * 1000 + 999 AS last WHERE b.step < 1073741824
         UNION ALL

@@ -17,7 +17,8 @@ news AS MATERIALIZED (
         UNION ALL
         SELECT w.id, w.wake_at
         FROM durable_workflow_status AS w
-        WHERE news.id IS NULL AND w.status = 'WAITING' AND w.wait_topic = 'any' AND w.wait_topics && ARRAY[news.topic]
+        WHERE news.id IS NULL AND w.status = 'WAITING' AND w.wait_topics && ARRAY[news.topic]
+            AND coalesce(w.wait_topic = 'any', false)
         UNION ALL
         SELECT w.id, w.wake_at
         FROM (SELECT w.id, w.wake_at, w.status, w.wait_topic {{run_by_id news.id}} OFFSET 0) AS w

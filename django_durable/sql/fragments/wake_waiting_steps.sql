@@ -2,7 +2,6 @@
 held AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
-    -- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
     WHERE w.id = ANY(ARRAY(SELECT moved.workflow_id FROM moved)) AND w.status || '' = 'WAITING'
     FOR NO KEY UPDATE SKIP LOCKED
 )

@@ -31,7 +31,6 @@ FROM (
     -- the runs whose turn has come, but has not been passed to them
     SELECT w.queue, w.id, greatest(w.updated_at, cause.updated_at)
     FROM (SELECT * FROM durable_turn AS t WHERE t.change_seq IS NOT NULL ORDER BY t.change_seq LIMIT 500) AS changed
-    -- The limits force lookups by id, instead of a join that reads all runs.
     CROSS JOIN LATERAL (
         SELECT c.updated_at FROM durable_workflow_status AS c WHERE c.id = changed.workflow_id LIMIT 1
     ) AS cause

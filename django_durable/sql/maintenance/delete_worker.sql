@@ -3,5 +3,5 @@
 --   locks      the row
 --   returns    the id; nothing if it still owns a run, or is gone
 DELETE FROM durable_executor AS e
-WHERE e.id = %(executor)s AND NOT EXISTS (SELECT FROM durable_workflow_status AS w WHERE w.executor_id = e.id)
+WHERE e.id = %(executor)s AND (SELECT true FROM durable_workflow_status AS w WHERE w.executor_id = e.id LIMIT 1) IS NULL
 RETURNING e.id

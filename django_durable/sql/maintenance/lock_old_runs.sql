@@ -1,8 +1,8 @@
 -- Lock runs of one status that are past their retention time, before deleting them.
 -- Successful runs that have their own period are left to lock_runs_past_keep.
---   indexes    durable_settled or durable_failed, durable_workflow_status_pkey, durable_mailbox,
---              durable_event_pkey, durable_step_output_pkey
---   planner    never prepared
+--   indexes    durable_settled or durable_failed, durable_workflow_status_pkey, durable_message_step,
+--              durable_message_unread, durable_event_pkey, durable_step_output_pkey
+--   planner    no sorts, never prepared
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
 --   returns    id, completed_at
 SELECT w.id, w.completed_at

@@ -1,6 +1,7 @@
 -- Lock successful runs whose option `keep` is `age`, and that are older than that, before deleting them.
---   indexes    durable_kept, durable_workflow_status_pkey, durable_mailbox, durable_event_pkey,
---              durable_step_output_pkey
+--   indexes    durable_kept, durable_workflow_status_pkey, durable_message_step, durable_event_pkey,
+--              durable_message_unread, durable_step_output_pkey
+--   planner    no sorts
 --   locks      FOR UPDATE SKIP LOCKED, the oldest first
 --   returns    id, completed_at
 SELECT w.id, w.completed_at

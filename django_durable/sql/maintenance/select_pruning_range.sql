@@ -1,7 +1,7 @@
 -- Find the range of a pruning pass, which covers the runs of one status that are older than `age`.
 -- If more than `many` runs of any status are that old, those that ended before `resume_at` are left out.
 --   indexes    durable_settled, durable_failed
---   planner    never prepared
+--   planner    no sorts, never prepared
 --   locks      nothing
 --   returns    in UTC: when the first run in the range ended, or null if there is none; and the end of the range
 SELECT (

@@ -1,11 +1,12 @@
 -- Move the delayed runs that are due into their queues.
 --   indexes    durable_due, durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      FOR UPDATE SKIP LOCKED, in delay_until order
 --   returns    id, queue, status; a trigger keeps a run delayed if it has to wait for its turn
 WITH due AS MATERIALIZED (
     SELECT w.id, w.seq, w.delay_until
     FROM durable_workflow_status AS w
-    WHERE w.status = 'DELAYED' AND w.delay_until <= statement_timestamp() AND w.executor_id IS NULL
+    WHERE w.status = 'DELAYED' AND {{is_due w.delay_until}} AND w.executor_id IS NULL
         AND w.id <> ALL(%(refused)s::text[])
     ORDER BY w.delay_until
     LIMIT %(batch)s
@@ -18,6 +19,5 @@ UPDATE durable_workflow_status AS w
 SET {{enqueued_columns}}, due_at = w.delay_until,
     deduplication_id = CASE WHEN w.headers @> '{"bounces": true}' THEN NULL ELSE w.deduplication_id END
 FROM place
--- The concatenation keeps PostgreSQL from reading all of durable_due, if its statistics are older than a large backlog.
-WHERE w.id = place.id AND w.status || '' = 'DELAYED'
+WHERE w.id = ANY(ARRAY[place.id]) AND w.status || '' = 'DELAYED'
 RETURNING w.id, w.queue, w.status

@@ -19,7 +19,6 @@ WITH follow_ups AS MATERIALIZED (
         SELECT w.id
         FROM durable_workflow_status AS w
         WHERE w.id = follow_ups.id AND follow_ups.app_version IS DISTINCT FROM targets.version
-            -- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
             AND w.status || '' IN ('DELAYED', 'ENQUEUED', 'WAITING') AND w.forked_from IS NULL
             AND (
                 w.name = %(undo)s

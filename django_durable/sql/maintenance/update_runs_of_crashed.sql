@@ -1,7 +1,7 @@
 -- Requeue the runs of a lost executor at their old positions, and park those that have crashed too often.
 -- Both get an entry in their activity. Runs that were cancelled while it executed them stop counting toward
 -- limits.
---   indexes    durable_owned, durable_executor_pkey, durable_waiters, durable_waiters_for_several
+--   indexes    durable_owned, durable_executor_pkey, durable_waiters, durable_wait_topics
 --   locks      FOR NO KEY UPDATE SKIP LOCKED; a run whose outcome is being written is left to the next pass
 --   returns    id, status of each requeued or parked run
 WITH owned AS MATERIALIZED (
@@ -9,7 +9,7 @@ WITH owned AS MATERIALIZED (
     FROM durable_workflow_status AS w
     WHERE w.executor_id = %(executor)s AND w.id <> ALL(%(refused)s::text[])
         AND (w.claims <= %(max_claims)s OR {{can_wake_waiters}})
-    ORDER BY w.id
+    ORDER BY w.id || ''
     LIMIT %(batch)s
     FOR NO KEY UPDATE SKIP LOCKED
 ), lost AS (
@@ -34,8 +34,8 @@ WITH owned AS MATERIALIZED (
             )
         )::text
     FROM owned
-    WHERE w.id = owned.id AND owned.exceeds_crash_limit
-        AND w.status = 'PENDING' AND w.executor_id = %(executor)s AND w.claim_token = owned.claim_token
+    WHERE w.id = ANY(ARRAY[owned.id]) AND owned.exceeds_crash_limit
+        AND w.claim_token = owned.claim_token
     RETURNING w.id, w.status
 ), place AS MATERIALIZED (
     SELECT owned.id, owned.seq, owned.claim_token FROM owned WHERE NOT owned.exceeds_crash_limit
@@ -47,8 +47,8 @@ WITH owned AS MATERIALIZED (
             'heartbeat_at', (SELECT lost.heartbeat_at FROM lost)
         )
     FROM place
-    WHERE w.id = place.id
-        AND w.status = 'PENDING' AND w.executor_id = %(executor)s AND w.claim_token = place.claim_token
+    WHERE w.id = ANY(ARRAY[place.id])
+        AND w.claim_token = place.claim_token
     RETURNING w.id, w.status
 ), stopped AS (
     SELECT owned.id FROM owned WHERE owned.claim_token IS NULL

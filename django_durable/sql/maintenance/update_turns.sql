@@ -8,7 +8,7 @@
 WITH changed AS MATERIALIZED (
     SELECT t.key, t.change_seq
     FROM durable_turn AS t
-    WHERE t.change_seq IS NOT NULL AND current_setting('durable.passes_turns', true) = 'true'
+    WHERE t.change_seq >= %(first_change)s AND current_setting('durable.passes_turns', true) = 'true'
     ORDER BY t.change_seq
     LIMIT %(batch)s
 ), heads AS MATERIALIZED (
@@ -31,7 +31,6 @@ WITH changed AS MATERIALIZED (
         FROM durable_workflow_status AS w, durable_turn AS t
         WHERE w.id = heads.workflow_id AND t.workflow_id = heads.workflow_id
             -- The run may have been cancelled, or resumed at the back, since the snapshot.
-            -- `|| ''` and `+ 0` hide a column from the planner, so that it finds the row by its id, not by its place.
             AND t.state || '' = 'waiting' AND t.position + 0 = heads.position
         FOR NO KEY UPDATE SKIP LOCKED
     ) AS run ON true

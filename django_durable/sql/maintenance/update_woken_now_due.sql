@@ -1,5 +1,6 @@
 -- Requeue suspended runs that are due, at their old positions. This applies to queues with waiting_holds_slot=False.
 --   indexes    durable_wake_into_line, one seek per queue; durable_workflow_status_pkey
+--   planner    no sorts
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    id, queue, status
 WITH due AS MATERIALIZED (
@@ -8,7 +9,7 @@ WITH due AS MATERIALIZED (
     CROSS JOIN LATERAL (
         SELECT s.id, s.seq
         FROM durable_workflow_status AS s
-        WHERE s.queue = q.name AND s.status = 'WAITING' AND s.wake_at <= statement_timestamp()
+        WHERE s.queue = q.name AND s.status = 'WAITING' AND {{is_due s.wake_at}}
             AND s.claim_seq IS NULL AND s.id <> ALL(%(refused)s::text[])
         ORDER BY s.wake_at
         LIMIT %(batch)s
@@ -20,5 +21,5 @@ WITH due AS MATERIALIZED (
 UPDATE durable_workflow_status AS w
 SET {{enqueued_columns}}, wake_at = NULL, wait_topic = NULL, expires_at = NULL
 FROM place
-WHERE w.id = place.id AND w.status = 'WAITING'
+WHERE w.id = ANY(ARRAY[place.id]) AND w.status || '' = 'WAITING'
 RETURNING w.id, w.queue, w.status

@@ -2,7 +2,7 @@
 -- This deletes checkpoints, events and stream entries, and marks received messages as not received. Without a step, the
 -- cut starts at the first failure that no success followed. A cut at a step of the body keeps the branches that began
 -- before it (see older_branch_numbers).
---   indexes    durable_step_output_pkey, durable_mailbox, durable_stream_entry_pkey, durable_event_history_pkey,
+--   indexes    durable_step_output_pkey, durable_message_step, durable_stream_entry_pkey, durable_event_history_pkey,
 --              durable_event_pkey, durable_workflow_status_pkey
 --   locks      the rows it changes; exact only if the transaction has locked the runs
 --   returns    the failed children whose recorded failure was deleted and that the parent will find again: either the
@@ -15,10 +15,11 @@ WITH asked AS MATERIALIZED (
     UNION ALL
     SELECT asked.id, min(f.step)
     FROM asked
-    JOIN durable_step_output AS f ON f.workflow_id = asked.id
+    CROSS JOIN LATERAL (SELECT * FROM durable_step_output AS f WHERE f.workflow_id = asked.id OFFSET 0) AS f
     WHERE asked.step IS NULL AND f.step > 0 AND f.error IS NOT NULL AND NOT EXISTS (
         SELECT FROM durable_step_output AS k
         WHERE k.workflow_id = asked.id AND k.step > f.step AND k.error IS NULL AND k.name NOT LIKE 'durable.%%.timer'
+        OFFSET 0
     )
     GROUP BY asked.id
 ), {{older_branch_numbers}}, failed AS MATERIALIZED (
@@ -26,71 +27,70 @@ WITH asked AS MATERIALIZED (
 ), steps AS (
     DELETE FROM durable_step_output AS s
     USING given
-    WHERE s.workflow_id = given.id AND (
+    WHERE s.workflow_id = ANY(ARRAY[given.id]) AND (
         abs(s.step) >= given.step AND NOT EXISTS (
             SELECT FROM older WHERE older.id = given.id AND abs(s.step) BETWEEN older.first AND older.last
         )
-        OR EXISTS (SELECT FROM failed WHERE failed.id = s.workflow_id AND failed.step = abs(s.step))
+        OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = abs(s.step))
         OR s.name LIKE 'durable.%%.timer'
-            AND EXISTS (SELECT FROM failed WHERE failed.id = s.workflow_id AND failed.step = s.step - 1)
+            AND EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = s.step - 1)
     )
     RETURNING s.workflow_id, s.step, s.child, s.name, s.error, given.step AS cut_from
 ), messages AS (
     UPDATE durable_message AS m
     SET consumed_step = NULL
     FROM given
-    WHERE m.workflow_id = given.id AND (
+    WHERE m.workflow_id = ANY(ARRAY[given.id]) AND (
         m.consumed_step >= given.step
             AND NOT EXISTS (
                 SELECT FROM older WHERE older.id = given.id AND m.consumed_step BETWEEN older.first AND older.last
             )
-        OR EXISTS (SELECT FROM failed WHERE failed.id = m.workflow_id AND failed.step = m.consumed_step)
+        OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = m.consumed_step)
     )
 ), streams AS (
     DELETE FROM durable_stream_entry AS t
     USING given
-    WHERE t.workflow_id = given.id AND (
+    WHERE t.workflow_id = ANY(ARRAY[given.id]) AND (
         t.step >= given.step AND NOT EXISTS (
             SELECT FROM older WHERE older.id = given.id AND t.step BETWEEN older.first AND older.last
         )
-        OR EXISTS (SELECT FROM failed WHERE failed.id = t.workflow_id AND failed.step = t.step)
+        OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = t.step)
     )
 ), history AS (
     DELETE FROM durable_event_history AS h
     USING given
-    WHERE h.workflow_id = given.id AND (
+    WHERE h.workflow_id = ANY(ARRAY[given.id]) AND (
         h.step >= given.step AND NOT EXISTS (
             SELECT FROM older WHERE older.id = given.id AND h.step BETWEEN older.first AND older.last
         )
-        OR EXISTS (SELECT FROM failed WHERE failed.id = h.workflow_id AND failed.step = h.step)
+        OR EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = h.step)
     )
 ), kept AS MATERIALIZED (
-    SELECT DISTINCT ON (h.workflow_id, h.key) h.workflow_id, h.key, h.value, h.serialization, h.set_at
+    SELECT DISTINCT ON (given.id, h.key) h.workflow_id, h.key, h.value, h.serialization, h.set_at
     FROM durable_event_history AS h
-    JOIN given ON given.id = h.workflow_id
+    JOIN given ON h.workflow_id = ANY(ARRAY[given.id])
     WHERE (h.step < given.step OR EXISTS (
         SELECT FROM older WHERE older.id = given.id AND h.step BETWEEN older.first AND older.last
     ))
-        AND NOT EXISTS (SELECT FROM failed WHERE failed.id = h.workflow_id AND failed.step = h.step)
-    ORDER BY h.workflow_id, h.key, h.set_at DESC, h.step DESC
+        AND NOT EXISTS (SELECT FROM failed WHERE failed.id = given.id AND failed.step = h.step)
+    ORDER BY given.id, h.key, h.set_at DESC, h.step DESC
 ), restored AS (
     UPDATE durable_event AS e
     SET value = kept.value, serialization = kept.serialization, updated_at = kept.set_at
     FROM kept
-    WHERE e.workflow_id = kept.workflow_id AND e.key = kept.key
+    WHERE e.workflow_id = ANY(ARRAY[kept.workflow_id]) AND e.key = kept.key
 ), forgotten AS (
     DELETE FROM durable_event AS e
     USING given
-    WHERE e.workflow_id = given.id
-        AND NOT EXISTS (SELECT FROM kept WHERE kept.workflow_id = e.workflow_id AND kept.key = e.key)
+    WHERE e.workflow_id = ANY(ARRAY[given.id])
+        AND NOT EXISTS (SELECT FROM kept WHERE kept.workflow_id = given.id AND kept.key = e.key)
 )
-SELECT c.id, NULL::text[]
+SELECT steps.child, NULL::text[]
 FROM steps
-JOIN durable_workflow_status AS c ON c.id = steps.child AND c.parent_id = steps.workflow_id
+JOIN durable_workflow_status AS c ON c.id = ANY(ARRAY[steps.child]) AND coalesce(c.parent_id = steps.workflow_id, false)
 CROSS JOIN LATERAL (VALUES (c.parent_id), (encode(sha256(convert_to(c.parent_id, 'UTF8')), 'hex'))) AS made (head)
--- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE steps.error IS NOT NULL AND steps.name = 'durable.result' AND c.status || '' = 'ERROR'
-GROUP BY c.id
+GROUP BY steps.child
 HAVING NOT bool_or(
     c.parent_step >= steps.cut_from
     AND NOT EXISTS (

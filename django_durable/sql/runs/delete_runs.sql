@@ -1,6 +1,6 @@
 -- Delete runs and all rows that refer to them. Add every new table that refers to runs here.
 -- Lock the runs in an earlier statement: a statement does not see rows that were committed while it waited for a lock.
---   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_mailbox, durable_event_pkey,
+--   indexes    durable_workflow_status_pkey, durable_step_output_pkey, durable_message_step, durable_event_pkey,
 --              durable_event_history_pkey, durable_stream_entry_pkey, durable_undo_of_run
 --   locks      FOR UPDATE on what it deletes
 --   returns    nothing

@@ -14,7 +14,7 @@ WITH given AS MATERIALIZED (
             w.headers - 'undo' - 'follow_ups' AS headers, NULL AS deduplication_id, NULL::timestamptz AS due,
             {{no_parent_or_deadline}}
         FROM unnest(%(ids)s::text[], %(copies)s::text[]) WITH ORDINALITY AS pair (original, copy, position)
-        JOIN durable_workflow_status AS w ON w.id = pair.original
+        JOIN durable_workflow_status AS w ON w.id = ANY(ARRAY[pair.original])
         ORDER BY pair.position
     )
     {{insert_new_runs}}
@@ -24,35 +24,35 @@ WITH given AS MATERIALIZED (
     INSERT INTO durable_step_output
     SELECT copy.*
     FROM copied
-    JOIN durable_step_output AS s ON s.workflow_id = copied.original
+    JOIN durable_step_output AS s ON s.workflow_id = ANY(ARRAY[copied.original])
     -- every column as it is, except for the run's id
     CROSS JOIN LATERAL jsonb_populate_record(s, jsonb_build_object('workflow_id', copied.id)) AS copy
-    WHERE s.step > 0 AND (s.step < %(step)s OR EXISTS (
-        SELECT FROM older WHERE older.id = s.workflow_id AND s.step BETWEEN older.first AND older.last
+    WHERE s.step + 0 > 0 AND (s.step < %(step)s OR EXISTS (
+        SELECT FROM older WHERE older.id = copied.original AND s.step BETWEEN older.first AND older.last
     ))
 ), history AS (
     INSERT INTO durable_event_history (workflow_id, key, step, value, serialization, set_at)
     SELECT copied.id, h.key, h.step, h.value, h.serialization, h.set_at
     FROM copied
-    JOIN durable_event_history AS h ON h.workflow_id = copied.original
+    JOIN durable_event_history AS h ON h.workflow_id = ANY(ARRAY[copied.original])
     WHERE h.step < %(step)s OR EXISTS (
-        SELECT FROM older WHERE older.id = h.workflow_id AND h.step BETWEEN older.first AND older.last
+        SELECT FROM older WHERE older.id = copied.original AND h.step BETWEEN older.first AND older.last
     )
 ), streams AS (
     INSERT INTO durable_stream_entry (workflow_id, key, position, step, value, serialization, closes, written_at)
     SELECT copied.id, t.key, t.position, t.step, t.value, t.serialization, t.closes, t.written_at
     FROM copied
-    JOIN durable_stream_entry AS t ON t.workflow_id = copied.original
+    JOIN durable_stream_entry AS t ON t.workflow_id = ANY(ARRAY[copied.original])
     WHERE t.step < %(step)s OR EXISTS (
-        SELECT FROM older WHERE older.id = t.workflow_id AND t.step BETWEEN older.first AND older.last
+        SELECT FROM older WHERE older.id = copied.original AND t.step BETWEEN older.first AND older.last
     )
 ), events AS (
     INSERT INTO durable_event (workflow_id, key, value, serialization, updated_at)
     SELECT DISTINCT ON (copied.id, h.key) copied.id, h.key, h.value, h.serialization, h.set_at
     FROM copied
-    JOIN durable_event_history AS h ON h.workflow_id = copied.original
+    JOIN durable_event_history AS h ON h.workflow_id = ANY(ARRAY[copied.original])
     WHERE h.step < %(step)s OR EXISTS (
-        SELECT FROM older WHERE older.id = h.workflow_id AND h.step BETWEEN older.first AND older.last
+        SELECT FROM older WHERE older.id = copied.original AND h.step BETWEEN older.first AND older.last
     )
     ORDER BY copied.id, h.key, h.set_at DESC, h.step DESC
 )

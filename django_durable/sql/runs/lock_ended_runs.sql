@@ -4,6 +4,6 @@
 --   returns    their ids
 SELECT w.id
 FROM durable_workflow_status AS w
-WHERE w.id = ANY(%(ids)s::text[]) AND w.status = ANY(%(ended)s::text[])
+WHERE w.id = ANY(%(ids)s::text[]) AND w.status || '' = ANY(%(ended)s::text[])
 ORDER BY w.id
 FOR UPDATE

@@ -13,5 +13,4 @@ SELECT CASE
         )
 END IS TRUE
 FROM durable_workflow_status AS run
--- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE run.id = %(id)s AND run.status || '' IN ('DELAYED', 'ENQUEUED')

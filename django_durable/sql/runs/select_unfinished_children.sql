@@ -1,5 +1,4 @@
 -- Find all descendants of the given runs that have not ended, including those below a child that has ended.
--- The lateral subquery makes PostgreSQL look up children by parent instead of scanning the table.
 --   indexes    durable_children
 --   locks      nothing
 --   returns    their ids

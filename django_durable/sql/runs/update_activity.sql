@@ -7,4 +7,4 @@ UPDATE durable_workflow_status AS w
 SET activity = {{earlier_activity}} || (given.entry::jsonb || jsonb_build_object('at', clock_timestamp()))
 FROM chosen
 JOIN unnest(%(ids)s::text[], %(entries)s::text[]) AS given (id, entry) USING (id)
-WHERE w.id = chosen.id
+WHERE w.id = ANY(ARRAY[chosen.id])

@@ -4,6 +4,5 @@
 --   returns    the ids
 UPDATE durable_workflow_status AS w
 SET status = 'DELAYED', delay_until = statement_timestamp(), {{dequeued_columns}}
--- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE w.id = ANY(%(ids)s::text[]) AND w.cancelled_claim IS NOT NULL AND w.status || '' = 'ENQUEUED'
 RETURNING w.id

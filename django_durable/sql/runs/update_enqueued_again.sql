@@ -35,5 +35,5 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
         ELSE nextval('durable_claim_seq')
     END
 FROM place
-WHERE w.id = place.id
+WHERE w.id = ANY(ARRAY[place.id])
 RETURNING w.id, place.error, place.status, place.started_at, place.completed_at

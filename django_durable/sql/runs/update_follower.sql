@@ -3,6 +3,7 @@
 -- Callers who queue up for the lock could keep it from starting forever. So if this caller had to wait, and the run is
 -- overdue and first of its key, it gives up its deduplication id early. Later calls then go to a new run behind it.
 --   indexes    durable_workflow_status_pkey, durable_turn_order
+--   planner    no sorts
 --   locks      the row, which the transaction has already locked
 --   returns    nothing
 UPDATE durable_workflow_status AS w

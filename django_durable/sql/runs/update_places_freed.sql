@@ -9,8 +9,8 @@ WITH counted AS MATERIALIZED (
 ), stopped AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
-    JOIN counted ON counted.row_id = w.id AND counted.token = w.cancelled_claim
-    ORDER BY w.id
+    JOIN counted ON w.id = ANY(ARRAY[counted.row_id]) AND counted.token = w.cancelled_claim
+    ORDER BY counted.row_id
     FOR NO KEY UPDATE OF w SKIP LOCKED
 ), {{free_places}}
 SELECT counted.id, counted.token FROM counted WHERE counted.row_id NOT IN (SELECT stopped.id FROM stopped)

@@ -11,7 +11,7 @@ WITH executing AS MATERIALIZED (
     UPDATE durable_turn AS t
     SET workflow_id = {{stand_in_id executing}}
     FROM executing
-    WHERE t.workflow_id = executing.id
+    WHERE t.workflow_id = ANY(ARRAY[executing.id])
 )
 UPDATE durable_workflow_status AS w
 SET id = {{stand_in_id executing}}, name = 'django_durable.deleted',
@@ -20,4 +20,4 @@ SET id = {{stand_in_id executing}}, name = 'django_durable.deleted',
     failed_attempts = NULL, parent_id = NULL, parent_step = NULL, forked_from = NULL, schedule_name = NULL,
     deadline = NULL, updated_at = clock_timestamp()
 FROM executing
-WHERE w.id = executing.id
+WHERE w.id = ANY(ARRAY[executing.id])

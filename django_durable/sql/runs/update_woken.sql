@@ -1,5 +1,5 @@
 -- Wake the runs that wait for what this transaction has written: outcomes, messages or events.
---   indexes    durable_waiters, durable_waiters_for_several, durable_workflow_status_pkey
+--   indexes    durable_waiters, durable_wait_topics, durable_workflow_status_pkey
 --   planner    no sorts
 --   locks      FOR NO KEY UPDATE in id order
 --   returns    the ids of the woken runs
@@ -18,6 +18,5 @@ WITH ended AS MATERIALIZED (
 )
 UPDATE durable_workflow_status AS w
 SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
--- `|| ''` hides the status from the planner, so that it goes by id and doesn't scan an index of that status.
 WHERE w.id = ANY(ARRAY(SELECT held.id FROM held)) AND w.status || '' = 'WAITING'
 RETURNING w.id

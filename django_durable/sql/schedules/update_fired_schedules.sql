@@ -7,4 +7,4 @@ SET next_at = done.next_at, last_fired_at = coalesce(done.fired_at, s.last_fired
 FROM unnest(
     %(names)s::text[], %(next)s::timestamptz[], %(fired)s::timestamptz[], %(problems)s::text[]
 ) AS done (name, next_at, fired_at, problem)
-WHERE s.name = done.name
+WHERE s.name = ANY(ARRAY[done.name])

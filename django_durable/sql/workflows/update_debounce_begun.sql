@@ -11,4 +11,4 @@ SET headers = w.headers || jsonb_strip_nulls(jsonb_build_object(
     delay_until = least(
         w.delay_until, clock_timestamp() + make_interval(secs => extract(epoch FROM %(max_wait)s::interval)::float8)
     )
-WHERE w.id = %(id)s AND w.status = 'DELAYED'
+WHERE w.id = %(id)s AND w.status || '' = 'DELAYED'

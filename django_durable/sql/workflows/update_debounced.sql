@@ -1,6 +1,6 @@
 -- Postpone a debounced run that has not started, and replace its arguments, options and context with this call's.
 -- Intervals are converted to seconds, because the length of a day depends on the session's time zone.
---   indexes    durable_deduplication
+--   indexes    durable_deduplication, durable_workflow_status_pkey
 --   locks      the row
 --   returns    its id; nothing if no debounced run of this workflow has the key
 UPDATE durable_workflow_status AS w
@@ -11,6 +11,11 @@ SET delay_until = least(
     {{replaced_call_columns}},
     headers = %(headers)s::jsonb
         || jsonb_strip_nulls(jsonb_build_object('bounces', true, 'bounces_until', w.headers -> 'bounces_until'))
-WHERE w.queue = %(queue)s AND w.deduplication_id = ANY(%(deduplication_ids)s::text[]) AND w.status = 'DELAYED'
+WHERE w.id = ANY(ARRAY(
+        SELECT (SELECT d.id FROM durable_workflow_status AS d WHERE d.queue = %(queue)s AND d.deduplication_id = given.id)
+        FROM unnest(%(deduplication_ids)s::text[]) AS given (id)
+    ))
+    -- The run may have changed while this waited for its lock.
+    AND coalesce(w.status = 'DELAYED' AND w.queue = %(queue)s AND w.deduplication_id IS NOT NULL, false)
     AND w.name = %(name)s AND w.headers @> '{"bounces": true}'
 RETURNING w.id

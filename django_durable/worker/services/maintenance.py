@@ -7,6 +7,7 @@ import time
 from collections.abc import Callable
 from typing import NamedTuple
 
+from django_durable.claims.cursors import COMMIT_MARGIN, TimerCursors
 from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, report_lock
@@ -27,7 +28,7 @@ RUNS_NAMED = 20  # how many recovered runs a log record names
 
 
 class DueTimes(NamedTuple):
-    """The seconds until each kind of timed work is due, or None if there is no work of that kind."""
+    """The seconds until each kind of timed work is due, or None if none was found."""
 
     promotion: float | None
     deadline: float | None
@@ -35,6 +36,24 @@ class DueTimes(NamedTuple):
     waking: float | None
     schedule: float | None
     turn: float | None
+
+
+class TurnCursor:
+    """The number at which reads of the changes of turns start.
+
+    Changes are numbered instead of timed, so it trails the sequence as a timer's cursor trails the clock.
+    """
+
+    def __init__(self) -> None:
+        self.first_change = 0
+        self._committed = 0  # The changes up to this number have had time to commit.
+        self._last_drawn, self._drawn_at = 0, -math.inf
+
+    def advance(self, first_found: int | None, last_drawn: int, read_at: float) -> None:
+        if not self._last_drawn or read_at >= self._drawn_at + COMMIT_MARGIN:
+            self._committed = self._last_drawn or last_drawn
+            self._last_drawn, self._drawn_at = last_drawn, read_at
+        self.first_change = min(self._committed, last_drawn, first_found or last_drawn)
 
 
 class MaintenanceTimer(Job):
@@ -58,6 +77,9 @@ class MaintenanceTimer(Job):
         self.scheduler = Scheduler(using) if schedules else None
         self.on_work = on_work
         self._cooldown = Cooldown()
+        self._cursors = TimerCursors(using)
+        self._turns = TurnCursor()
+        self._horizon: float | None = None
         self._wanted_poll = 0
         self.last_idle_poll = 0  # the number of the latest requested poll that found nothing to do
 
@@ -84,25 +106,47 @@ class MaintenanceTimer(Job):
         if first < -LONG_LOCK:
             report_lock("An overdue run or schedule", None, self.using)
         interval = LISTENING_INTERVAL if self.listener and self.listener.is_listening else REREAD_INTERVAL
-        return min(interval, max(first, self._cooldown.ends_at - time.monotonic()))
+        return min(interval, self._horizon or math.inf, max(first, self._cooldown.ends_at - time.monotonic()))
 
     def next_due(self) -> DueTimes:
-        may_fire = NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire
-        (row,) = statements.fetch("select_next_due_times", may_fire, self.using)
-        return DueTimes(*row)
+        allowed = list(filter(self._cursors.is_allowed_for, DueTimes._fields))
+        return self._cursors.with_fallback(allowed, self._read_timers)
+
+    def _read_timers(self) -> DueTimes:
+        cursors, kinds, began = self._cursors, DueTimes._fields, time.monotonic()
+        self._horizon = cursors.begin_read(kinds)
+        lookbacks = {kind: cursors.get_lookback(kind) for kind in kinds}
+        params = {
+            **(NO_SCHEDULES if self.scheduler is None else self.scheduler.may_fire),
+            **lookbacks,
+            "horizon": self._horizon,
+            "first_change": 0 if lookbacks["turn"] is None else self._turns.first_change,
+        }
+        queries = [("select_next_due_times", params), *cursors.build_lag_check(kinds)]
+        [(*seconds, first_change, last_drawn)], *lag = statements.fetch_all(queries, self.using)
+        due = DueTimes._make([*seconds, None if first_change is None else 0.0])
+        cursors.choose(kinds, *(lag[0][0] if lag else (0, 0)))
+        for kind, due_in in zip(kinds, due, strict=True):
+            cursors.advance(kind, due_in)
+        self._turns.advance(first_change, last_drawn or 0, began)
+        return due
 
     def _enqueue_due(self, due: DueTimes) -> int:
-        passed = pass_turns(self.using) if _is_past(due.turn) else 0
-        done = enqueue_delayed(self.using).total() if passed or _is_past(due.promotion) else 0
-        done += enqueue_woken(self.using).total() if _is_past(due.waking) else 0
+        passed = pass_turns(self.using, first_change=self._turns.first_change) if _is_past(due.turn) else 0
+        done, lookback = 0, self._cursors.get_lookback
+        if passed or _is_past(due.promotion):
+            done += enqueue_delayed(self.using, lookback=lookback("promotion")).total()
+        if _is_past(due.waking):
+            done += enqueue_woken(self.using, lookback=lookback("waking")).total()
         if self.scheduler is not None and _is_past(due.schedule):
-            done += self.scheduler.run_once()
+            done += self.scheduler.run_once(lookback=lookback("schedule"))
         if done:
             self.on_work()
         return passed + done
 
     def _end_overdue(self) -> int:
-        ended = cancel_overdue(self.using)
+        deadline, expiry = map(self._cursors.get_lookback, ("deadline", "expiry"))
+        ended = cancel_overdue(self.using, deadline_lookback=deadline, expiry_lookback=expiry)
         if ended.timed_out:
             self.on_work()  # These runs no longer count toward limits.
         if ended.total:

@@ -27,6 +27,7 @@ from typing import NamedTuple
 from uuid import UUID
 
 from django_durable.claims.claimer import Claimer, ClaimResult
+from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.core.run import Run
@@ -256,6 +257,8 @@ class Poller:
             self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
             self._follow_up.record_claim(len(result.runs))
             self._plan_follow_up()
+            if claimer.wake_cursors.is_used_for(queue):
+                state.poll_by(state.polled_at + COMMIT_MARGIN)  # Only a poll advances that cursor.
             states = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
             states[queue] = states.pop(queue)
             self._queues = states

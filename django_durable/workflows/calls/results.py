@@ -19,6 +19,7 @@ from django_durable.core.record_names import RESULT, RESULT_TIMER
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
 from django_durable.database import statements
+from django_durable.database.querysets import unindexed
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import batch_slices, text_array
 from django_durable.diagnostics.waiting import why_waiting
@@ -147,9 +148,9 @@ def find_runs_behind(
         return {}
     context.await_children()
     turns = Turn.objects.using(context.using)
-    own_key = turns.filter(workflow_id=context.run.id, state="current").values("key")
+    own_key = turns.filter(unindexed(state="current"), workflow_id=context.run.id).values("key")
     places = turns.filter(
-        key__in=own_key, state="waiting", workflow_id__in=list(filter(statements.is_storable, ids))
+        unindexed(key__in=own_key, state="waiting"), workflow_id__in=list(filter(statements.is_storable, ids))
     )
     behind = retry_on_outage(lambda: list(places.values_list("workflow_id", flat=True)), context.using)
     return {run: exceptions.InvalidOption(BEHIND % run) for run in behind}

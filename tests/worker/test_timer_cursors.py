@@ -1,0 +1,131 @@
+"""Reads of timers, wake-ups and turns skip dead rows, and still find every run."""
+
+from __future__ import annotations
+
+from datetime import timedelta
+
+import pytest
+from django.db import connection
+from django.db.models.functions import Now
+
+from django_durable import Status, control
+from django_durable.claims import cursors
+from django_durable.claims.claimer import Claimer
+from django_durable.models import Queue, Turn, WorkflowStatus
+from django_durable.worker.services.maintenance import MaintenanceTimer
+from tests.claims.test_when_to_use_cursors import old_horizon
+from tests.database.test_misleading_statistics import record_reads
+from tests.factories import ExecutorFactory, WorkflowFactory
+from tests.mutants import in_sql
+from tests.plans import DELETE_PASSING, LOAD_PASSING
+from tests.races.stage import held
+from tests.still_clock import StillClock
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db(transaction=True)
+FULL_PASS_INTERVAL = 10
+KINDS = {
+    "delay": lambda at: {"status": Status.DELAYED, "delay_until": at},
+    "deadline": lambda at: {"status": Status.WAITING, "wait_topic": "message ", "deadline": at},
+    "expiry": lambda at: {"status": Status.ENQUEUED, "queue": "unserved", "expires_at": at},
+    "wake-up": lambda at: {"status": Status.WAITING, "wake_at": at},
+    "wake-up without a slot": lambda at: {"status": Status.WAITING, "wake_at": at, "claim_seq": None},
+    "turn": None,
+}
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch, settings):
+    settings.DURABLE = {"CURSORS": "always"}
+    monkeypatch.setattr(cursors, "COMMIT_MARGIN", FULL_PASS_INTERVAL)  # The server's clock keeps going.
+    return StillClock(monkeypatch, "claims.cursors", "worker.services.maintenance")
+
+
+@pytest.fixture
+def work():
+    """A function that does a worker's maintenance, polls and claims."""
+    Queue.objects.set("default"), Queue.objects.set("idle")
+    timer, claimer = MaintenanceTimer("default"), Claimer(ExecutorFactory.create().id, "default")
+
+    def work():
+        timer.tick()
+        for queue in claimer.queues_with_work(["default", "idle"]):
+            claimer.claim(queue, 10)
+
+    return work
+
+
+def create_due(kind, *, is_old=False):
+    """Create a run that is due. An old one looks as if its transaction had been open for an hour."""
+    if kind != "turn":
+        return WorkflowFactory.create(input="", **KINDS[kind](Now() - timedelta(hours=int(is_old)))).id
+    run = echo.using(limit_key="key", ordered=True).enqueue()
+    if is_old:
+        Turn.objects.update(change_seq=1)
+    return run.id
+
+
+def was_handled(run_id):
+    return WorkflowStatus.objects.get(pk=run_id).status in (Status.PENDING, Status.CANCELLED)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_run_that_appears_behind_the_cursor_is_found_by_the_next_full_pass(work, clock, kind):
+    echo.enqueue_many([((), {})] * 3)
+    work()
+    run = create_due(kind, is_old=True)
+    work()
+    assert not was_handled(run)
+    clock.now += FULL_PASS_INTERVAL
+    work()
+    assert was_handled(run)
+
+
+@pytest.mark.parametrize("kind", KINDS)
+def test_a_run_that_was_locked_needs_no_full_pass(work, kind):
+    run = create_due(kind, is_old=True)
+    with held("SELECT FROM durable_workflow_status FOR UPDATE"):
+        work(), work()
+    assert not was_handled(run)
+    work()
+    assert was_handled(run)
+
+
+def test_a_run_that_woke_during_a_pause_needs_no_full_pass(work):
+    control.pause("default")
+    run = create_due("wake-up", is_old=True)
+    work(), work()
+    assert not was_handled(run)
+    control.unpause("default")
+    work()
+    assert was_handled(run)
+
+
+def test_a_server_that_hides_its_horizon_still_gets_its_timers(work, settings, monkeypatch):
+    settings.DURABLE = {}
+    in_sql("select_vacuum_lag", "pg_replication_slots", "missing")(monkeypatch)
+    run = create_due("delay")
+    work()
+    assert was_handled(run)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("queue", ["default", "idle"])
+def test_dead_rows_are_skipped_with_the_default_settings(work, settings, monkeypatch, queue):
+    settings.DURABLE = {}
+    monkeypatch.setattr(cursors, "MANY_DEAD_ROWS", 5)
+    with old_horizon(), connection.cursor() as cursor:
+        cursor.execute(LOAD_PASSING.replace("'default'", f"'{queue}'"))
+        cursor.execute(DELETE_PASSING)
+        for _ in range(3):
+            echo.enqueue()
+            work()
+        runs = [create_due(kind) for kind in KINDS]
+        with record_reads() as reads:
+            work()
+        assert all(map(was_handled, runs))
+        assert max(reads)[0] < 100, max(reads)
+
+        first = echo.using(queue="idle").enqueue()
+        work()
+        assert was_handled(first.id)
