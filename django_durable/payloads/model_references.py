@@ -11,7 +11,7 @@ from __future__ import annotations
 
 import pickle
 from collections import defaultdict
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Iterator, Sequence
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass
@@ -27,8 +27,6 @@ from django.utils.safestring import SafeString, mark_safe
 from django_durable.exceptions import PayloadUnreadable, ReferenceLost
 from django_durable.payloads.model_labels import get_model
 from django_durable.payloads.supported_types import Codec, add_codec
-
-LookUp = Callable[[], object]
 
 INSTANCE_TAG, REFERENCE_TAG = "model", "model.lazy"
 MARK = '"model'  # The tag of every model reference starts with this, even inside a recorded error.
@@ -69,15 +67,6 @@ def collect_references() -> Iterator[list[Reference]]:
 
 
 @contextmanager
-def collect_look_ups() -> Iterator[list[LookUp]]:
-    """Collect a function for each reference that is decoded in the block. Calling it fetches the row."""
-    look_ups: list[LookUp] = []
-    with collect_references() as references:
-        yield look_ups
-    look_ups += (reference.look_up for reference in references)
-
-
-@contextmanager
 def fetch_eagerly() -> Iterator[None]:
     """Fetch, at the end of the block, the rows of all references that were decoded in it."""
     with collect_references() as references:
@@ -113,7 +102,7 @@ class Reference(Lazy):
                 return known[name]
             raise
 
-    # isinstance(), comparisons and sets need only the model and the primary key.
+    # isinstance(), comparisons, conditions and sets need only the model and the primary key.
 
     @property  # type: ignore[misc]
     def __class__(self) -> Any:
@@ -127,6 +116,12 @@ class Reference(Lazy):
 
     def __ne__(self, other: object) -> bool:
         return not self == other
+
+    def __bool__(self) -> bool:
+        try:
+            return super().__bool__()
+        except ReferenceLost:
+            return self.pk is not None
 
     def __hash__(self) -> Any:
         try:
@@ -181,6 +176,14 @@ def get_stored(value: Any) -> tuple[str, Any, str] | None:
     return None
 
 
+def restore_keys(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
+    """Give a step's arguments back the primary keys that `delete()` has cleared, as a replay would."""
+    for value in (*args, *kwargs.values()):
+        if get_unfetched(value) is None and (stored := get_stored(value)) is not None:
+            for name, part in _name_key(value._meta.model, stored[1]).items():
+                setattr(value, name, part)
+
+
 class ReferencePickler(pickle.Pickler):
     """Pickles an unfetched instance as a reference, where `pickle.dumps()` would fetch its row."""
 
@@ -191,7 +194,7 @@ class ReferencePickler(pickle.Pickler):
         return file.getvalue()
 
     def reducer_override(self, value: Any) -> Any:
-        reference = get_unfetched(value)
+        reference = get_stored(value)
         return NotImplemented if reference is None else (_create_reference, (*reference, value._keeps_key))
 
 

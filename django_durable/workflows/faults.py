@@ -85,6 +85,16 @@ def judge(
     return Verdict(Fault.CODE, error)
 
 
+def blame_process(reported: Fault | None, *, has_started: bool, was_signalled: bool) -> Fault:
+    """Return whose fault it is that an isolated call failed.
+
+    `reported` is the verdict on its error in its own process, or None if that process died.
+    """
+    if not has_started or was_signalled:  # The programs of the code have probably died of the stop signal.
+        return Fault.INFRASTRUCTURE
+    return reported or Fault.CODE
+
+
 def find_deploy_error(error: BaseException, run: Run) -> BaseException | None:
     """The part of `blame()` that needs no connection, and is safe on an event loop."""
     return next((cause for cause in _list_causes(error) if _comes_from_deploy(cause, run)), None)

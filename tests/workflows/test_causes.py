@@ -82,7 +82,11 @@ def declare(place, monkeypatch):
     function = fail_once_async if place.startswith("async") else fail_once
     if place in ("body", "async body"):
         return workflow(function)
-    call = isolated_step if place == "isolated step" else step(atomic="atomic" in place)(function)
+    isolated = {
+        "isolated step": isolated_step,
+        "step in a reused process": isolated_step.using(isolated="reuse"),
+    }
+    call = isolated.get(place) or step(atomic="atomic" in place)(function)
 
     async def async_body(*args):
         await call.acall(*args)
@@ -124,6 +128,7 @@ def _without_pauses(monkeypatch):
         "atomic step",
         "atomic step of async body",
         "isolated step",
+        "step in a reused process",
         "batch",
         "atomic batch",
     ],

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import pytest
 
-from django_durable import Status, arecv, control, recv, send, step, workflow
+from django_durable import Status, arecv, control, recv, send, step, step_context, workflow
 from django_durable.exceptions import ReferenceLost
 from django_durable.testing import drain
 from tests.testapp.models import Customer, Restaurant
@@ -137,3 +137,40 @@ def test_a_deleted_row_can_stay_in_a_set():
     send(run, None)
     drain()
     assert run.result() is True
+
+
+def test_a_step_that_deletes_an_instance_leaves_its_key_for_the_next_attempt_and_the_body():
+    @step(atomic=True, max_attempts=2, backoff=lambda attempt, error: 0)
+    def erase(row):
+        row.delete()
+        if step_context().attempt == 1:
+            raise ValueError
+        return row.pk
+
+    row = Restaurant.objects.create()
+    run = workflow(name="close")(lambda row: [erase(row), row.pk, row.id]).enqueue(row)
+    drain()
+    assert run.result() == [None, row.pk, row.pk]
+    assert not Restaurant.objects.exists()
+
+
+@step(isolated=True)
+def echo(row):
+    return row and [row, row.pk]
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_an_isolated_step_takes_and_returns_a_deleted_row():
+    @workflow
+    def body(row):
+        recv()
+        returned, key = echo(row)
+        return returned.pk, key
+
+    run = body.enqueue(row := Customer.objects.create())
+    drain()
+    Customer.objects.all().delete()
+    send(run, None)
+    drain()
+    assert run.result() == (row.pk, row.pk)

@@ -15,6 +15,7 @@ from django_durable.database import routing
 from django_durable.database.retry import after_attempt
 from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted, StepTimeout
 from django_durable.instrumentation import Span, report
+from django_durable.payloads.model_references import restore_keys
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.runtime import hosting
@@ -66,6 +67,7 @@ class StepCall:
                 value, error = yield AwaitAttempt(self.attempt_async)
             else:
                 value, error = self.attempt()
+            restore_keys(*self.arguments)
             if error is None:
                 return self.finish(value, None)
             if (yield from self.recover(error)):

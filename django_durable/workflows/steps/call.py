@@ -23,6 +23,7 @@ from django_durable.database import retry
 from django_durable.database.retry import UserCodeRetryState
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
+from django_durable.payloads.model_references import restore_keys
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
@@ -135,6 +136,7 @@ class RecordedStepCall(StepCall):
             error is None and context.in_worker and serializer.is_plain(value, context.run.serialization)
         ):
             return await adrive(context, self.execute((value, error)), on_cancel)
+        restore_keys(*self.arguments)
         result = self.finish(value, None)
         if self.receipt is not None:
             await wait_for_commit(self.receipt, on_cancel)

@@ -14,6 +14,7 @@ from django_durable.core.run import Run
 from django_durable.database.tenants import Tenants
 from django_durable.exceptions import SoftTimeout
 from django_durable.registry import Limits
+from django_durable.workflows.faults import Fault
 from django_durable.workflows.runtime.context import StepContext
 
 HEADER = struct.Struct("!BQ")
@@ -137,5 +138,5 @@ class IsolatedResult(NamedTuple):
     # The class, args and attributes of an exception that must arrive as itself, such as Snooze.
     raised: tuple[type[BaseException], tuple[Any, ...], dict[str, Any]] | None = None
     is_out_of_memory: bool = False
-    is_outage: bool = False
+    fault: Fault | None = None  # the verdict on `error`, which only this process's connection can give
     is_database_away: bool = False  # whether the process also failed to reconnect after the outage

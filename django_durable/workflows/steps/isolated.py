@@ -37,6 +37,7 @@ from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Limits, StepDeclaration
+from django_durable.workflows.faults import Fault, blame_process
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_draining, is_eager, record_loss
@@ -134,11 +135,11 @@ async def acall_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[s
 def _unpack(target: Target, ending: ProcessEnding) -> Any:
     """Return the value of the call, or raise its error."""
     result = ending.result
-    if ending.interruption == NO_FORK_SERVER:
+    if not ending.was_forked:
         raise exceptions.StepNotLoaded(target.name, NO_FORK_SERVER, target.kind)
     if result is None:
         died = exceptions.StepProcessDied(target.name, ending.exit_code, target.kind)
-        if ending.interruption:
+        if ending.is_interrupted:
             died.add_note(f"The {target.kind} {ending.interruption}.")
         raise died
     if result.is_out_of_memory:
@@ -160,7 +161,24 @@ class ProcessEnding(NamedTuple):
 
     result: IsolatedResult | None
     exit_code: int
-    interruption: str = ""  # what happened, if the call failed through the infrastructure's fault
+    was_forked: bool
+    has_started: bool
+    was_signalled: bool
+
+    @property
+    def is_interrupted(self) -> bool:
+        if self.result is not None and self.result.error is None:
+            return False
+        reported = None if self.result is None else self.result.fault
+        fault = blame_process(reported, has_started=self.has_started, was_signalled=self.was_signalled)
+        return fault is Fault.INFRASTRUCTURE
+
+    @property
+    def interruption(self) -> str:
+        """What happened to a call that was interrupted, for messages."""
+        if not self.has_started:
+            return NOT_STARTED if self.was_forked else NO_FORK_SERVER
+        return SIGNALLED if self.was_signalled else NO_CONNECTION
 
 
 def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
@@ -174,7 +192,7 @@ def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], N
     while True:
         ending = ProcessCall(target, check).run(pickled)
         lost += ending.result is None or not ending.result.is_database_away
-        if not ending.interruption or lost >= MAX_LOSSES:
+        if not ending.is_interrupted or lost >= MAX_LOSSES:
             return ending
         calls += 1
         pause = LOSS_BACKOFF.delay(calls)
@@ -330,12 +348,7 @@ class ProcessCall:
             raise exceptions.StepTimeout(target.name, target.limits.timeout or 0, target.kind)
         elif ended.is_out_of_memory:
             result = IsolatedResult(is_out_of_memory=True)
-        elif Kind.STARTED not in self._replies:
-            return ProcessEnding(
-                None, ended.code, NOT_STARTED if self._process.was_forked else NO_FORK_SERVER
-            )
-        if result is not None and result.is_outage:
-            return ProcessEnding(result, ended.code, NO_CONNECTION)
-        if ended.was_signalled and (result is None or result.error is not None):
-            return ProcessEnding(result, ended.code, SIGNALLED)  # Its programs have probably died of it.
-        return ProcessEnding(result, ended.code)
+        has_started = result is not None or Kind.STARTED in self._replies
+        return ProcessEnding(
+            result, ended.code, has_started or self._process.was_forked, has_started, ended.was_signalled
+        )

@@ -47,9 +47,14 @@ from django_durable.database.retry import is_reachable
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
-from django_durable.payloads.model_references import LookUp, collect_look_ups, is_in_run
+from django_durable.payloads.model_references import (
+    Reference,
+    ReferencePickler,
+    collect_references,
+    is_in_run,
+)
 from django_durable.signals import process_started, process_stopping
-from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.faults import Fault, judge
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
 from django_durable.workflows.steps.channel import (
@@ -209,7 +214,7 @@ class CallServer:
                 close_all()
 
     def _serve_call(self, payload: bytes) -> None:
-        with collect_look_ups() as look_ups:
+        with collect_references() as references:
             call: IsolatedCall = pickle.loads(payload)
         started = self._start(call.target)
         record_disruption(call.using, call.disrupted_at)
@@ -217,7 +222,7 @@ class CallServer:
         since = call.connection_wanted_since
         with nullcontext() if since is None else requesting_connection(since):
             context = _build_context(call.using).copy() if self._is_reused else copy_context()
-            result = context.run(self._execute, call, look_ups, started)
+            result = context.run(self._execute, call, references, started)
             if self._worker.is_in_fork:
                 os._exit(0)
             self._is_retiring |= not self._is_reused or self._is_worn_out()
@@ -246,10 +251,10 @@ class CallServer:
             hosting.call_project_code(process_started.send_robust, None, isolated=True)
         return started
 
-    def _execute(self, call: IsolatedCall, look_ups: list[LookUp], started: float) -> bytes:
+    def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Make the call, and encode its result. A value that can't be pickled counts as an error."""
         try:
-            return _encode(IsolatedResult(_call_in_context(call, look_ups, started)))
+            return _encode(IsolatedResult(_call_in_context(call, references, started)))
         except MemoryError:
             self._is_retiring = True
             return OUT_OF_MEMORY
@@ -269,7 +274,7 @@ _build_context = cache(hosting.build_context)
 
 
 def _encode(result: IsolatedResult) -> bytes:
-    return Message(Kind.RESULT, pickle.dumps(result)).encode()
+    return Message(Kind.RESULT, ReferencePickler.dumps(result)).encode()
 
 
 def _flush() -> None:
@@ -279,17 +284,19 @@ def _flush() -> None:
 
 
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
-    fault = Fault.CODE if call.run is None else blame(error, call.run, call.using)
+    fault, cause = (Fault.CODE, error) if call.run is None else judge(error, call.run, call.using)
+    if fault is Fault.DEPLOY:
+        error = cause  # A wrapper would arrive without it.
     if isinstance(error, ControlFlow) or fault is Fault.DEPLOY:
         return IsolatedResult(raised=(type(error), error.args, vars(error)))
-    result = IsolatedResult(error=serializer.encode_error(error))
+    result = IsolatedResult(error=serializer.encode_error(error), fault=fault)
     if fault is Fault.CODE:
         return result
     discard_connection(call.using)
-    return result._replace(is_outage=True, is_database_away=not is_reachable(call.using))
+    return result._replace(is_database_away=not is_reachable(call.using))
 
 
-def _call_in_context(call: IsolatedCall, look_ups: list[LookUp], started: float) -> Any:
+def _call_in_context(call: IsolatedCall, references: list[Reference], started: float) -> Any:
     """Call the code in the context of its step and run, as the worker would."""
     from django_durable.runs.headers import restored
     from django_durable.runs.writer import Writer
@@ -312,8 +319,8 @@ def _call_in_context(call: IsolatedCall, look_ups: list[LookUp], started: float)
         stack.callback(signal.setitimer, signal.ITIMER_REAL, 0)  # The code may leave an alarm behind.
         function = target.bind(call.args, call.kwargs)
         if iscoroutinefunction(function):  # Async code can't fetch a row on first use.
-            for look_up in look_ups:
-                look_up()
+            for reference in references:
+                reference.look_up()
         with convert_soft_timeout(target.kind, target.name, target.limits.soft_timeout):
             return _call_with_soft_timeout(target, function, started)
 
