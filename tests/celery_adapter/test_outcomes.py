@@ -211,6 +211,17 @@ def test_a_terminated_task_stays_revoked_although_its_code_runs_on(app, task, en
     assert (calls, get_states(result)) == (["REVOKED"], ("REVOKED", "CANCELLED"))
 
 
+@pytest.mark.parametrize("effect", ["ship", "refund"])
+def test_a_task_can_have_a_read_only_backend(app, task, effect):
+    @task(base=Hooked, backend=property(lambda self: app.backend))
+    def charge():
+        assert effect == "ship"
+
+    place_order(charge)
+    drain()
+    assert calls[2:] == [effect]
+
+
 def test_a_stored_success_is_never_overwritten(task):
     @task(bind=True)
     def early(self):
@@ -254,7 +265,7 @@ LATE = {"acks_late": True, **LIMITED}
 )
 @pytest.mark.filterwarnings("ignore:.*acks_on_failure_or_timeout")
 def test_the_options_decide_whether_a_lost_task_runs_again(
-    task, attempt_step, settings, monkeypatch, options, error, losses, failure
+    task, attempt_step, settings, options, error, losses, failure
 ):
     if not all(hasattr(echo, name) for name in options):
         pytest.skip("This version of Celery lacks the option.")
@@ -264,7 +275,6 @@ def test_the_options_decide_whether_a_lost_task_runs_again(
         pass
 
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
-    monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
     result = place_order(charge)
     with fail_step(attempt_step, error, times=losses):
         drain()

@@ -9,7 +9,7 @@ from __future__ import annotations
 
 import time
 from collections.abc import Callable
-from contextlib import nullcontext
+from contextlib import nullcontext, suppress
 from functools import partial
 from typing import Any
 
@@ -94,7 +94,8 @@ def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, st
 
 def commit_failure(attempt: Attempt, error: BaseException) -> None:
     attempt.is_concluding = True
-    note_unreported(attempt)
+    if type(attempt.task.backend) is TaskBackend:  # Nothing else would delete the note.
+        note_unreported(attempt)
     commit(attempt, error)
 
 
@@ -116,14 +117,14 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
     """Lets the tracer act on an error only if that is the attempt's outcome."""
 
     def handle_failure(self, task: Any, req: Any, *args: Any, **kwargs: Any) -> Any:
-        attempt = current_attempt.get()
-        if attempt is not None:
-            if attempt.outcome is not None:  # A hook has failed, which the tracer has warned about.
-                return None
-            if attempt.retry is not None or integration.is_repeated(self.retval):
-                self.state = states.RETRY
-                return None
-            commit_failure(attempt, self.retval)
+        if (attempt := current_attempt.get()) is None:
+            return super().handle_failure(task, req, *args, **kwargs)
+        if attempt.outcome is not None:  # A hook has failed, which the tracer has warned about.
+            return None
+        if attempt.retry is not None or integration.is_repeated(self.retval):
+            self.state = states.RETRY
+            return None
+        commit_failure(attempt, self.retval)
         return super().handle_failure(task, req, *args, **kwargs)
 
 
@@ -134,7 +135,8 @@ class TaskBackend(Proxy):  # type: ignore[misc]
     def install(task: Any) -> None:
         given, app = task.backend, task.app
         if type(given) is not TaskBackend:  # The app has a backend for each thread.
-            task.backend = TaskBackend((lambda: app.backend) if given is app.backend else (lambda: given))
+            with suppress(AttributeError):  # The task's class has made it read-only.
+                task.backend = TaskBackend((lambda: app.backend) if given is app.backend else (lambda: given))
 
     def mark_as_done(
         self,
