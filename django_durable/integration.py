@@ -13,9 +13,11 @@ from django.utils import timezone, translation
 
 from django_durable.conf import settings
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
+from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.run import Deferred
 from django_durable.database.connections import close_all, discard_connection
 from django_durable.database.errors import is_own_timeout, is_unavailable
+from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict, remember_outage, transaction
 from django_durable.database.statements import fetch, text_array
 from django_durable.decorators import Enqueuer, Step
@@ -24,6 +26,7 @@ from django_durable.instrumentation import Span, report
 from django_durable.logs import mark_as_expected
 from django_durable.payloads import serializer
 from django_durable.payloads.serializer import decode_call, encode_error
+from django_durable.registry import Isolation
 from django_durable.runs.checkpoints import StoredCheckpoint
 from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.headers import capture, inheriting_context
@@ -41,14 +44,19 @@ from django_durable.workflows.runtime.context import (
     step_context,
     step_here,
 )
-from django_durable.workflows.runtime.driver import perform
+from django_durable.workflows.runtime.driver import is_draining, perform
 from django_durable.workflows.steps.call import RecordedStepCall
 from django_durable.workflows.steps.fork_server import is_supported as can_fork
+from django_durable.workflows.steps.process import is_task_process
+from django_durable.workflows.steps.process_pool import pool as process_pool
 
 __all__ = [
     "OUTAGE_BACKOFF",
     "RETRIED_ERROR",
+    "Isolation",
     "OwnCheckpoint",
+    "Prefork",
+    "Recycling",
     "call_self_recording",
     "can_fork",
     "close_all",
@@ -59,12 +67,17 @@ __all__ = [
     "fetch",
     "get_run_context",
     "insert_run",
+    "is_draining",
     "is_owned",
     "is_repeated",
+    "is_task_process",
     "is_transient",
     "omitting_locale",
+    "prefork_sources",
+    "process_pool",
     "read_error",
     "retry_later",
+    "retry_while_locked",
     "settings",
     "text_array",
     "transaction",

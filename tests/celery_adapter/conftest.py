@@ -12,6 +12,7 @@ from django.core.checks.registry import registry
 from django.core.management import call_command
 from django.test import modify_settings
 
+from django_durable.core.prefork import prefork_sources
 from django_durable.registry import workflows
 from django_durable.signals import code_loaded, process_started, process_stopping
 from tests.celery_adapter import project
@@ -25,7 +26,7 @@ def _installed(django_db_setup, django_db_blocker):
         mock.patch("django_durable.logs.connect"),
         modify_settings(INSTALLED_APPS={"append": project.ADAPTER}),
     ):
-        from django_durable.contrib.celery import beat, checks, runs, worker
+        from django_durable.contrib.celery import beat, checks, pool, runs, worker
 
         code_loaded.disconnect(worker.load_project)  # Each test loads the project, and forgets it again.
         with django_db_blocker.unblock():
@@ -33,6 +34,7 @@ def _installed(django_db_setup, django_db_blocker):
         yield
         with django_db_blocker.unblock():
             call_command("migrate", "durable_celery", "zero", verbosity=0)
+    prefork_sources.remove(pool.read_prefork)
     process_started.disconnect(worker.start_process)
     process_stopping.disconnect(worker.stop_process)
     registry.registered_checks.discard(checks.check_celery)

@@ -469,3 +469,17 @@ def test_a_task_starts_with_the_default_time_zone_and_language(app, settings):
 def test_a_shadow_name_is_an_attribute_of_the_run():
     result = echo.apply_async([1], shadow="greeting")
     assert [run.id for run in control.list_workflows(attributes={"shadow": "greeting"})] == [result.id]
+
+
+def test_a_time_limit_does_not_take_a_task_out_of_the_test():
+    echo.apply_async([1], time_limit=60)
+    drain()
+    assert calls == [1]
+
+
+@pytest.mark.django_db(transaction=True)
+def test_without_fork_a_time_limit_is_dropped_with_a_warning(monkeypatch, caplog):
+    monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
+    echo.apply_async([1], time_limit=61)
+    call_command("run_queues", "--burst")
+    assert (calls, "time limits are ignored" in caplog.text) == ([1], True)

@@ -20,14 +20,14 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 
 @pytest.mark.parametrize(
-    ("slots", "pool", "warns"), [(2, "prefork", True), (2, "threads", False), (1, "prefork", False)]
+    ("slots", "pool", "warns"), [(2, None, True), (2, "threads", False), (1, None, False)]
 )
 def test_tasks_that_share_a_process_cause_a_warning_unless_that_was_chosen(app, caplog, slots, pool, warns):
-    app.conf.worker_pool = pool
+    app.conf.update({"worker_pool": pool} if pool else {})
     results = [nap.delay(0.3), nap.delay(0.3)]
     call_command("run_queues", "--burst", f"--slots={slots}")
     assert [each.get(LONGEST) for each in results] == [True, True]  # worker_process_init was sent
-    assert ("--slots 1" in caplog.text) == warns
+    assert ("CELERY_WORKER_POOL = 'prefork'" in caplog.text) == warns
 
 
 def test_time_limits_and_terminating(start):

@@ -26,12 +26,14 @@ class CeleryConfig(AppConfig):
         from celery.signals import beat_init, task_prerun
 
         # These need the models.
-        from django_durable.contrib.celery import beat, checks, replacements, runs, worker
+        from django_durable import integration
+        from django_durable.contrib.celery import beat, checks, pool, replacements, runs, worker
 
         for app in project.list_apps():
             transport.ignore_broker_url(app)
         connect_on_app_finalize(transport.ignore_broker_url)  # for apps that are created later
         register(checks.check_celery, "durable")
+        integration.prefork_sources.append(pool.read_prefork)
         post_migrate.connect(runs.forget_queues)
         code_loaded.connect(worker.load_project)
         process_started.connect(worker.start_process)

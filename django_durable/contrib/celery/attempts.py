@@ -32,8 +32,7 @@ REQUEUE_DELAY = 1.0  # seconds until a task that raised Reject(requeue=True) sta
 SHARED_POOLS = ("threads", "gevent", "eventlet")
 SHARED_PROCESS = (
     "Celery tasks are running as threads of one process, which is not Celery's default. Set "
-    "CELERY_WORKER_POOL = 'prefork' to give each slot a process, or 'threads' if your tasks are thread-safe. "
-    "With `--slots 1`, neither is needed."
+    "CELERY_WORKER_POOL = 'prefork' to give each slot a process, or 'threads' if your tasks are thread-safe."
 )
 
 logger = logging.getLogger("django_durable.celery")

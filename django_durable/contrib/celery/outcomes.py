@@ -58,7 +58,7 @@ def commit(
                     each()
         attempt.outcome = outcome
 
-    keep_trying(write)
+    keep_trying(partial(integration.retry_while_locked, write, context.using, context.run.id))
 
 
 def describe_success(attempt: Attempt, value: Any) -> Ending:

@@ -14,6 +14,7 @@ from django_durable import Status, control
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.limits import get_time_limits
 from django_durable.contrib.celery.models import Result, get_rows
+from django_durable.contrib.celery.pool import asks_for_prefork
 from django_durable.contrib.celery.project import get_app
 from django_durable.exceptions import TransitionRefused
 
@@ -22,8 +23,8 @@ REASON = "revoked"
 TERMINATED = "terminated"  # the reason if the task was running
 UNFINISHED = (Status.DELAYED, Status.ENQUEUED, Status.WAITING, Status.PENDING)
 RUNS_ON = (
-    "The task %s %s is cancelled, but only a task with a time limit has a process that can be terminated. "
-    "Otherwise its code runs on until it returns. Give it a time_limit, or set CELERY_TASK_TIME_LIMIT."
+    "The task %s %s is cancelled, but it runs in a thread, so its code goes on until it returns. "
+    "Give it a time_limit, or set CELERY_WORKER_POOL = 'prefork'."
 )
 
 logger = logging.getLogger("django_durable.celery")
@@ -60,8 +61,8 @@ def _cancel_runs(task_id: str, alias: str, *, terminate: bool) -> bool:
         if terminate and running:
             with suppress(TransitionRefused):
                 control.cancel(running, reason=TERMINATED)
-    for run in running:
-        if terminate and not any(get_time_limits(get_app().tasks.get(run.name))):
+    for run in running if terminate and not asks_for_prefork(get_app()) else ():
+        if not any(get_time_limits(get_app().tasks.get(run.name))):
             logger.warning(RUNS_ON, run.name, task_id, extra={"event": "celery_not_terminated"})
     return bool(running)
 

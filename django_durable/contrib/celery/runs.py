@@ -18,7 +18,7 @@ from django.db import connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
 from django_durable import continue_as_new, control, integration, sleep, step, workflow
-from django_durable.contrib.celery import attempts, limits, outcomes, revocations
+from django_durable.contrib.celery import attempts, limits, outcomes, pool, revocations
 from django_durable.contrib.celery.context import Attempt, Ending, current_attempt, executing, keep_trying
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.project import get_app
@@ -157,16 +157,18 @@ def _move(message: Message, idempotency_key: str = "") -> str:
 def _get_step(task: Any, message: Message) -> Step[..., Ending]:
     """Return the step for an attempt. With a time limit it needs a process, which can be interrupted."""
     hard, soft = limits.get_time_limits(task, message.headers.get("timelimit"))
-    return _configure_step(hard, soft, limits.get_limit_key(task))
+    return _configure_step(pool.get_isolation(bool(hard or soft)), hard, soft, limits.get_limit_key(task))
 
 
 @lru_cache
-def _configure_step(hard: float | None, soft: float | None, key: str | None) -> Step[..., Ending]:
-    if (hard or soft) and not integration.can_fork():
+def _configure_step(
+    isolated: integration.Isolation, hard: float | None, soft: float | None, key: str | None
+) -> Step[..., Ending]:
+    if (hard or soft) and not isolated:
         logger.warning(NO_TIME_LIMITS, extra={"event": "celery_no_time_limits"})
         hard = soft = None
     return attempts.make_attempt.using(
-        isolated=bool(hard or soft),
+        isolated=isolated,
         timeout=hard,
         soft_timeout=soft,
         soft_timeout_error=SoftTimeLimitExceeded,

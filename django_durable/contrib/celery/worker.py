@@ -11,7 +11,8 @@ from celery import signals
 from celery.fixups.django import DjangoFixup
 from celery.utils.nodenames import gethostname
 
-from django_durable.contrib.celery import beat, checks, limits, runs, support
+from django_durable import integration
+from django_durable.contrib.celery import beat, checks, limits, pool, runs, support
 from django_durable.contrib.celery.project import get_app, get_bootsteps
 
 logger = logging.getLogger("django_durable.celery")
@@ -52,14 +53,16 @@ def _create_bootsteps(app: Any) -> list[Any]:
     return [step(None) for name, step in get_bootsteps(app).items() if name in support.BOOTSTEPS]
 
 
-def start_process(isolated: bool, **_: Any) -> None:
+def start_process(**_: Any) -> None:
     app = get_app()
     _create_bootsteps(app)
-    app.loader.init_worker_process()
-    signals.worker_process_init.send(sender=gethostname())
-    if not isolated:
+    if not pool.is_prefork_worker():  # As on Celery, only a process that executes tasks sends the signals.
+        app.loader.init_worker_process()
+        signals.worker_process_init.send(sender=gethostname())
+    if not integration.is_task_process():
         limits.write_rate_limits()
 
 
 def stop_process(**_: Any) -> None:
-    signals.worker_process_shutdown.send(sender=gethostname(), pid=os.getpid(), exitcode=0)
+    if not pool.is_prefork_worker():
+        signals.worker_process_shutdown.send(sender=gethostname(), pid=os.getpid(), exitcode=0)

@@ -1,0 +1,58 @@
+"""Reads Celery's settings for its prefork pool, and decides where an attempt of a task is executed."""
+
+from __future__ import annotations
+
+from contextlib import suppress
+from typing import Any
+
+from django.core.exceptions import ImproperlyConfigured
+
+from django_durable import integration
+from django_durable.contrib.celery.project import get_app, is_set, uses_adapter
+
+PREFORK = ("prefork", "processes", "celery.concurrency.prefork:TaskPool")
+
+
+def asks_for_prefork(app: Any) -> bool:
+    """Return whether the project itself has chosen the prefork pool.
+
+    Celery's default doesn't count, because `--slots 200` must not become 200 processes by itself.
+    """
+    return app.conf.worker_pool in PREFORK and is_set(app, "worker_pool")
+
+
+def read_prefork() -> integration.Prefork | None:
+    app = get_app()
+    if not (uses_adapter(app) and asks_for_prefork(app) and integration.can_fork()):
+        return None
+    kilobytes = _read_count(app, "worker_max_memory_per_child")
+    recycling = integration.Recycling(
+        _read_count(app, "worker_max_tasks_per_child"), kilobytes and kilobytes << 10
+    )
+    return integration.Prefork(
+        lambda name: name in app.tasks, _read_count(app, "worker_concurrency"), recycling
+    )
+
+
+def _read_count(app: Any, name: str) -> int | None:
+    """Return a setting, which may be a string from the environment. As in Celery, 0 means no value."""
+    value = app.conf[name] or 0
+    with suppress(TypeError, ValueError):
+        if int(value) >= 0:
+            return int(value) or None
+    raise ImproperlyConfigured(f"Celery's setting {name} must be a positive integer, got {value!r}.")
+
+
+def is_prefork_worker() -> bool:
+    """Return whether this process is a worker that gives all Celery tasks to its task processes."""
+    return integration.process_pool.prefork is not None
+
+
+def get_isolation(has_time_limit: bool) -> integration.Isolation:
+    """Return the option `isolated` of an attempt. If it is False, the attempt can't have time limits."""
+    if is_prefork_worker():
+        return "reuse"
+    if not (has_time_limit and integration.can_fork()):
+        return False
+    # drain() executes a step that reuses processes in place, where it sees the test's rows and mocks.
+    return "reuse" if integration.is_draining.get() or asks_for_prefork(get_app()) else True
