@@ -393,7 +393,7 @@ def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **
         )
     options = options or Options()
     if checked in workflows:  # This doesn't import a task, whose module the caller may want to avoid.
-        options = workflows.get(checked).add_about_and_keep(options, args, kwargs)
+        options = workflows.get(checked).fill_options_by_name(options, args, kwargs)
     return children.enqueue(checked, options, (args, kwargs), title="enqueue_by_name()")
 
 

@@ -25,7 +25,7 @@ from typing import (
 
 from asgiref.sync import markcoroutinefunction, sync_to_async
 
-from django_durable.core.options import OnDuplicate, Options
+from django_durable.core.options import OnDuplicate, Options, Way, list_options
 from django_durable.core.retry import RetryOn, RetryPolicy
 from django_durable.core.validators import mark_alters_data
 from django_durable.exceptions import InvalidOption
@@ -568,16 +568,8 @@ def workflow(
     `about` names one or more parameters that are model instances. The run then belongs to their `Runs()`.
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
-    options = Options(
-        queue=queue,
-        priority=priority,
-        timeout=timeout,
-        max_attempts=max_attempts,
-        limit_key=limit_key,
-        partition_key=partition_key,
-        ordered=ordered,
-        keep=keep,
-    )
+    given = locals()
+    options = Options(**{each: given[each] for each in list_options(Way.DECORATOR)})
     retries = RetryPolicy(max_attempts=max_attempts, backoff=backoff, retry_on=retry_on)
 
     declare = functools.partial(

@@ -12,7 +12,7 @@ from functools import lru_cache
 from typing import Any, ClassVar, Final, Literal, NamedTuple
 
 from django_durable import discovery
-from django_durable.core.options import NAMES, Options
+from django_durable.core.options import NAMES, Options, Way, list_options
 from django_durable.core.retry import RetryPolicy
 from django_durable.core.run import Run
 from django_durable.core.validators import (
@@ -411,13 +411,14 @@ class WorkflowDeclaration:
         about = (*find_row_keys(self.about, arguments), *build_row_keys(options.about))
         return options.changed(**fill_templates(self.find_templates(options), arguments), about=about or None)
 
-    def add_about_and_keep(
+    def fill_options_by_name(
         self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]
     ) -> Options:
-        """Return the options of a call by name, which takes only `about` and `keep` from the decorator."""
+        """Return the options of a call by name, which takes only a few of them from the decorator."""
         own = find_row_keys(self.about, self.arguments(args, kwargs)) if self.about else ()
         about = (*own, *build_row_keys(options.about))
-        return options.changed(about=about or None, keep=options.keep or self.options.keep)
+        missing = [name for name in list_options(Way.BY_NAME) if getattr(options, name) is None]
+        return options.changed(about=about or None, **{name: getattr(self.options, name) for name in missing})
 
     def depends_on_arguments(self, options: Options) -> bool:
         return bool(self.about or self.find_templates(options))

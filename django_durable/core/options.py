@@ -1,13 +1,17 @@
-"""The options that using() accepts for an enqueue. Each value is validated immediately."""
+"""Declares the options of a run: how each is checked and stored, and which ways to start a run carry it."""
+
+# ruff: noqa: RUF009 - _option() returns a field()
 
 from __future__ import annotations
 
 import json
 import re
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, fields, replace
 from datetime import UTC, datetime, timedelta
-from typing import Any, Literal, get_args
+from enum import Enum, Flag, auto
+from functools import cache, partial
+from typing import Any, Literal, NamedTuple, get_args
 
 from django_durable.core.retry import MAX_ATTEMPTS
 from django_durable.core.validators import (
@@ -30,70 +34,149 @@ NUL = re.compile(r"(?<!\\)(?:\\\\)*\\u0000")  # a NUL escaped as JSON, unless th
 # A datetime in this range can be read back in any session time zone, and LONGEST_DURATION can be added to it.
 EARLIEST, LATEST = datetime(1, 1, 3, tzinfo=UTC), datetime(9899, 12, 31, tzinfo=UTC)
 SHORTEST_KEEP = timedelta(minutes=1)  # A caller needs some time to read the result.
-IDENTIFIERS = {
-    "id": "run id",
-    "queue": "queue name",
-    "partition_key": "partition_key",
-    "limit_key": "limit_key",
-    "deduplication_id": "deduplication_id",
-    "app_version": "app version",
-}
 OnDuplicate = Literal["reject", "return_existing", "follow", "replace"]
-CHOICES = {"on_conflict": ("return_existing", "reject"), "on_duplicate": get_args(OnDuplicate)}
+OnConflict = Literal["return_existing", "reject"]
+Check = Callable[[str, Any], Any]  # takes the option's name and a value, and returns the value to use
+
+
+class Way(Flag):
+    """The ways in which an option can reach a new run."""
+
+    ENQUEUE = auto()
+    ENQUEUE_MANY = auto()
+    DEBOUNCE = auto()
+    CHILD = auto()
+    SCHEDULE = auto()
+    TASK = auto()
+    DECORATOR = auto()  # as an argument of @workflow
+    COMMAND = auto()  # to durable_enqueue, from the decorator or a flag
+    HANDLER = auto()  # to a failure handler, from its decorator
+    BY_NAME = auto()  # to enqueue_by_name(), from the decorator
+    FORK = auto()
+    AGAIN = auto()  # "Run again with edited arguments" in the admin
+
+    USING = ENQUEUE | ENQUEUE_MANY | DEBOUNCE | CHILD
+    COPIES = FORK | AGAIN
+
+
+EVERY_WAY = ~Way(0)
+
+
+class Storage(Enum):
+    COLUMN = auto()  # in the run's column of the same name
+    HEADER = auto()  # in the header of the same name, as JSON; a duration in whole seconds
+    DERIVED = auto()  # by code of its own in `runs.enqueue`, as `delay` is in the column `delay_until`
+    NOWHERE = auto()  # It only affects the enqueue itself.
+
+
+class Declaration(NamedTuple):
+    check: Check | None
+    storage: Storage
+    ways: Way  # Any other way refuses the option, or it doesn't apply there.
+
+
+def _option(check: Check | None, storage: Storage, ways: Way = EVERY_WAY, **default: Any) -> Any:
+    return field(metadata={Declaration: Declaration(check, storage, ways)}, **(default or {"default": None}))
+
+
+def _identifier(kind: str) -> Check:
+    return lambda name, value: check_identifier(kind, value)
+
+
+def _check_choice(choices: Any, name: str, value: object) -> object:
+    if value not in get_args(choices):
+        raise invalid(name, f"one of {get_args(choices)}", value)
+    return value
+
+
+def _check_time(name: str, value: datetime) -> datetime:
+    if not EARLIEST <= check_aware_datetime(name, value) <= LATEST:
+        raise invalid(name, f"between the years 1 and {LATEST.year}", value)
+    return value.astimezone(UTC)
+
+
+def _check_keep(name: str, value: timedelta | float) -> timedelta:
+    if (keep := check_duration(name, value)) < SHORTEST_KEEP:
+        raise invalid(name, "at least a minute", keep.total_seconds())
+    return keep
+
+
+def _check_attributes(name: str, attributes: object) -> object:
+    if not isinstance(attributes, Mapping):
+        raise invalid(name, "a dict", attributes)
+    _check_attribute(attributes, _Totals())
+    try:
+        text = json.dumps(dict(attributes), allow_nan=False, ensure_ascii=False)
+        text.encode("utf-8")
+    except (TypeError, ValueError, RecursionError) as error:
+        raise InvalidOption(f"attributes must be plain JSON values: {error}") from None
+    if NUL.search(text):
+        raise InvalidOption("attributes contain a NUL character, which PostgreSQL cannot store in JSON")
+    return attributes
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
     """The options of one enqueue. None means the default of the workflow function or the queue."""
 
-    id: str | None = None
-    queue: str | None = None
-    priority: int | None = None
-    partition_key: str | None = None
-    limit_key: str | None = None
-    deduplication_id: str | None = None
-    delay: timedelta | float | None = None
-    run_at: datetime | None = None
-    expires_in: timedelta | float | None = None
-    expires_at: datetime | None = None
-    timeout: timedelta | float | None = None
-    deadline: datetime | None = None
-    max_attempts: int | None = None
-    app_version: str | None = None
-    attributes: Mapping[str, Any] = field(default_factory=dict)
-    on_conflict: Literal["return_existing", "reject"] = "return_existing"
-    on_duplicate: OnDuplicate = "reject"
-    ordered: bool = False
-    keep: timedelta | float | None = None
-    about: Any = None  # the rows that the run is about, as `payloads.row_keys` accepts them
+    id: str | None = _option(
+        _identifier("run id"), Storage.COLUMN, Way.ENQUEUE | Way.DEBOUNCE | Way.CHILD | Way.COMMAND
+    )
+    queue: str | None = _option(_identifier("queue name"), Storage.COLUMN, ~Way.BY_NAME)
+    priority: int | None = _option(lambda name, value: check_priority(value), Storage.COLUMN, ~Way.BY_NAME)
+    partition_key: str | None = _option(check_identifier, Storage.COLUMN, ~Way.BY_NAME)
+    limit_key: str | None = _option(check_identifier, Storage.COLUMN, ~Way.BY_NAME)
+    deduplication_id: str | None = _option(
+        check_identifier, Storage.COLUMN, Way.ENQUEUE | Way.CHILD | Way.SCHEDULE
+    )
+    delay: timedelta | float | None = _option(
+        check_duration, Storage.DERIVED, (Way.USING & ~Way.DEBOUNCE) | Way.COMMAND
+    )
+    run_at: datetime | None = _option(_check_time, Storage.DERIVED, (Way.USING & ~Way.DEBOUNCE) | Way.TASK)
+    expires_in: timedelta | float | None = _option(
+        check_duration, Storage.DERIVED, Way.USING | Way.SCHEDULE | Way.TASK
+    )
+    expires_at: datetime | None = _option(_check_time, Storage.COLUMN, Way.USING)
+    timeout: timedelta | float | None = _option(
+        partial(check_duration, positive=True), Storage.COLUMN, ~Way.BY_NAME
+    )
+    deadline: datetime | None = _option(_check_time, Storage.COLUMN, Way.USING)
+    max_attempts: int | None = _option(
+        lambda name, value: check_integer(name, value, 1, MAX_ATTEMPTS), Storage.COLUMN, ~Way.BY_NAME
+    )
+    app_version: str | None = _option(_identifier("app version"), Storage.COLUMN, Way.USING | Way.COPIES)
+    attributes: Mapping[str, Any] = _option(
+        _check_attributes, Storage.COLUMN, Way.USING | Way.SCHEDULE | Way.COPIES, default_factory=dict
+    )
+    on_conflict: OnConflict = _option(
+        partial(_check_choice, OnConflict), Storage.NOWHERE, Way.USING, default="return_existing"
+    )
+    on_duplicate: OnDuplicate = _option(
+        partial(_check_choice, OnDuplicate),
+        Storage.DERIVED,
+        Way.ENQUEUE | Way.CHILD | Way.TASK | Way.COPIES,
+        default="reject",
+    )
+    ordered: bool = _option(
+        check_boolean,
+        Storage.DERIVED,
+        (Way.USING & ~Way.DEBOUNCE) | Way.DECORATOR | Way.COMMAND | Way.COPIES,
+        default=False,
+    )
+    keep: timedelta | float | None = _option(_check_keep, Storage.HEADER)
+    # The rows that the run is about, which `payloads.row_keys` checks. In a decorator, it names parameters.
+    about: Any = _option(None, Storage.DERIVED, Way.USING | Way.TASK | Way.COPIES)
     # Whether the run inherits its parent's deadline. Passing timeout=None turns this off.
     inherits_deadline: bool = True
 
     def __post_init__(self) -> None:
-        for name, kind in IDENTIFIERS.items():
-            check_identifier(kind, getattr(self, name), optional=True)
-        if self.priority is not None:
-            check_priority(self.priority)
-        if self.max_attempts is not None:
-            check_integer("max_attempts", self.max_attempts, 1, MAX_ATTEMPTS)
-        for name in ("delay", "expires_in", "timeout", "keep"):
-            if (value := getattr(self, name)) is not None:
-                object.__setattr__(self, name, check_duration(name, value, positive=name == "timeout"))
-        if isinstance(self.keep, timedelta) and self.keep < SHORTEST_KEEP:
-            raise invalid("keep", "at least a minute", self.keep.total_seconds())
-        for name in ("run_at", "expires_at", "deadline"):
-            if (value := getattr(self, name)) is not None:
-                if not EARLIEST <= check_aware_datetime(name, value) <= LATEST:
-                    raise invalid(name, f"between the years 1 and {LATEST.year}", value)
-                object.__setattr__(self, name, value.astimezone(UTC))
+        for name, default, check in _CHECKS:
+            if (value := getattr(self, name)) is not default:
+                object.__setattr__(self, name, check(name, value))
         for one, other in (("delay", "run_at"), ("expires_in", "expires_at")):
             if getattr(self, one) is not None and getattr(self, other) is not None:
                 raise InvalidOption(f"{one} and {other} are mutually exclusive; pass only one")
-        for name, allowed in CHOICES.items():
-            if getattr(self, name) not in allowed:
-                raise invalid(name, f"one of {allowed}", getattr(self, name))
-        _check_attributes(self.attributes)
-        if check_boolean("ordered", self.ordered) and self.limit_key is None:
+        if self.ordered and self.limit_key is None:
             raise InvalidOption(
                 'ordered=True needs a limit key whose runs to order, as in limit_key="user:{user_id}"'
             )
@@ -122,20 +205,23 @@ class Options:
         return replace(self, **given)
 
 
-NAMES = tuple(f.name for f in fields(Options) if f.name != "inherits_deadline")
+DECLARATIONS: dict[str, Declaration] = {
+    each.name: each.metadata[Declaration] for each in fields(Options) if each.name != "inherits_deadline"
+}
+NAMES = tuple(DECLARATIONS)
+_CHECKS = [
+    (each.name, each.default, check)
+    for each in fields(Options)
+    if each.name in DECLARATIONS and (check := DECLARATIONS[each.name].check)
+]
 
 
-def _check_attributes(attributes: object) -> None:
-    if not isinstance(attributes, Mapping):
-        raise invalid("attributes", "a dict", attributes)
-    _check_attribute(attributes, _Totals())
-    try:
-        text = json.dumps(dict(attributes), allow_nan=False, ensure_ascii=False)
-        text.encode("utf-8")
-    except (TypeError, ValueError, RecursionError) as error:
-        raise InvalidOption(f"attributes must be plain JSON values: {error}") from None
-    if NUL.search(text):
-        raise InvalidOption("attributes contain a NUL character, which PostgreSQL cannot store in JSON")
+@cache
+def list_options(way: Way, storage: Storage | None = None) -> tuple[str, ...]:
+    """Return the names of the options that a way carries, or of those among them with this storage."""
+    return tuple(
+        name for name, each in DECLARATIONS.items() if way in each.ways and storage in (None, each.storage)
+    )
 
 
 @dataclass(slots=True)

@@ -46,7 +46,7 @@ from django_durable.registry import Call, workflows
 from django_durable.runs.headers import (
     build_about_headers,
     build_handler_headers,
-    build_keep_header,
+    build_option_headers,
     build_serializer_headers,
     capture,
 )
@@ -119,7 +119,7 @@ def find_existing(
     holder: str | None = next(iter(holders), None)
     for turn_id in (options.deduplication_id, call_hash):
         if holder is None and turn_id is not None:
-            holder = next(iter(list_runs_in_turn(_build_turn_key(queue, turn_id), using)), None)
+            holder = next(iter(list_runs_in_turn(build_turn_key(queue, turn_id), using)), None)
     if holder is not None and options.on_duplicate != "return_existing":
         raise Deduplicated(queue, str(options.deduplication_id), holder)
     return holder
@@ -141,7 +141,7 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
         return {TURN_HEADER: BY_LIMIT_KEY, FORMAT_HEADER: TURNS_FORMAT}
     if options.deduplication_id is None:
         raise InvalidOption(f"on_duplicate={options.on_duplicate!r} needs a deduplication_id")
-    key = _build_turn_key(options.queue or DEFAULT_QUEUE, options.deduplication_id)
+    key = build_turn_key(options.queue or DEFAULT_QUEUE, options.deduplication_id)
     return {TURN_HEADER: key, FORMAT_HEADER: TURNS_FORMAT}
 
 
@@ -156,7 +156,7 @@ def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
     return {TURN_HEADER: key, FORMAT_HEADER: TURNS_FORMAT}
 
 
-def _build_turn_key(queue: str, deduplication_id: str) -> str:
+def build_turn_key(queue: str, deduplication_id: str) -> str:
     return f"deduplication {queue}\x1f{deduplication_id}"  # as in 0023_turn_triggers.sql
 
 
@@ -484,7 +484,7 @@ def run_params(
         "parent_step": parent[1],
         "attributes": attributes_text(options),
         "headers": _json(
-            {**capture(), **build_turn_headers(options), **build_keep_header(options), **headers}
+            {**capture(), **build_turn_headers(options), **build_option_headers(options), **headers}
             | build_about_headers(options)
             | build_serializer_headers()
         ),

@@ -19,7 +19,7 @@ from django.utils import timezone, translation
 from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
-from django_durable.core.durations import LONGEST_DURATION
+from django_durable.core.durations import LONGEST_DURATION, in_seconds
 from django_durable.core.header_keys import (
     ABOUT_HEADER,
     FORMAT_HEADER,
@@ -28,7 +28,7 @@ from django_durable.core.header_keys import (
     LANGUAGE_HEADER,
     TIMEZONE_HEADER,
 )
-from django_durable.core.options import Options
+from django_durable.core.options import Options, Storage, Way, list_options
 from django_durable.core.run import Run
 from django_durable.core.validators import is_number
 from django_durable.database import tenants
@@ -107,13 +107,17 @@ def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
         _inherited.reset(token)
 
 
-def build_keep_header(options: Options) -> dict[str, Any]:
-    """Store `keep` with the run, in seconds, because the worker that prunes it may not have its code."""
-    return {KEEP_HEADER: round(options.keep.total_seconds())} if isinstance(options.keep, timedelta) else {}
+def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, Any]:
+    """Return the options that are declared to be stored in headers."""
+    return {
+        name: round(value.total_seconds()) if isinstance(value, timedelta) else value
+        for name in list_options(way, Storage.HEADER)
+        if (value := getattr(options, name)) is not None
+    }
 
 
 def read_keep(headers: Mapping[str, Any]) -> timedelta | None:
-    """Return the period that `build_keep_header` has stored. An imported run can have arbitrary headers."""
+    """Return the run's option `keep`. An imported run can have arbitrary headers."""
     seconds = headers.get(KEEP_HEADER)
     if is_number(seconds) and 0 < seconds <= LONGEST_DURATION.total_seconds():
         return timedelta(seconds=seconds)
@@ -171,18 +175,10 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
     options = handler.options
     if options.queue is not None and (using := routed(queue)) is not None:
         require_queue_in(using, options.queue, SAME_DATABASE)
-    return build_follow_up(
-        HANDLER_HEADER,
-        handler.name,
-        queue=options.queue,
-        priority=options.priority,
-        partition_key=options.partition_key,
-        limit_key=options.limit_key,
-        max_attempts=options.max_attempts,
-        timeout=options.timeout.total_seconds() if isinstance(options.timeout, timedelta) else None,
-        headers=build_keep_header(options)
-        | build_handler_headers(handler.on_failure, options.queue or queue),
-    )
+    columns = {name: in_seconds(getattr(options, name)) for name in list_options(Way.HANDLER, Storage.COLUMN)}
+    headers = build_option_headers(options, Way.HANDLER)
+    headers |= build_handler_headers(handler.on_failure, options.queue or queue)
+    return build_follow_up(HANDLER_HEADER, handler.name, headers=headers, **columns)
 
 
 def default_context(using: str) -> Context:

@@ -17,6 +17,7 @@ from django_durable.core.options import Options
 from django_durable.core.states import ACTIVE
 from django_durable.database import routing, statements
 from django_durable.database.notifications import notify_workers
+from django_durable.database.querysets import unindexed
 from django_durable.database.retry import run_in_transaction
 from django_durable.exceptions import Deduplicated, WorkflowCancelled
 from django_durable.models.queue import Turn
@@ -93,7 +94,7 @@ def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> t
         live = WorkflowStatus.objects.using(using).filter(
             queue=queue, deduplication_id__isnull=False, status__in=ACTIVE
         )
-        turns = {enqueue._build_turn_key(queue, each): each for each in (*ids, *hashes)}
+        turns = {enqueue.build_turn_key(queue, each): each for each in (*ids, *hashes)}
         found = (
             live.filter(deduplication_id__in=ids)
             .order_by()
@@ -109,7 +110,9 @@ def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> t
 
 def _lock_holder(workflow_id: str, using: str, *, skip_locked: bool = False) -> WorkflowStatus | None:
     """Lock a run and return it, unless it has given up its deduplication id in the meantime."""
-    runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id, deduplication_id__isnull=False)
+    runs = WorkflowStatus.objects.using(using).filter(
+        unindexed(deduplication_id__isnull=False), pk=workflow_id
+    )
     locked = runs.select_for_update(no_key=True, skip_locked=skip_locked)
     holder: WorkflowStatus | None = locked.only("name", "headers", "executor", "last_executor").first()
     return holder

@@ -47,6 +47,7 @@ from django_durable.tasks.contract import (
 from django_durable.tasks.declaration import (
     LIMITS,
     OWN_OPTIONS,
+    PLAIN_OPTIONS,
     RETRIES,
     DurableTask,
     build_retry_policy,
@@ -250,15 +251,13 @@ class DurableBackend(BaseBackend):
             queue=task.queue_name,
             priority=int(task.priority),
             run_at=None if task.run_after is None else aware(task.run_after),
-            max_attempts=self.option(task, "max_attempts"),
-            expires_in=self.option(task, "expires_in"),
-            keep=self.option(task, "keep"),
             about=list_row_keys(task, args, kwargs) or None,
             timeout=self._get_run_timeout(task),
             limit_key=self._fill_key(task, "limit_key", args, kwargs),
             partition_key=self._fill_key(task, "partition_key", args, kwargs),
             deduplication_id=ids[0] if ids else None,
             on_duplicate=on_duplicate if ids else "return_existing",
+            **{name: self.option(task, name) for name in PLAIN_OPTIONS},
         )
 
     def _get_run_timeout(self, task: AnyTask) -> Any:

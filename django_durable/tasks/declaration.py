@@ -22,7 +22,7 @@ from typing import (
     overload,
 )
 
-from django_durable.core.options import OnDuplicate, Options
+from django_durable.core.options import OnDuplicate, Options, Way, list_options
 from django_durable.core.retry import BackoffFunction, RetryOn, RetryPolicy
 from django_durable.core.validators import check_duration, check_template
 from django_durable.exceptions import InvalidOption
@@ -60,7 +60,13 @@ KEYS = ("limit_key", "partition_key", "unique")
 LIMITS = ("timeout", "soft_timeout", "max_memory")
 ISOLATION = ("isolated", *LIMITS)
 RETRIES = ("interval", "backoff", "max_interval", "retry_on")
-OWN_OPTIONS = ("max_attempts", *RETRIES, "expires_in", "keep", "on_duplicate", *ISOLATION, *KEYS)
+# The options that a task passes on to its run as they are. The others are Django's, or depend on the call.
+PLAIN_OPTIONS = tuple(
+    name
+    for name in list_options(Way.TASK)
+    if name not in ("queue", "priority", "run_at", "about", "on_duplicate", *ISOLATION, *KEYS)
+)
+OWN_OPTIONS = (*PLAIN_OPTIONS, *RETRIES, "on_duplicate", *ISOLATION, *KEYS)
 # Django 6.0 requires these fields.
 DEFAULTS: dict[str, Any] = {"priority": 0, "queue_name": "default", "run_after": None}
 CELERY_METHODS = {"delay": "enqueue()", "delay_on_commit": "enqueue()", "apply_async": "using(…).enqueue()"}
@@ -297,9 +303,7 @@ def _check_names(caller: str, names: Iterable[str], task_class: type[AnyTask]) -
 
 def check_values(options: Mapping[str, Any]) -> None:
     """Raise InvalidOption if a task's options, or the defaults in the settings, have an invalid value."""
-    Options().changed(
-        **{name: options.get(name) for name in ("max_attempts", "expires_in", "timeout", "keep")}
-    )
+    Options().changed(**{name: options.get(name) for name in (*PLAIN_OPTIONS, "timeout")})
     build_retry_policy(options)
     if options.get("on_duplicate") is not None:
         Options(on_duplicate=options["on_duplicate"])

@@ -23,8 +23,8 @@ from django_durable.admin.base import log, require
 from django_durable.admin.display import Links, status_chip, with_query
 from django_durable.admin.runs.filters import calls_to_approve
 from django_durable.admin.runs.steps import STEPS_PER_PAGE, Steps
-from django_durable.core.header_keys import FORMAT_HEADER, KEEP_HEADER, TASK_HEADER
-from django_durable.core.options import Options
+from django_durable.core.header_keys import FORMAT_HEADER, TASK_HEADER
+from django_durable.core.options import Options, Storage, Way, list_options
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.retry import run_in_transaction
@@ -45,8 +45,7 @@ from django_durable.workflows.calls.children import enqueue_unrecorded
 BATCH = 1000  # runs per statement, so that locks are held only briefly
 
 LONGEST_ARGUMENTS = 100_000  # the maximum number of characters that can be edited in a form
-KEPT = ("queue", "priority", "partition_key", "limit_key", "app_version", "max_attempts", "timeout")
-KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER, KEEP_HEADER)
+KEPT_HEADERS = (TASK_HEADER, FORMAT_HEADER, *list_options(Way.AGAIN, Storage.HEADER))
 
 EVENTS = {
     "cancel": gettext_lazy("Cancelled"),
@@ -454,8 +453,8 @@ class RunCommands:
 
     def _start_again(self, arguments: str) -> HttpResponse:
         call = serializer.decode_call(arguments, serializer.NATIVE)
-        kept = {name: getattr(self.run, name) for name in KEPT}
-        options = Options(**kept, attributes=self.run.attributes, about=replace_row_keys(self.run, call))
+        kept = {name: getattr(self.run, name) for name in list_options(Way.AGAIN, Storage.COLUMN)}
+        options = Options(**kept, about=replace_row_keys(self.run, call))
         # The new run takes its turn as a fork does. To follow or replace would discard another caller's run.
         headers = copy_turn_headers(self.run.headers)
         headers |= {name: value for name, value in self.run.headers.items() if name in KEPT_HEADERS}
