@@ -46,10 +46,15 @@ def _sync_declarations(*, using: str, **arguments: Any) -> None:
             raise
 
 
-def _find_task(name: str) -> Any:
-    """Find a django.tasks task by its dotted path, and import its module if needed."""
+def _find_declaration(name: str) -> Any:
+    """Import what is declared on first use: the erasure, or a django.tasks task by its dotted path."""
+    from django_durable.runs.personal import ERASE_WORKFLOW
     from django_durable.runs.tasks import uses_tasks
 
+    if name == ERASE_WORKFLOW:
+        from django_durable.erasure import erase_runs
+
+        return erase_runs.declaration
     if not uses_tasks():
         return None
     from django_durable.tasks.execution import find_task
@@ -95,7 +100,7 @@ class DurableConfig(AppConfig):
         connection_created.connect(set_up, weak=False, dispatch_uid="django_durable.intervals")
         sync.register()
         logs.connect()
-        workflows.register_finder(_find_task)
+        workflows.register_finder(_find_declaration)
         discovery.import_early()
         register(_check_modules, checks.TAG)
         _load_eager_mode()

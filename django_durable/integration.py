@@ -12,6 +12,7 @@ from django.conf import settings as django_settings
 from django.utils import timezone, translation
 
 from django_durable.conf import settings
+from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.run import Deferred
@@ -21,10 +22,12 @@ from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict, remember_outage, transaction
 from django_durable.database.statements import fetch, text_array
 from django_durable.decorators import Enqueuer, Step
+from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
 from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
 from django_durable.instrumentation import Span, report
 from django_durable.logs import mark_as_expected
 from django_durable.payloads import serializer
+from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
 from django_durable.runs.checkpoints import StoredCheckpoint
@@ -51,12 +54,16 @@ from django_durable.workflows.steps.process import is_task_process
 from django_durable.workflows.steps.process_pool import pool as process_pool
 
 __all__ = [
+    "HIDDEN",
     "OUTAGE_BACKOFF",
     "RETRIED_ERROR",
+    "Dependents",
     "Isolation",
     "OwnCheckpoint",
+    "PlainCall",
     "Prefork",
     "Recycling",
+    "adapters",
     "call_self_recording",
     "can_fork",
     "close_all",
@@ -76,6 +83,9 @@ __all__ = [
     "prefork_sources",
     "process_pool",
     "read_error",
+    "redact_arguments",
+    "redacted",
+    "redacts",
     "retry_later",
     "retry_while_locked",
     "settings",

@@ -261,6 +261,7 @@ EXECUTION = {
         },
         200,
     ),
+    "update_serialization": Wanted({"id": IDS[0], "headers": "{}", "input": "", "serialization": "x"}, 200),
     "update_added_headers": Wanted({"id": IDS[0], "headers": "{}"}, 200),
     "update_continued_as_new": Wanted(
         {"id": IDS[0], "token": TOKEN, "input": "{}", "serialization": "json", "headers": "{}"},

@@ -29,7 +29,8 @@ from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import NOTHING, Links, ago, chip, moment, run_chip
 from django_durable.database import routing
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.payloads import check_edited
+from django_durable.diagnostics.arguments import is_redacted
+from django_durable.diagnostics.payloads import Payload, check_edited
 from django_durable.diagnostics.stats import select_last_outcome
 from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus
@@ -208,19 +209,28 @@ class ScheduleAdmin(DurableAdmin):
     def get_fieldsets(self, request: HttpRequest, obj: Schedule | None = None) -> Any:
         if obj is None:
             return [(None, {"fields": ["name", *EDITED]})]
-        shows = self.has_change_permission(request, obj) and may(request, "view_payload")
-        shows = shows and serializer.convert_to_json(obj.input, obj.serialization) is not None
-        fields = EDITED if shows else [name for name in EDITED if name != "arguments"]
+        stored = Payload(obj.input, len(obj.input), obj.serialization).decode().parse()
+        fields = [name for name in EDITED if name != "arguments"]
+        if (
+            self.has_change_permission(request, obj)
+            and may(request, "view_payload")
+            and isinstance(stored, dict)
+        ):
+            fields.insert(1, "redacted_arguments" if is_redacted(stored, obj.workflow) else "arguments")
         return [
             (None, {"fields": FOUND, "description": DECLARED if obj.code_owned else ""}),
             ("", {"fields": fields}),
         ]
 
     def get_readonly_fields(self, request: HttpRequest, obj: Schedule | None = None) -> Any:
-        return () if obj is None else FOUND
+        return () if obj is None else [*FOUND, "redacted_arguments"]
 
     def save_model(self, request: HttpRequest, obj: Schedule, form: ScheduleForm, change: bool) -> None:
         form.set()
+
+    @admin.display(description=gettext_lazy("Arguments"))
+    def redacted_arguments(self, row: Schedule) -> str:
+        return Payload(row.input, len(row.input), row.serialization).format_arguments(row.workflow)
 
     @admin.display(description=gettext_lazy("state"))
     def state(self, row: Schedule) -> SafeString:

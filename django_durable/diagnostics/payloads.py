@@ -8,7 +8,6 @@ from __future__ import annotations
 import json
 from collections.abc import Iterator
 from functools import partial
-from inspect import Parameter
 from typing import Any, NamedTuple
 
 from django.core.exceptions import ValidationError
@@ -16,14 +15,15 @@ from django.db.models import Case, F, When
 from django.db.models.functions import Left, Length
 from django.utils.translation import gettext as _
 
+from django_durable.core.adapters import adapters
 from django_durable.core.record_names import RETRIES
+from django_durable.diagnostics.arguments import holds_message, redact_arguments
 from django_durable.exceptions.messages import excerpt, legible, quoted
 from django_durable.payloads.errors import Failure, root_cause
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
 from django_durable.payloads.serializer import NATIVE, convert_to_json
 from django_durable.payloads.supported_types import PLAIN_TAGS
 from django_durable.payloads.values import DATA, MARK
-from django_durable.registry import get_signature, workflows
 
 PAYLOAD_CHARACTERS = 20_000  # characters of a payload shown on a page
 LONGEST_RECORD = 1_000_000  # characters read from a recorded error
@@ -76,11 +76,16 @@ class Payload(NamedTuple):
         """Return the payload as plain JSON data, or UNREADABLE if it is truncated or not JSON."""
         return _parse(self.beginning) if self.is_whole else UNREADABLE
 
-    def text(self, workflow: str, what: str, step: str | None = None) -> str:
-        """Return the redacted text. Complete JSON is formatted, and anything else is shown as stored."""
+    def format_output(self, workflow: str, step: str | None = None) -> str:
+        """Return the redacted text of a result. JSON is formatted, and anything else is shown as stored."""
         if self.serialization != NATIVE:
-            return self.decode().text(workflow, what, step)
-        return self._format(self._redact(workflow, what, step)) if self.is_whole else self._truncate()
+            return self.decode().format_output(workflow, step)
+        if not self.is_whole:
+            return self._truncate()
+        value = self._parse_for_redaction()
+        for adapter in adapters:
+            value = adapter.unwrap_output(value, workflow, step)
+        return self._format(redacted(value, workflow, "output", step))
 
     def list_arguments(self, workflow: str) -> list[tuple[str, str]]:
         """Return the name and redacted value of each argument of a call.
@@ -91,24 +96,22 @@ class Payload(NamedTuple):
             return self.decode().list_arguments(workflow)
         if not self.is_whole:
             return [("", self._truncate())]
-        match call := self._redact(workflow, "input", None):
-            case {"args": list(args), "kwargs": dict(kwargs)} if MARK not in kwargs:
-                named = [*zip(_name_parameters(workflow, len(args)), args, strict=True), *kwargs.items()]
-                return [(legible(f"{name}"), self._format(value)) for name, value in named]
-        return [("", self._format(call))]
+        named = redact_arguments(self._parse_for_redaction(), workflow)
+        return [(legible(f"{name}"), self._format(value)) for name, value in named]
 
-    def _redact(self, workflow: str, what: str, step: str | None) -> Any:
+    def format_arguments(self, workflow: str) -> str:
+        return ", ".join(f"{name} = {text}" if name else text for name, text in self.list_arguments(workflow))
+
+    def _parse_for_redaction(self) -> Any:
         value = self.parse()
-        if not redacts():
-            return value
-        return redacted(self.beginning if value is UNREADABLE else value, workflow, what, step)
+        return self.beginning if value is UNREADABLE and redacts() else value
 
     def _format(self, value: Any) -> str:
         text = self.beginning if value is UNREADABLE else format_value(value)
         return legible(excerpt(text, PAYLOAD_CHARACTERS))
 
     def _truncate(self) -> str:
-        if redacts():
+        if redacts() or holds_message(self.beginning):
             return _("Hidden: %(count)s characters are too many to be redacted on this page.") % {
                 "count": f"{self.size:,}"
             }
@@ -160,25 +163,6 @@ def redact_failure(failure: Failure, workflow: str, step: str | None = None) -> 
     )
 
 
-def list_parameters(workflow: str) -> list[Parameter]:
-    """Return the parameters that a caller passes to a workflow or task, if this process has its code."""
-    if workflow not in workflows:
-        return []
-    declaration = workflows.get(workflow)
-    task = getattr(declaration, "task", None)
-    parameters = list(get_signature(task.func if task else declaration.function).parameters.values())
-    return parameters[bool(task and task.takes_context) :]
-
-
-def _name_parameters(workflow: str, count: int) -> list[str]:
-    """Name the first `count` positional arguments as the function does."""
-    parameters = list_parameters(workflow)
-    names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
-    rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
-    first = len(names) if rest else 0
-    return names + [f"{rest or 'args'}[{position - first}]" for position in range(len(names), count)]
-
-
 def format_value(value: Any, depth: int = 0) -> str:
     """Format stored JSON for reading. Tagged values are written as in Python, but are never decoded."""
     if not isinstance(value, list | dict):
@@ -190,7 +174,7 @@ def format_value(value: Any, depth: int = 0) -> str:
         case {
             "$": "decimal" | "uuid" | "date" | "time" | "datetime" | "float",
             "v": str(text) | {"iso": str(text)},
-        }:
+        } | {"__type__": _, "__value__": str(text) | {"hex": str(text)}}:  # as kombu tags values
             return text
         case {"$": "timedelta", "v": [int(days), int(seconds), int(micro)]}:
             parts = {"days": days, "seconds": seconds, "microseconds": micro}

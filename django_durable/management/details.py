@@ -42,7 +42,7 @@ from django_durable.management.output import (
 )
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
-from django_durable.payloads.errors import restore, root_cause, summary
+from django_durable.payloads.errors import Failure, restore, root_cause, summary
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.checkpoints import Cursor
 from django_durable.runs.commands import list_follow_ups
@@ -119,8 +119,9 @@ def describe_run(run: Any) -> Iterator[str]:
     if has_timed_out(run):
         yield describe_cancellation(run, None)
     elif run.error is not None and run.status == Status.CANCELLED:
-        given = getattr(restore(run.error), "reason", "") or "none given"
-        yield printable(f"reason: {given}")
+        given = getattr(restore(run.error), "reason", "")
+        shown = redacted_failure(Failure("", given, ""), run.name).message if given else "none given"
+        yield printable(f"reason: {shown}")
     elif run.error is not None:
         yield ""
         yield from format_failure(run.error, run.name)
@@ -246,12 +247,11 @@ def _format_duration(span: timedelta) -> str:
 
 
 def _format_payloads(run: WorkflowStatus) -> Iterator[str]:
-    arguments = Payload(run.input, len(run.input), run.serialization).list_arguments(run.name)
-    given = ", ".join(f"{name} = {text}" if name else text for name, text in arguments)
+    given = Payload(run.input, len(run.input), run.serialization).format_arguments(run.name)
     yield f"input: {_shorten(given or 'no arguments')}"
     if run.output is not None:
         output = Payload(run.output, len(run.output), run.serialization)
-        yield f"output: {_shorten(output.text(run.name, 'output'))}"
+        yield f"output: {_shorten(output.format_output(run.name))}"
 
 
 def _shorten(text: str) -> str:

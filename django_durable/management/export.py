@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import json
 import sys
+from collections.abc import Collection, Iterable
 from datetime import MAXYEAR, MINYEAR, datetime, timedelta
 from pathlib import Path
 from typing import Any
@@ -14,11 +15,12 @@ from django.db import DataError, IntegrityError, models, transaction
 from django.utils import timezone
 
 from django_durable.core.durations import LONGEST_DURATION
-from django_durable.core.states import FINAL, PARKED, Status
+from django_durable.core.states import FINAL, PARKED, Status, find_status
 from django_durable.core.validators import check_identifier
 from django_durable.database.statements import aware
-from django_durable.exceptions.messages import first_line, quoted
+from django_durable.exceptions.messages import closest, first_line, quoted
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, Undo, WorkflowStatus
+from django_durable.runs.conversion import convert_runs
 
 VERSION = 1
 PARTS: dict[str, type[models.Model]] = {
@@ -91,8 +93,10 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
     """
     document = {"undos": [], **document}  # Older releases don't export them.
     try:
+        _check_keys(document, ["django_durable_run", "run", *PARTS], "the document")
         run: WorkflowStatus = _row(WorkflowStatus, document["run"], LOCAL_COLUMNS)
         run.pk = check_identifier("run id", new_id or run.pk)
+        run.status = _read_status(run.status)
         if run.status not in FINAL:
             run.status = PARKED if document["undos"] else Status.CANCELLED
             run.completed_at = timezone.now()
@@ -112,9 +116,26 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             run.save(using=using, force_insert=True)
             for row in rows:
                 row.save(using=using, force_insert=True)
+            convert_runs([run.pk], using)
         except (*BAD_VALUE, DataError, IntegrityError) as error:
             raise CommandError(f"the document cannot be imported: {first_line(error)}") from None
     return run
+
+
+def _read_status(given: str) -> str:
+    """Accept a status as it is stored, or as the commands spell it."""
+    status = find_status(given) or given
+    if status not in list(Status):
+        raise CommandError(f"the run has the unknown status {quoted(given)}; use one of {', '.join(Status)}")
+    return status
+
+
+def _check_keys(given: Iterable[str], known: Collection[str], where: str) -> None:
+    """Refuse an unknown key, because its value would be lost."""
+    for key in given:
+        if key not in known:
+            hint = f"did you mean {meant!r}?" if (meant := closest(key.lower(), known)) else "remove it"
+            raise CommandError(f"{where} has the unknown key {quoted(key)}; {hint}")
 
 
 def _columns(row: models.Model, without: set[str]) -> dict[str, Any]:
@@ -133,6 +154,7 @@ def _plain(row: models.Model, field: Any) -> Any:
 
 def _row(model: type[models.Model], columns: dict[str, Any], without: set[str], **more: Any) -> Any:
     fields = {field.attname: field for field in model._meta.concrete_fields if field.attname not in without}
+    _check_keys(columns.keys(), {*fields, *without}, f"a {model._meta.verbose_name}")
     read = {name: _read(fields[name], value) for name, value in columns.items() if name in fields}
     for name, field in fields.items():
         is_required = not (field.null or field.generated)

@@ -103,6 +103,11 @@ def _seal(record: str) -> str:
     return storable(ENCODER.encode(_build_envelope(record) | sealed))
 
 
+def seal(record: str | None) -> str | None:
+    """Pass a stored error through the project's serializer, unless that has been done."""
+    return record if record is None or SEALED in _parse_outside(record) else _seal(record)
+
+
 def may_be_sealed(text: str | None) -> bool:
     """Return whether reading a record may call the project's serializer. False positives are possible."""
     return text is not None and f'"{SEALED}":' in text

@@ -28,9 +28,13 @@ def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> A
     if path is None:
         return value
     try:
-        return import_string(path)(value, workflow=workflow, what=what, step=step)
+        return call_redaction(value, workflow, what, step)
     except Exception as error:
         return f"hidden because {path} raised {type(error).__name__}"
+
+
+def call_redaction(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
+    return import_string(str(settings().redact))(value, workflow=workflow, what=what, step=step)
 
 
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:

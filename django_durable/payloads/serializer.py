@@ -209,6 +209,16 @@ def convert_to_json(text: str, tag: str) -> str | None:
         raise
 
 
+def is_outdated(tag: str) -> bool:
+    """Return whether a payload with this tag dates from before the project configured its serializer."""
+    return tag == NATIVE != own().tag
+
+
+def convert_from_json(text: str) -> str:
+    """Return a payload of the default serializer as the configured one would store it."""
+    return encode(decode(text, NATIVE), "a copied payload", own().tag)
+
+
 def is_same(text: str, tag: str, other: str, other_tag: str) -> bool:
     """Return whether two payloads hold the same value. Encryption gives a different string each time."""
     if (text, tag) == (other, other_tag):

@@ -45,6 +45,7 @@ from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import describe, read_metadata, root_cause
 from django_durable.runs import refusals
 from django_durable.runs.checkpoints import FailureOrigin
+from django_durable.runs.conversion import convert_runs
 from django_durable.runs.enqueue import with_call_hash
 from django_durable.runs.ids import uuid7
 from django_durable.runs.tasks import send_finished_on_commit
@@ -273,6 +274,7 @@ def fork(
         created = [copy for copy in copies if copy in inserted]
         if new_id is not None and allowed and not created:
             raise WorkflowIDInUse(new_id)
+        convert_runs(created, using)
         originals = dict(zip(copies, allowed, strict=True))
         record_activity(
             {originals[copy]: {"event": "fork", "run": copy, "step": from_step} for copy in created}, using

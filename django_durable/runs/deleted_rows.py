@@ -2,16 +2,33 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
+from contextlib import contextmanager
+from contextvars import ContextVar
 from functools import partial
 
 from django.db import connections, transaction
+from django.db.models import Q
 
 from django_durable.core.states import sources
 from django_durable.database import routing
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.runs import commands
+
+Spare = Callable[[set[str], str], set[str]]  # takes ids and their database, and returns those to leave alone
+
+_spare: ContextVar[Spare | None] = ContextVar("durable_spared_runs", default=None)
+
+
+@contextmanager
+def sparing(spare: Spare) -> Iterator[None]:
+    """Keep the deletes in the block from cancelling some runs."""
+    token = _spare.set(spare)
+    try:
+        yield
+    finally:
+        _spare.reset(token)
 
 
 def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) -> None:
@@ -20,22 +37,24 @@ def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) ->
     `caller` is the run that deletes the rows. It continues, and so does its family, whose runs may be waiting
     for each other.
     """
+    reason = f"{keys[0]} was deleted" if len(keys) == 1 else "a row that it is about was deleted"
+    # The keys include those of parent rows, unless the delete keeps them.
+    condition = is_about(keys, parents=False)
     for alias in routing.aliases():
         if connections[alias].vendor != "postgresql":  # A project may run its tests on SQLite.
             continue
-        cancel = partial(_cancel, keys, alias, caller)
+        cancel = partial(cancel_runs, condition, reason, alias, caller, _spare.get())
         if alias == using:
             cancel()
         else:
             transaction.on_commit(cancel, using)
 
 
-def _cancel(keys: Sequence[str], using: str, caller: str | None) -> None:
-    reason = f"{keys[0]} was deleted" if len(keys) == 1 else "a row that it is about was deleted"
-    # The keys include those of parent rows, unless the delete keeps them.
-    runs = WorkflowStatus.objects.using(using).filter(
-        is_about(keys, parents=False), status__in=sources("cancel")
-    )
+def cancel_runs(
+    condition: Q, reason: str, using: str, caller: str | None, spare: Spare | None = None
+) -> None:
+    """Cancel the matching runs, except for follow-ups and for the family of the run `caller`."""
+    runs = WorkflowStatus.objects.using(using).filter(condition, status__in=sources("cancel"))
     seen: set[str] = set()
     # A run may start a child until it is cancelled, so look again afterwards.
     while found := dict(runs.values_list("pk", "headers__follows")):
@@ -46,6 +65,8 @@ def _cancel(keys: Sequence[str], using: str, caller: str | None) -> None:
             ids -= commands.find_descendants(follow_ups, using)
         if ids and caller is not None:
             ids -= _find_relatives(caller, ids, using)
+        if ids and spare is not None:
+            ids -= spare(ids, using)
         if not ids:
             return
         seen |= ids

@@ -184,6 +184,10 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
         row = each.row
+        if each.due and serializer.is_outdated(row.serialization):
+            row = row._replace(
+                input=serializer.convert_from_json(row.input), serialization=serializer.own().tag
+            )
         filled = row.input if _fills_keys(row.workflow) else None
         for occurrence in each.due:
             run = _build_run(row, occurrence)

@@ -28,7 +28,7 @@ from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
 from django_durable.runs.fingerprints import dump_call, iter_fingerprints
-from django_durable.runs.headers import build_follow_up, build_handler_headers
+from django_durable.runs.headers import build_follow_up, build_handler_headers, build_serializer_headers
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.base import add_headers
 from django_durable.workflows.calls.handle import Handle
@@ -42,13 +42,29 @@ COPIED = (
 )
 
 
-def lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> bool:
+def is_outdated(context: WorkflowContext, declaration: WorkflowDeclaration) -> bool:
+    return _lacks_handler(context, declaration) or _has_old_serializer(context)
+
+
+def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
+    """Give a run what its enqueue couldn't know: its failure handler, and the configured serializer."""
+    if _lacks_handler(context, declaration):
+        add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
+    if _has_old_serializer(context):
+        text, tag = serializer.convert_from_json(context.run.input), serializer.own().tag
+        params = {"input": text, "serialization": tag, "headers": json.dumps(build_serializer_headers())}
+        context.commit(Change(context.fence, "update_serialization", params))
+        context.run = context.run._replace(input=text, serialization=tag)
+
+
+def _lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> bool:
     """Return whether the run was enqueued without its handler, for example by SQL or by older code."""
     return declaration.on_failure is not None and HANDLER_HEADER not in json.loads(context.run.headers)
 
 
-def add_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-    add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
+def _has_old_serializer(context: WorkflowContext) -> bool:
+    """Return whether this is a follow-up that was planned before the project configured its serializer."""
+    return context.run.follows is not None and serializer.is_outdated(context.run.serialization)
 
 
 def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclaration, call: Call) -> Change:

@@ -46,7 +46,7 @@ from django_durable.runs.writes import ChildrenRejected, Ending
 from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.faults import is_deploy_error
-from django_durable.workflows.follow_ups import add_handler, lacks_handler
+from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
 from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
@@ -228,8 +228,8 @@ class Runner:
             context.await_on_loop, context.atomic_depth = self._await_on_loop, open_blocks
             body = Body(context, declaration)
             try:
-                if lacks_handler(context, declaration):
-                    add_handler(context, declaration)
+                if is_outdated(context, declaration):
+                    bring_up_to_date(context, declaration)
                 with execution:
                     value = body.call()
             except BaseException as error:
@@ -252,14 +252,14 @@ class Runner:
             context.is_async, context.topics = True, topics
             body, value, error = Body(context, declaration), None, None
             try:
-                if lacks_handler(context, declaration):
-                    await in_thread(partial(add_handler, context, declaration))
+                if is_outdated(context, declaration):
+                    await in_thread(partial(bring_up_to_date, context, declaration))
                 with execution:
                     value = await body.acall()
             except BaseException as raised:
                 error = raised
             try:
-                if error is None and serializer.is_plain(value, run.serialization):
+                if error is None and serializer.is_plain(value, context.run.serialization):
                     outcome = conclude(body, value)
                 else:
                     outcome = await in_thread(partial(conclude, body, value, error))

@@ -368,7 +368,7 @@ class TestEventsStreamsAndMessages:
             run = echo.using(id="order-1").enqueue(number)
         (dropped,) = shown(admin_client, run)["unread"]
         assert "a later call" in dropped.what
-        assert "[2]" in dropped.text
+        assert dropped.text == "args[0] = 2"
 
     def test_a_user_without_the_payload_permission_sees_a_message_but_not_its_value(self, client):
         run = run_in(Status.SUCCESS)

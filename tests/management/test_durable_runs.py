@@ -222,6 +222,23 @@ def test_a_run_that_had_not_ended_comes_back_cancelled_and_may_go_on(bill, tmp_p
     assert control.handle("copy").result() == 1
 
 
+def test_import_accepts_only_known_statuses_and_keys(bill, tmp_path):
+    run, path = bill.enqueue(1), tmp_path / "run.json"
+    drain()
+    exported = command("export", run.id)
+    for old, new, why in [
+        ('"SUCCESS"', '"success"', "unknown status"),
+        ('"SUCCESS"', '"retrying"', "unknown status"),
+        ('"output"', '"Output"', "did you mean 'output'"),
+        ('"undos"', '"undo"', "did you mean 'undos'"),
+    ]:
+        path.write_text(exported.replace(old, new))
+        with pytest.raises(CommandError, match=why):
+            command("import", str(path), "--id", "copy")
+    path.write_text(exported.replace('"SUCCESS"', '"succeeded"'))
+    assert command("import", str(path), "--id", "copy") == "copy: shop.bill, succeeded\n"
+
+
 @pytest.mark.parametrize(
     ("text", "why"),
     [

@@ -144,3 +144,27 @@ def test_without_the_setting_everything_is_shown(admin_client):
     run = pays(SECRET)
     assert SECRET in page(admin_client, run)
     assert asked == []
+
+
+def mask_position(value, **_):
+    value["args"][1] = "masked"
+    return value
+
+
+def mask_keyword(value, **_):
+    value["kwargs"].pop("password", None)
+    return value
+
+
+def mask_after_binding(value, **_):
+    return (lambda name, password: {"args": [], "kwargs": {"name": name}})(*value["args"], **value["kwargs"])
+
+
+@pytest.mark.parametrize("function", ["mask_position", "mask_keyword", "mask_after_binding"])
+def test_a_positional_argument_is_masked_by_position_or_by_name(admin_client, settings, function):
+    settings.DURABLE = {"REDACT": f"{__name__}.{function}"}
+    html = page(
+        admin_client, workflow(name="sign_up")(lambda name, password: None).enqueue("Lovelace", SECRET)
+    )
+    assert SECRET not in html
+    assert "Lovelace" in html

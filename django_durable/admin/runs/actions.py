@@ -29,12 +29,12 @@ from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.retry import run_in_transaction
 from django_durable.database.statements import ClockTimestamp
+from django_durable.diagnostics.arguments import hides_arguments
 from django_durable.diagnostics.payloads import check_edited
 from django_durable.exceptions import DurableError
 from django_durable.inspection.history import LAST_STEP, History
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
-from django_durable.payloads.redaction import redacts
 from django_durable.runs import refusals
 from django_durable.runs.bulk import apply_to_batch
 from django_durable.runs.commands import acting_as, end_back_off, lock_allowed, preview, record_activity
@@ -440,7 +440,7 @@ class RunCommands:
         """Let the user edit the arguments and start a new run with them. The original run is not stopped."""
         require(self.request, "fork_workflow", "view_payload")
         stored = serializer.convert_to_json(self.run.input, self.run.serialization)
-        if refusal := explain_not_again(self.facts, len(self.run.input), is_readable=stored is not None):
+        if refusal := explain_not_again(self.facts, len(self.run.input), stored):
             messages.error(self.request, refusal)
             return redirect(self._build_return_url())
         form = ArgumentsForm(self.request.POST or None, initial={"arguments": _parse_arguments(stored)})
@@ -507,15 +507,15 @@ def describe_event(entry: Mapping[str, Any]) -> str:
     return str(EVENTS[event] % words) if event in EVENTS else event
 
 
-def explain_not_again(run: refusals.RunFacts, size: int, *, is_readable: bool) -> str:
+def explain_not_again(run: refusals.RunFacts, size: int, stored: str | None) -> str:
     """Return why the run cannot be run again with arguments of this size, or "" if it can."""
     if refusal := describe_refusal("again", run):
         return refusal
-    if redacts():
+    if hides_arguments(_parse_arguments(stored)):
         return _("This project hides parts of the arguments.")
     if size > LONGEST_ARGUMENTS:
         return _("Its arguments are too long for a form.")
-    if not is_readable:
+    if stored is None:
         return _("This server cannot read its arguments.")
     return ""
 

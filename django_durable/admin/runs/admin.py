@@ -33,10 +33,10 @@ from django_durable.admin.runs.panel import MAX_SHOWN, link_to_row
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
+from django_durable.inspection.history import REPORTED_PROGRESS
 from django_durable.models import WorkflowStatus
 from django_durable.runs.commands import preview
 from django_durable.runs.headers import read_row_keys
-from django_durable.workflows.history import REPORTED_PROGRESS
 
 HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "failed_attempts")
 

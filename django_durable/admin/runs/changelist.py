@@ -72,6 +72,7 @@ from django_durable.diagnostics.reasons import (
 )
 from django_durable.diagnostics.stats import Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
+from django_durable.inspection.history import REPORTED_PROGRESS, read_percent
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
@@ -79,7 +80,6 @@ from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.registry import workflows
 from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
-from django_durable.workflows.history import REPORTED_PROGRESS, read_percent
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.

@@ -61,6 +61,15 @@ from django_durable.diagnostics.reasons import (
     has_timed_out,
 )
 from django_durable.diagnostics.waiting import is_held, why_waiting
+from django_durable.inspection.history import (
+    LAST_STEP,
+    History,
+    describe_call,
+    parse_percent,
+    parse_time,
+    read_percent,
+    to_utc,
+)
 from django_durable.models import Executor, Limit, LostWorker, Message, WorkflowStatus
 from django_durable.models.history import Event, StepOutput, StreamEntry, Undo
 from django_durable.models.workflow import UNDO_WORKFLOW
@@ -73,15 +82,6 @@ from django_durable.runs.commands import list_follow_ups, read_origin
 from django_durable.runs.headers import read_keep
 from django_durable.runs.refusals import STAND_IN, read_facts
 from django_durable.workflows.calls.events import PROGRESS
-from django_durable.workflows.history import (
-    LAST_STEP,
-    History,
-    describe_call,
-    parse_percent,
-    parse_time,
-    read_percent,
-    to_utc,
-)
 
 MAX_SHOWN = 20  # events, streams, messages and entries of the admin's log
 MAX_STREAM_ENTRIES = 5
@@ -157,8 +157,8 @@ class PublishedValues:
         """Build one value, redacted as the output of `step`, or as the run's input if `step` is None."""
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
-        kind = "output" if step else "input"
-        text = payload and payload.text(self.run.name, kind, step)
+        name = self.run.name
+        text = payload and (payload.format_output(name, step) if step else payload.format_arguments(name))
         if isinstance(row, Event) and row.key == PROGRESS and (percent := parse_percent(text)) is not None:
             text = str(percent / 100)
         return PublishedValue(what, moment(at), text)
@@ -239,7 +239,7 @@ class RunPage:
             "children": self._count_children(steps),
             "may_see_payloads": may_see,
             "arguments": given.list_arguments(run.name) if given and may_see else [],
-            "result": output.text(run.name, "output") if output and may_see else None,
+            "result": output.format_output(run.name) if output and may_see else None,
             "attributes": format_value(run.attributes) if run.attributes and may_see else None,
             "steps": steps,
             "failed_steps": self._count_failed_steps(),
@@ -365,6 +365,7 @@ class RunPage:
                 yield Problem(title % words, row.failure, self._describe_next_attempt(row.next_attempt))
             if run.attempt and run.status == Status.DELAYED:
                 title = _("Attempt %(attempt)s of %(most)s failed")
+                title = title if run.attempt < run.max_attempts else _("Attempt %(attempt)s failed")
                 words = {"attempt": run.attempt, "most": run.max_attempts}
                 yield Problem(title % words, failure, self._describe_next_attempt(to_utc(run.delay_until)))
 
@@ -403,8 +404,8 @@ class RunPage:
             buttons.append(Button(command.name, str(command.label), address, style="main"))
         if may(self.request, "fork_workflow") and self.may_see_payloads:
             address = self.links.to("workflowstatus", run.pk, page="again")
-            is_readable = convert_to_json(run.input_beginning, run.serialization) is not None
-            why_disabled = explain_not_again(self.facts, run.input_size, is_readable=is_readable)
+            stored = convert_to_json(run.input_beginning, run.serialization)
+            why_disabled = explain_not_again(self.facts, run.input_size, stored)
             buttons.append(Button("again", _("Run again…"), address, asks=True, why_disabled=why_disabled))
         if "cancel" in self.commands and self.commands["cancel"].allows(self.facts):
             buttons.append(

@@ -11,9 +11,8 @@ from datetime import datetime, timedelta
 from typing import Any, NamedTuple
 from uuid import UUID
 
-from django.db.models import Exists, OuterRef, Q, QuerySet, TextField, Value
-from django.db.models.functions import Cast, Left
-from django.db.models.lookups import Contains, Exact
+from django.db.models import Exists, OuterRef, Q, QuerySet, Value
+from django.db.models.lookups import Exact
 from django.http import HttpRequest
 from django.utils.dateparse import parse_datetime
 from django.utils.timezone import get_current_timezone, is_aware
@@ -22,6 +21,7 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
+from django_durable.admin.runs.search import has_argument, has_text
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import (
     ACTIVE,
@@ -36,7 +36,7 @@ from django_durable.core.states import (
 )
 from django_durable.database import statements
 from django_durable.database.statements import LAST_LETTER
-from django_durable.diagnostics.payloads import Payload, list_parameters
+from django_durable.diagnostics.payloads import Payload
 from django_durable.diagnostics.reasons import format_error_type, format_time
 from django_durable.diagnostics.stats import IsRetryingStep, has_status
 from django_durable.exceptions import InvalidOption
@@ -46,6 +46,7 @@ from django_durable.models.fields import ErrorCause, ErrorType
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
+from django_durable.payloads.row_keys import build_row_keys
 from django_durable.registry import workflows
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
@@ -53,11 +54,8 @@ INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this orde
 IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
 SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
 CHEAP = frozenset({"queue", "name", "version"})  # These filters only compare a column.
-KINDS = (*INDEXED, "attribute", *SCANNED)
-SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
+KINDS = (*INDEXED, "attribute", "about", *SCANNED)
 UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
-TYPE_TAG = r'(\{"\$": ?"[a-z]+", ?"v": ?)?'  # what precedes a value that JSON lacks, such as a decimal
-JSON_SCALAR = r"""("([^"\\]|\\.)*"|[^,"[{]+)"""
 
 KEYS = {"id", "tool", "arguments"}
 
@@ -135,7 +133,9 @@ def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
 
 
 def _guess_filter(text: str, using: str) -> str | None:
-    """Recognize the name of a workflow, of a queue or of an error."""
+    """Recognize the name of a workflow, of a queue or of an error, or the key of a row."""
+    with contextlib.suppress(InvalidOption):
+        return f"about:{build_row_keys(text)[0]}"
     if any(text == each.name for each in workflows):
         return f"name:{text}"
     if Queue.objects.using(using).filter(pk=text).exists():
@@ -147,7 +147,7 @@ def parse_search(term: str, using: str) -> SearchResult:
     """Build the filter for a search term, and describe it.
 
     A term can begin with its kind: `id:`, `exact:`, `prefix:`, `key:`, `partition:`, `limit:`, `attribute:`,
-    `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two are case-sensitive.
+    `about:`, `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two match case.
     `argument:` and `text:` read payloads; see `may_search_payloads()`.
     """
     kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
@@ -168,32 +168,24 @@ def parse_search(term: str, using: str) -> SearchResult:
             return SearchResult(FILTERS[kind].words(text, using), Q((kind, text)))
         case "error":
             return SearchResult(FILTERS[kind].words(text, using), _has_error(text))
+        case "about":
+            return SearchResult(FILTERS[kind].words(text, using), is_about([text]))
         case "attribute":
             return SearchResult(_("attribute %(term)s") % words, _has_attribute(key, value))
         case "argument":
-            return SearchResult(_("argument %(term)s") % words, _has_argument(key, value))
+            return SearchResult(_("argument %(term)s") % words, has_argument(key, value))
         case "contains" if text:
             return SearchResult(
                 _("id, workflow or topic contains '%(term)s'") % words, _has_name_or_topic(text)
             )
         case "text" if text:
             described = _("id, workflow, topic, arguments, attributes or error contain '%(term)s'")
-            return SearchResult(described % words, _has_name_or_topic(text) | _has_text(text))
+            return SearchResult(described % words, _has_name_or_topic(text) | has_text(text))
     return SearchResult(_("id '%(term)s'") % words, Q(pk=text))
 
 
 def _has_name_or_topic(text: str) -> Q:
     return Q(pk__contains=text) | Q(name__contains=text) | Q(status=Status.WAITING, wait_topic__contains=text)
-
-
-def _has_text(text: str) -> Q:
-    stored = json.dumps(text, ensure_ascii=False)[1:-1]
-    columns = (
-        Left("input", SEARCHED_CHARACTERS),
-        Left("error", SEARCHED_CHARACTERS),
-        Cast("attributes", TextField()),
-    )
-    return Q(*(Contains(column, stored) for column in columns), _connector=Q.OR)
 
 
 def _has_error(name: str) -> Q:
@@ -212,25 +204,6 @@ def _is_retrying(name: str) -> Q:
     step = re.escape(f'"step": {json.dumps(name)}')
     in_step = IsRetryingStep("pk", Value(f"{error}|{step}"))
     return Q(Exact(ErrorCause("error"), Value(name)), status=Status.DELAYED) | Q(in_step)
-
-
-def _has_argument(name: str, value: str) -> Q:
-    """Match an argument with a scalar value, whether it was passed by name or by position."""
-    value = value.strip("'\"")
-    value = {"True": "true", "False": "false", "None": "null"}.get(value, value)
-    pattern = f"{TYPE_TAG}({re.escape(value)}|{re.escape(json.dumps(value, ensure_ascii=False))})[],}}]"
-    found = Q(input__regex=f'"{re.escape(name)}": ?{pattern}')
-    positions: dict[int, list[str]] = {}
-    for each in workflows:
-        names = [one.name for one in list_parameters(each.name) if one.kind < one.VAR_POSITIONAL]
-        if name in names:
-            positions.setdefault(names.index(name), []).append(each.name)
-    for position, workflow_names in positions.items():
-        start = rf'^\{{"args": ?\[({JSON_SCALAR}, ?){{{position}}}'
-        found |= Q(name__in=workflow_names, input__regex=start + pattern)
-    # Most runs are ruled out by the first condition, which is much cheaper than a regular expression.
-    stored = json.dumps(value, ensure_ascii=False)[1:-1]
-    return Q(Contains(Left("input", SEARCHED_CHARACTERS), stored)) & found
 
 
 def _begins(term: str) -> Q:
@@ -374,7 +347,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     slow = (filters.keys() | {kind}) & {*SCANNED, "version"}
     if error and ":" not in error and slow <= {"error", *CHEAP}:
         return None  # The cause has an index, so a retry of all runs with one error leaves none out.
-    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute")
+    is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute", "about")
     is_active = STATUSES_OF_LABELS.get(status or "", {status}) <= ACTIVE
     if not slow or is_indexed or is_active or (status == Status.ERROR and "name" in filters):
         return None

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+from collections.abc import Sequence
 from typing import Any
 
 from django.contrib.admin import AdminSite
@@ -15,7 +16,7 @@ from django_durable.admin.display import Links, explain, moment, run_chip, short
 from django_durable.database import routing
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.payloads.row_keys import build_row_keys, parse_row_key
+from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, parse_row_key
 
 MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
 
@@ -30,11 +31,11 @@ class RunsPanel:
     ) -> HttpResponse:
         response: Any = super().render_change_form(request, context, *args, **kwargs)  # type: ignore[misc]
         if context.get("original") is not None and _may_view_runs(self.admin_site, request):
-            [key] = build_row_keys(context["original"])
+            keys = build_row_keys(context["original"])
             response.context_data |= {
                 "durable_form_template": response.resolve_template(response.template_name).template,
                 "durable_panels": [
-                    _build_panel(self.admin_site, request, key, db) for db in routing.aliases()
+                    _build_panel(self.admin_site, request, keys, db) for db in routing.aliases()
                 ],
             }
             response.template_name = "admin/durable/with_runs_panel.html"
@@ -47,7 +48,7 @@ def _may_view_runs(site: AdminSite, request: HttpRequest) -> bool:
     return may(request, "view_workflowstatus")
 
 
-def _build_panel(site: AdminSite, request: HttpRequest, key: str, using: str) -> dict[str, Any]:
+def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], using: str) -> dict[str, Any]:
     """List a row's runs in one database. They have links if the site has pages for runs."""
     links = Links(site.name) if site.is_registered(WorkflowStatus) else None
     with routing.DatabaseScope(using, pinned=True):
@@ -55,12 +56,12 @@ def _build_panel(site: AdminSite, request: HttpRequest, key: str, using: str) ->
         visible = (
             site.get_model_admin(WorkflowStatus).get_queryset(request) if links else WorkflowStatus.objects
         )
-        found = visible.using(using).filter(is_about([key])).defer("input", "output", "error")
+        found = visible.using(using).filter(is_about(keys)).defer("input", "output", "error")
         runs = list(found.order_by("-created_at", "-id")[:MAX_SHOWN])
         explain(runs, using)
         return {
             "database": routing.pinned(),
-            "url": links and links.runs(about=key),
+            "url": links and links.runs(about=keys[-1]),
             "runs": [
                 {
                     "name": run.name,
@@ -85,7 +86,7 @@ def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
     # Another tenant or database may have a row with the same primary key.
     if (
         row is None
-        or key not in build_row_keys(row)
+        or key not in expand_row_keys(build_row_keys(row))
         or not model_admin.has_view_or_change_permission(request, row)
     ):
         return key

@@ -31,10 +31,7 @@ from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import Payload, Retries, parse_retries
 from django_durable.diagnostics.reasons import format_time
 from django_durable.diagnostics.waiting import describe_cursor
-from django_durable.models import WorkflowStatus
-from django_durable.models.history import StepOutput
-from django_durable.payloads.errors import Failure
-from django_durable.workflows.history import (
+from django_durable.inspection.history import (
     TITLES,
     History,
     Record,
@@ -44,6 +41,9 @@ from django_durable.workflows.history import (
     round_wait,
     to_utc,
 )
+from django_durable.models import WorkflowStatus
+from django_durable.models.history import StepOutput
+from django_durable.payloads.errors import Failure
 
 STEPS_PER_PAGE = 50
 STEPS_BEFORE_FAILURE = 10  # how many rows a page shows above the failure at which it opens
@@ -240,7 +240,7 @@ class Steps:
             has_timed_out = call.until is not None and call.end == call.until and name in TIMED_WAITS
             row.note = _("Timed out") if has_timed_out else ""
         elif output and self.with_payloads and name != SLEEP and (name == RESULT or not call.child):
-            row.result = output.text(self.run.name, "output", name)
+            row.result = output.format_output(self.run.name, name)
 
     def _add_retries(self, row: StepRow, call: RunCall, record: Record, payloads: Any) -> None:
         stored, known = payloads and Payload.of(payloads, "output"), call.name if call.record else None

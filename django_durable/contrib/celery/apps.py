@@ -27,11 +27,13 @@ class CeleryConfig(AppConfig):
 
         # These need the models.
         from django_durable import integration
-        from django_durable.contrib.celery import beat, checks, pool, replacements, runs, worker
+        from django_durable.contrib.celery import beat, checks, pool, privacy, replacements, runs, worker
+        from django_durable.integration import adapters
 
         for app in project.list_apps():
             transport.ignore_broker_url(app)
         connect_on_app_finalize(transport.ignore_broker_url)  # for apps that are created later
+        adapters.add(privacy.adapter)
         register(checks.check_celery, "durable")
         integration.prefork_sources.append(pool.read_prefork)
         post_migrate.connect(runs.forget_queues)

@@ -35,9 +35,9 @@ def test_a_person_is_erased_with_all_runs(load_page):
 
     parent.using(about=person).enqueue("Lovelace")
     drain()
-    page.forget(person)
+    erasure = page.forget(person)
     for _ in range(2):
         drain()
         shift(61)
     drain()
-    assert [run.name for run in WorkflowStatus.objects.all()] == [page.erase_runs.name]
+    assert [run.id for run in WorkflowStatus.objects.all()] == [erasure.id]

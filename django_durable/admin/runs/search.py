@@ -1,0 +1,103 @@
+"""Builds the conditions that search stored payloads.
+
+In an adapter's message they read only the descriptions of the arguments, with which a caller can hide them.
+"""
+
+from __future__ import annotations
+
+import json
+import re
+from collections import defaultdict
+from collections.abc import Callable
+
+from django.db.models import BooleanField, Case, Func, Q, TextField, Value, When
+from django.db.models.functions import Cast, Left
+from django.db.models.lookups import Contains, Regex
+
+from django_durable import registry
+from django_durable.core.adapters import adapters
+from django_durable.diagnostics.arguments import list_parameters, name_positions
+
+SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
+JSON_STRING = r'"(?:[^"\\]|\\.)*"'
+PYTHON_STRING = r"'(?:[^'\\]|\\\\'|\\.)*'"  # inside a JSON string
+# What precedes a value that JSON lacks, such as a decimal or the primary key of an instance.
+TYPE_TAGS = r'(?:\{"\$": ?"[a-z.]+", ?"v": ?(?:\["[^"]*", ?)?)*'
+CONSTANTS = {"True": "true", "False": "false", "None": "null"}
+
+
+def list_workflow_names() -> list[str]:
+    """Return the names of all workflows and tasks, including the tasks that this process hasn't used."""
+    for path in list(registry.task_paths):
+        registry.workflows.knows(path)
+    return [each.name for each in registry.workflows]
+
+
+def has_text(text: str) -> Q:
+    stored = _escape(text)
+    others = (Left("error", SEARCHED_CHARACTERS), Cast("attributes", TextField()))
+    in_others = Q(*(Contains(column, stored) for column in others), _connector=Q.OR)
+    return in_others | _search_input(
+        stored, Q(Value(True)), lambda args, kwargs: Q(Contains(args, stored)) | Q(Contains(kwargs, stored))
+    )
+
+
+def has_argument(name: str, value: str) -> Q:
+    """Match an argument that is a scalar or an instance, whether it was passed by name or by position."""
+    value = value.strip("'\"")
+    value = CONSTANTS.get(value, value)
+    stored, key, positions = re.escape(_escape(value)), re.escape(name), _find_positions(name)
+    as_json = f'{TYPE_TAGS}({stored}|"{stored}")[],}}]'
+    literal = next((python for python, each in CONSTANTS.items() if each == value), stored)
+    as_python = rf"(\w+\()?({literal}|'{stored}')[],)}}]"
+
+    in_call = Q(input__regex=f'"{key}": ?{as_json}')
+    for position, names in positions.items():
+        in_call |= Q(name__in=names, input__regex=rf'^\{{"args": ?\[{_skip(position, JSON_STRING)}{as_json}')
+
+    def in_message(args: Func, kwargs: Func) -> Q:
+        found = Q(Regex(kwargs, f"'{key}': {as_python}"))
+        for position, names in positions.items():
+            found |= Q(Regex(args, f"^[[(]{_skip(position, PYTHON_STRING)}{as_python}"), name__in=names)
+        return found
+
+    return _search_input(_escape(value), in_call, in_message)
+
+
+def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
+    """Apply the condition that fits each run. Most lack the text, which is much cheaper to find out."""
+    messages = [
+        When(
+            input__regex=adapter.message_pattern,
+            then=in_message(_extract(adapter.args_pattern), _extract(adapter.kwargs_pattern)),
+        )
+        for adapter in adapters
+    ]
+    lacks_text = ~Q(Contains(Left("input", SEARCHED_CHARACTERS), text))
+    return Q(Case(When(lacks_text, then=False), *messages, default=in_call, output_field=BooleanField()))
+
+
+def _extract(pattern: str) -> Func:
+    return Func("input", Value(pattern), function="substring", output_field=TextField())
+
+
+def _escape(text: str) -> str:
+    return json.dumps(text, ensure_ascii=False)[1:-1]
+
+
+def _find_positions(name: str) -> dict[int, list[str]]:
+    """Return the workflows that have a positional parameter with this name, by its position."""
+    positions = defaultdict(list)
+    for workflow in list_workflow_names():
+        names = name_positions(workflow, len(list_parameters(workflow) or ()))
+        if name in names:
+            positions[names.index(name)] += [workflow, *registry.workflows.get(workflow).aliases]
+    return positions
+
+
+def _skip(count: int, string: str) -> str:
+    """Build a pattern for `count` values and their commas. Each value may have four levels of brackets."""
+    other, nested = f"][(){{}}{string[0]}", string
+    for _ in range(4):
+        nested = f"{string}|[[({{](?:[^{other}]|{nested})*[])}}]"
+    return f"(?:(?:[^{other},]|{nested})+, ?){{{count}}}" if count else ""

@@ -1,0 +1,153 @@
+"""Tells the main app what it may show of a task's message, and where else the task's data is stored."""
+
+from __future__ import annotations
+
+import ast
+import json
+from collections.abc import Iterator, Sequence
+from inspect import Parameter, signature
+from typing import Any
+
+from celery.backends.base import DisabledBackend
+
+from django_durable import integration
+from django_durable.contrib.celery import attempts, outcomes, revocations
+from django_durable.contrib.celery.messages import DESCRIPTIONS, Message
+from django_durable.contrib.celery.models import ChordMember, get_rows
+from django_durable.contrib.celery.project import get_app
+from django_durable.contrib.celery.runs import report_ending, run_task
+from django_durable.integration import Dependents, PlainCall
+from django_durable.models import WorkflowStatus
+
+JSON_STRING = r'"((?:[^"\\]|\\.)*)"'
+MAPS = ("celery.map", "celery.starmap", "celery.chunks")  # Their arguments are those of another task.
+
+
+class CeleryAdapter:
+    """Shows only the call in a message. The envelope repeats it, and holds the arguments of later tasks."""
+
+    message_pattern = r'^\{"(args": ?\[\], ?"kwargs": ?\{"args":|state": ?"RETRY")'
+    args_pattern = f'"argsrepr": ?{JSON_STRING}'
+    kwargs_pattern = f'"kwargsrepr": ?{JSON_STRING}'
+
+    def get_body(self) -> object:
+        return run_task
+
+    def list_parameters(self, workflow: str) -> list[Parameter] | None:
+        task = get_app().tasks.get(workflow)
+        return None if task is None else list(signature(task.run).parameters.values())
+
+    def unwrap(self, kwargs: Any) -> PlainCall | None:
+        if (message := _parse_message(kwargs)) is None:
+            return None
+        if message.name in MAPS and integration.redacts():
+            return PlainCall([], integration.HIDDEN)
+        described, parts = message.find_descriptions(), []
+        for (part, header), kind in zip(DESCRIPTIONS.items(), (list, dict), strict=True):
+            value = _parse_repr(str(described[header])) if header in described else getattr(message, part)
+            parts.append(_name_signatures(value) if isinstance(value, kind) else str(value))
+        return PlainCall(*parts)
+
+    def hides_arguments(self, value: Any) -> bool:
+        if (message := _parse_message(value)) and message.find_descriptions():
+            return True
+        match value:
+            case {"task": _, "options": dict(options)} if options.keys() & DESCRIPTIONS.values():
+                return True
+            case dict():
+                return any(map(self.hides_arguments, value.values()))
+        return isinstance(value, list) and any(map(self.hides_arguments, value))
+
+    def unwrap_output(self, value: Any, workflow: str, step: str | None) -> Any:
+        # The project's function first sees a result as it is stored, because it may look for text.
+        if step is None and workflow in get_app().tasks:
+            return _parse_result(integration.redacted(value, workflow, "output"))
+        if step != attempts.STEP_NAME or not (isinstance(value, dict) and "state" in value):
+            return value
+        if _parse_message(value.get("next")) is None:
+            shown = integration.redacted(value, workflow, "output", step)
+            has_result = isinstance(shown, dict) and "result" in shown
+            return shown | {"result": _parse_result(shown["result"])} if has_result else shown
+        arguments = integration.redact_arguments({"args": [], "kwargs": value["next"]}, workflow)
+        return {"state": value["state"], "next": dict(arguments)}  # The step's attempts show the error.
+
+    def find_dependents(self, run: WorkflowStatus) -> Dependents:
+        if (message := _read_message(run)) is None:
+            return Dependents()
+        canvas = message.envelope.get("canvas") or message.build_request()
+        runs = WorkflowStatus.objects.using(run._state.db).exclude(attributes={}).values_list("pk", flat=True)
+        successors = set(runs.filter(attributes__contains={"task_id": message.id}))
+        if names := set(_iter_task_names([canvas.get(part) for part in ("chain", "callbacks", "errbacks")])):
+            linked = runs.filter(name__in=names, created_at__gte=run.created_at)
+            successors.update(linked.filter(attributes__sent_by__startswith=f"{run.pk}-"))
+        chords = [canvas.get("chord"), *(each["options"].get("chord") for each in canvas.get("chain") or ())]
+        bodies = [each["options"].get("task_id") for each in chords if each]
+        members = get_rows(ChordMember).filter(chord=message.headers.get("group"), task_id=message.id)
+        is_needed = bool(bodies) and (run.completed_at is None or members.exists())
+        return Dependents(successors, list(filter(None, bodies)), is_needed)
+
+    def erase(self, runs: Sequence[WorkflowStatus]) -> None:
+        for run in runs:
+            if (message := _read_message(run)) is not None:
+                backend = get_app().tasks.get(message.name, get_app()).backend
+                if not isinstance(backend, DisabledBackend):
+                    backend.forget(message.id)
+                revocations.forget(message.id)
+                outcomes.forget_unreported(run.pk)
+
+
+adapter = CeleryAdapter()
+
+
+def _parse_message(kwargs: Any) -> Message | None:
+    match kwargs:
+        case {
+            "args": args,
+            "kwargs": named,
+            "envelope": {"headers": {"task": _}, "content-type": _} as envelope,
+        }:
+            return Message(args, named, envelope)
+    return None
+
+
+def _read_message(run: WorkflowStatus) -> Message | None:
+    is_task = run.headers.get("on_failure", {}).get("name") == report_ending.name
+    return _parse_message(integration.decode_call(run.input, run.serialization)[1]) if is_task else None
+
+
+def _parse_repr(text: str) -> Any:
+    """Return the value that a repr() describes as plain JSON, or the text itself if it isn't a literal."""
+    try:
+        return json.loads(json.dumps(ast.literal_eval(text)))
+    except (SyntaxError, ValueError, TypeError, MemoryError, RecursionError):
+        return text
+
+
+def _parse_result(text: Any) -> Any:
+    """Parse the repr() that a run stores, for redaction. Hide it if its fields can't be told apart."""
+    if not (isinstance(text, str) and integration.redacts()):
+        return text
+    value = _parse_repr(text)
+    return integration.HIDDEN if value is text else value
+
+
+def _name_signatures(value: Any) -> Any:
+    """Replace the signatures among the arguments with the names of their tasks."""
+    match value:
+        case {"task": str(name), "args": _, "kwargs": _, "options": _}:
+            return f"{name}(…)"
+        case dict():
+            return {key: _name_signatures(each) for key, each in value.items()}
+        case list():
+            return list(map(_name_signatures, value))
+    return value
+
+
+def _iter_task_names(value: Any) -> Iterator[str]:
+    if isinstance(value, list | tuple):
+        for each in value:
+            yield from _iter_task_names(each)
+    elif isinstance(value, dict):
+        yield value["task"]
+        if value.get("subtask_type"):
+            yield from _iter_task_names([value["kwargs"].get(part) for part in ("tasks", "header", "body")])

@@ -1,0 +1,147 @@
+"""Names and redacts the arguments of any kind of run: a workflow, a Django task or an adapter's task."""
+
+from __future__ import annotations
+
+import re
+from copy import deepcopy
+from inspect import Parameter
+from typing import Any
+
+from django_durable.core.adapters import PlainCall, adapters
+from django_durable.payloads.redaction import call_redaction, redacted, redacts
+from django_durable.payloads.values import MARK
+from django_durable.registry import get_signature, workflows
+
+HIDDEN = "•••"
+
+
+def list_parameters(workflow: str) -> list[Parameter] | None:
+    """Return the parameters that a caller passes, or None if this process doesn't have the code."""
+    if not workflows.knows(workflow):
+        return None
+    declaration = workflows.get(workflow)
+    for adapter in adapters:
+        if declaration.function is adapter.get_body():
+            return adapter.list_parameters(workflow)
+    task = getattr(declaration, "task", None)
+    parameters = list(get_signature(task.func if task else declaration.function).parameters.values())
+    return parameters[bool(task and task.takes_context) :]
+
+
+def name_positions(workflow: str, count: int) -> list[str]:
+    """Name the first `count` positional arguments. Redaction, display and search all use these names."""
+    parameters = (list_parameters(workflow) if count else None) or []
+    names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
+    rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
+    first = len(names) if rest else 0
+    return names + [f"{rest or 'args'}[{position - first}]" for position in range(len(names), count)]
+
+
+def holds_message(text: str) -> bool:
+    """Return whether this JSON, which may be truncated, holds an adapter's message."""
+    return any(re.match(adapter.message_pattern, text) for adapter in adapters)
+
+
+def hides_arguments(stored: Any) -> bool:
+    """Return whether a form must not show this stored call, because parts of it may be hidden elsewhere."""
+    return redacts() or any(adapter.hides_arguments(stored) for adapter in adapters)
+
+
+def is_redacted(stored: Any, workflow: str) -> bool:
+    """Return whether the project's function changes any argument of a plain call."""
+    call = _read_plain_call(stored)
+    return redacts() and (call is None or redact_arguments(stored, workflow) != _name(call, workflow))
+
+
+def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
+    """Return the name and the redacted value of each argument. What isn't a call gets an empty name.
+
+    The project's function sees the call as it is stored. If that lacks the names of some arguments, it also
+    sees the call with those names. An argument is shown in full only if it stays unchanged both times.
+    """
+    message = _unwrap(stored)
+    call = message or _read_plain_call(stored)
+    if not redacts():
+        return [("", stored)] if call is None else _name(call, workflow)
+    result = redacted(deepcopy(stored), workflow, "input")
+    if call is None:
+        return [("", result)]
+    given = _name(call, workflow)
+    shown = _read_message(result, stored, message) if message else _read_plain_call(result)
+    if shown is None:  # The function has replaced the call with a summary.
+        return [("", result)]
+    if not (message or call.args):
+        return _name(shown, workflow)
+    originals, by_name = dict(given), _redact_by_name(call, workflow, is_message=message is not None)
+    return [
+        (name, _choose(originals[name], value, by_name.get(name, HIDDEN)) if name in originals else value)
+        for name, value in _name(shown, workflow)
+    ]
+
+
+def _read_plain_call(value: Any) -> PlainCall | None:
+    """Another program may leave out `args` or `kwargs` if they are empty."""
+    if not (isinstance(value, dict) and value.keys() & {"args", "kwargs"}):
+        return None
+    args, kwargs = value.get("args", []), value.get("kwargs", {})
+    if isinstance(kwargs, dict) and kwargs.get(MARK) == "dict":  # One of the names is the mark itself.
+        kwargs = str(kwargs)
+    return (
+        PlainCall(args, kwargs) if isinstance(args, list | str) and isinstance(kwargs, dict | str) else None
+    )
+
+
+def _unwrap(stored: Any) -> PlainCall | None:
+    kwargs = stored.get("kwargs") if isinstance(stored, dict) else None
+    return next(filter(None, (adapter.unwrap(kwargs) for adapter in adapters)), None)
+
+
+def _read_message(result: Any, stored: Any, message: PlainCall) -> PlainCall | None:
+    """Return the call in a message that the project's function may have changed in any way."""
+    if isinstance(result, str):
+        return None
+    before = _read_plain_call(stored["kwargs"])
+    after = _read_plain_call(result.get("kwargs")) if isinstance(result, dict) else None
+    if before is None or after is None:
+        return PlainCall(HIDDEN, HIDDEN)
+    return PlainCall(*map(_choose, before, after, message))
+
+
+def _name(call: PlainCall, workflow: str) -> list[tuple[str, Any]]:
+    args, kwargs = call
+    positional = (
+        [("*args", args)]
+        if isinstance(args, str)
+        else zip(name_positions(workflow, len(args)), args, strict=True)
+    )
+    return [*positional, *([("**kwargs", kwargs)] if isinstance(kwargs, str) else kwargs.items())]
+
+
+def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict[str, Any]:
+    """Redact the arguments whose names are known, as if they had all been passed by keyword."""
+    args = call.args if isinstance(call.args, list) and list_parameters(workflow) is not None else []
+    named = dict(_name(PlainCall(args, call.kwargs if isinstance(call.kwargs, dict) else {}), workflow))
+    # A function may index the positional arguments, or it may reject a call that passes them twice.
+    for positional in (args, []):
+        try:
+            result = call_redaction(
+                {"args": deepcopy(positional), "kwargs": deepcopy(named)}, workflow, "input"
+            )
+        except Exception as error:
+            if (
+                is_message
+                and isinstance(error, KeyError)
+                and error.args in (("args",), ("kwargs",), ("envelope",))
+            ):
+                return named  # The function is written for the stored form, which it has already redacted.
+            continue
+        kwargs = result.get("kwargs") if isinstance(result, dict) else None
+        return kwargs if isinstance(kwargs, dict) else {}
+    return {}
+
+
+def _choose(original: Any, first: Any, second: Any) -> Any:
+    """Combine two redactions of a value, so that neither reveals what the other hides."""
+    if first == original:
+        return second
+    return first if second in (original, first) else HIDDEN

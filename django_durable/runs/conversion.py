@@ -1,0 +1,81 @@
+"""Rewrites the payloads that a new run has copied from an older one with the configured serializer."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+from django.db.models import Q
+
+from django_durable.core.header_keys import FORMAT_HEADER
+from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, SLEEP, TIMERS
+from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, Undo, WorkflowStatus
+from django_durable.payloads import serializer
+from django_durable.payloads.configured import covers_errors
+from django_durable.payloads.errors import seal
+from django_durable.payloads.model_references import SELECTION
+from django_durable.runs.headers import SEALED_ERRORS_FORMAT
+
+# The columns that are written with the serializer which their row names.
+PAYLOAD_COLUMNS: dict[Any, tuple[str, ...]] = {
+    WorkflowStatus: ("input", "output"),
+    StepOutput: ("output",),
+    Undo: ("input",),
+    Event: ("value",),
+    EventHistory: ("value",),
+    Message: ("payload",),
+    StreamEntry: ("value",),
+}
+# The engine's own records are always JSON. They hold times, counts and primary keys.
+ALWAYS_JSON: dict[Any, Q] = {
+    StepOutput: Q(name__in=(SLEEP, *TIMERS, RETRIES, GIVEN_UP)) | Q(name__startswith=CURSOR),
+    StreamEntry: Q(key__startswith=SELECTION),
+}
+
+
+def iter_payload_rows(
+    ids: Sequence[str], using: str, **filters: Any
+) -> Iterator[tuple[Any, tuple[str, ...]]]:
+    """Yield each row that holds payloads of these runs, with the names of those columns."""
+    for model, columns in PAYLOAD_COLUMNS.items():
+        of_runs = Q(pk__in=ids) if model is WorkflowStatus else Q(workflow_id__in=ids)
+        for row in model.objects.using(using).filter(of_runs, **filters).exclude(ALWAYS_JSON.get(model, Q())):
+            yield row, columns
+
+
+def convert_runs(ids: Sequence[str], using: str) -> None:
+    """Convert runs that the open transaction has inserted."""
+    if serializer.is_outdated(serializer.NATIVE):
+        for row, columns in iter_payload_rows(ids, using, serialization=serializer.NATIVE):
+            texts = {name: text for name in columns if (text := getattr(row, name)) is not None}
+            converted = {name: serializer.convert_from_json(text) for name, text in texts.items()}
+            _update(row, **converted, serialization=serializer.own().tag)
+    if covers_errors():
+        _seal_errors(ids, using)
+
+
+def _seal_errors(ids: Sequence[str], using: str) -> None:
+    steps = StepOutput.objects.using(using).filter(workflow_id__in=ids)
+    for step in steps.exclude(error=None):
+        _update(step, error=seal(step.error))
+    for step in steps.filter(name=RETRIES):
+        record = json.loads(step.output or "{}")
+        _update(step, output=json.dumps(record | {"errors": [*map(seal, record.get("errors", ()))]}))
+    for run in WorkflowStatus.objects.using(using).filter(pk__in=ids).defer("input", "output"):
+        for attempt in run.failed_attempts or ():
+            attempt["error"] = seal(attempt.get("error"))
+        for entry in run.activity or ():
+            entry.pop("message", None)
+        run.headers[FORMAT_HEADER] = max(run.headers.get(FORMAT_HEADER) or 0, SEALED_ERRORS_FORMAT)
+        _update(
+            run,
+            error=seal(run.error),
+            failed_attempts=run.failed_attempts,
+            activity=run.activity,
+            headers=run.headers,
+        )
+
+
+def _update(row: Any, **columns: Any) -> None:
+    type(row).objects.using(row._state.db).filter(pk=row.pk).update(**columns)

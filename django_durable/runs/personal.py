@@ -1,0 +1,197 @@
+"""Finds the runs that hold a person's data, and decides which of them an erasure may cancel or delete."""
+
+from __future__ import annotations
+
+import json
+from collections import defaultdict
+from collections.abc import Collection, Iterator, Sequence
+from datetime import datetime
+from enum import StrEnum
+
+from django.db.models import Q
+
+from django_durable.core.adapters import adapters
+from django_durable.core.header_keys import (
+    FOLLOW_UPS_HEADER,
+    FOLLOWS_HEADER,
+    RESTARTED_AT_HEADER,
+    UNDO_HEADER,
+)
+from django_durable.core.record_names import RESULT
+from django_durable.core.states import ACTIVE, PARKED, Status
+from django_durable.database.statements import aware
+from django_durable.exceptions import WorkflowNotFound
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.models.about import is_about
+from django_durable.models.workflow import UNDO_WORKFLOW
+from django_durable.payloads import serializer
+from django_durable.payloads.row_keys import expand_row_keys
+from django_durable.runs import commands
+from django_durable.runs.conversion import iter_payload_rows
+from django_durable.runs.headers import read_row_keys
+
+ERASE_WORKFLOW = "django_durable.erase"
+
+
+class Kept(StrEnum):
+    """Why a run has not been erased."""
+
+    SHARED = "shared"  # It is also about another person.
+    READER = "reader"  # It is someone else's, and may have passed on a result of the person's.
+    NEEDED = "needed"  # Another run can't finish without it.
+    UNFINISHED = "unfinished"
+    UNDO_FAILED = "undo failed"
+
+
+class PersonalRuns:
+    """A snapshot of one database: the runs about a person, the runs `ids`, and those that continue them."""
+
+    def __init__(self, keys: Sequence[str], ids: Collection[str], using: str) -> None:
+        self.using, self.keys = using, set(expand_row_keys(keys))
+        self.rows = (
+            WorkflowStatus.objects.using(using).exclude(name=ERASE_WORKFLOW).defer("input", "output", "error")
+        )
+        self.runs: dict[str, WorkflowStatus] = {}
+        self.readers: defaultdict[str, set[str]] = defaultdict(set)  # by the run whose result they have read
+        self.needs: defaultdict[str, set[str]] = defaultdict(set)  # by the run that needs them
+        self.kept: dict[str, Kept] = {}
+        self._collect([*self.rows.filter(is_about(keys)), *self.rows.filter(pk__in=ids)])
+        self.others = self._find_users()  # the runs outside the snapshot that need some of it
+
+        self._keep([run.pk for run in self.runs.values() if self._is_shared(run)], Kept.SHARED)
+        self._keep_needed([*self.kept, *self.others])
+        self.spared = set(self.kept)  # To cancel one of these would harm someone else's work.
+
+        self._keep([run.pk for run in self.runs.values() if run.status in ACTIVE], Kept.UNFINISHED)
+        self._keep([run.pk for run in self.runs.values() if _is_unpaid(run)], Kept.UNDO_FAILED)
+        self._keep_needed(self.kept)
+
+    def _collect(self, found: list[WorkflowStatus]) -> None:
+        """Add runs with their children, forks and follow-ups, which may not be about the same rows."""
+        while new := {run.pk: run for run in found if run.pk not in self.runs}:
+            self.runs |= new
+            successors, copies = set[str](), set[str]()
+            for run in new.values():
+                copies.update(run.headers.get(FOLLOW_UPS_HEADER, ()))
+                copies.update(
+                    each["run"] for each in run.activity or () if each.get("event") in ("fork", "again")
+                )
+                for adapter in adapters:
+                    dependents = adapter.find_dependents(run)
+                    successors.update(dependents.successors)
+                    self.readers[run.pk].update(dependents.readers)
+                    if dependents.is_needed and not self._is_shared(run):
+                        self.kept[run.pk] = Kept.NEEDED
+            # A child that is older than its parent belongs to an earlier run with the same id. One that isn't
+            # about the person, although its parent is, dates from before a continue_as_new().
+            children = [
+                child
+                for child in self.rows.filter(
+                    parent_id__in=[run.pk for run in new.values() if not self._is_about(run)]
+                )
+                if child.created_at >= new[str(child.parent_id)].created_at
+            ]
+            found = [*children, *self.rows.filter(pk__in=successors | copies)]
+
+    def _is_about(self, run: WorkflowStatus) -> bool:
+        return not self.keys.isdisjoint(read_row_keys(run.headers))
+
+    def _is_shared(self, run: WorkflowStatus) -> bool:
+        labels = set(map(_get_label, self.keys))
+        return any(key not in self.keys and _get_label(key) in labels for key in read_row_keys(run.headers))
+
+    def _find_users(self) -> set[str]:
+        """Fill in `needs` and `readers`. Return the ids of the other runs that need one of the snapshot."""
+        uses: defaultdict[str, set[str]] = defaultdict(set)
+        steps = StepOutput.objects.using(self.using).filter(child__in=self.runs)
+        for user, child, name in steps.values_list("workflow_id", "child", "name"):
+            uses[user].add(str(child))
+            if name == RESULT:
+                self.readers[str(child)].add(user)
+        for waiter, awaited in self._iter_waits():
+            uses[waiter].add(awaited)
+        parents = self.rows.in_bulk({run.parent_id for run in self.runs.values() if run.parent_id})
+        for run in self.runs.values():
+            if (parent := parents.get(run.parent_id)) and self._remembers(parent, run):
+                uses[parent.pk].add(run.pk)
+            if follows := run.headers.get(FOLLOWS_HEADER):
+                # A follow-up reads its run, and only the undo shows what has become of that run's steps.
+                self.needs[run.pk].add(follows)
+                if run.name == UNDO_WORKFLOW:
+                    self.needs[follows].add(run.pk)
+        users = {run.pk for run in self.rows.filter(pk__in=uses) if _may_continue(run)}
+        for user in users:
+            self.needs[user] |= uses[user]
+        return users - self.runs.keys()
+
+    def _iter_waits(self) -> Iterator[tuple[str, str]]:
+        topics = {f"run {run.pk}": run.pk for run in self.runs.values() if run.awaited}
+        waiters = self.rows.filter(Q(wait_topic__in=[*topics, "any"]), status=Status.WAITING)
+        for waiter, topic, several in (
+            waiters.values_list("pk", "wait_topic", "wait_topics") if topics else ()
+        ):
+            yield from ((waiter, topics[each]) for each in (topic, *(several or ())) if each in topics)
+
+    def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
+        """Return whether the parent still knows the child. After continue_as_new(), only a payload can."""
+        restarted_at = parent.headers.get(RESTARTED_AT_HEADER)
+        if restarted_at is None or aware(child.created_at) >= datetime.fromisoformat(restarted_at):
+            return True
+        texts = (
+            serializer.convert_to_json(text, row.serialization)
+            for row, columns in iter_payload_rows([parent.pk], self.using)
+            if (text := getattr(row, columns[0]))
+        )
+        return any(text is None or json.dumps(child.pk, ensure_ascii=False) in text for text in texts)
+
+    def _keep(self, ids: Collection[str], reason: Kept) -> None:
+        self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != Kept.SHARED), reason)
+
+    def _keep_needed(self, users: Collection[str]) -> None:
+        while (
+            users := {each for user in users for each in self.needs[user] if each in self.runs}
+            - self.kept.keys()
+        ):
+            self._keep(users, Kept.NEEDED)
+
+    def erase(self) -> int:
+        """Delete the runs that aren't kept, and the copies of their results. Call this in a transaction."""
+        wanted = sorted(self.runs.keys() - self.kept.keys())
+        ids = commands.lock_allowed("delete", wanted, self.using)
+        self._keep(set(wanted).difference(ids), Kept.UNFINISHED)  # They have just been restarted.
+        for adapter in adapters:
+            adapter.erase([self.runs[each] for each in ids])
+        commands.delete(ids, using=self.using)
+        steps = StepOutput.objects.using(self.using)
+        parents = {self.runs[each].parent_id for each in ids}
+        steps.filter(workflow_id__in=parents, child__in=ids).update(fingerprints=None)
+        for each in ids:
+            if readers := self.readers[each].difference(ids):
+                # A fork of a reader must not continue with a value that the run never returned.
+                error = serializer.encode_error(WorkflowNotFound(each, "it has been erased"))
+                steps.filter(workflow_id__in=readers, child=each, name=RESULT).update(
+                    output=None, error=error
+                )
+                self._keep(readers - self.runs.keys(), Kept.READER)
+        return len(ids)
+
+
+def _get_label(key: str) -> str:
+    return key.partition(":")[0].rpartition("/")[2]
+
+
+def _has_undo(run: WorkflowStatus) -> bool:
+    return bool(run.headers.get(UNDO_HEADER, {}).get("run") == run.pk)
+
+
+def _may_continue(run: WorkflowStatus) -> bool:
+    """Return whether the run is unfinished, or can be retried or resumed."""
+    is_undone = _has_undo(run) and run.status in (Status.ERROR, Status.CANCELLED)
+    return run.status != Status.SUCCESS and not is_undone
+
+
+def _is_unpaid(run: WorkflowStatus) -> bool:
+    """Return whether the run has ended, and is all that shows that some steps have yet to be undone."""
+    if run.name == UNDO_WORKFLOW:
+        return run.status not in (*ACTIVE, Status.SUCCESS)
+    return run.status == PARKED and _has_undo(run)

@@ -1,0 +1,8 @@
+-- Replace a run's input with the same arguments as another serializer writes them.
+--   indexes    durable_workflow_status_pkey
+--   locks      nothing new
+--   returns    nothing
+WITH {{own_run}}
+UPDATE durable_workflow_status AS w
+SET input = %(input)s, serialization = %(serialization)s, headers = {{added_headers}}
+FROM owned WHERE w.id = owned.id

@@ -1,0 +1,212 @@
+"""Erasure beside the work of other people, which has to survive it."""
+
+from __future__ import annotations
+
+import pytest
+from django.db import transaction
+
+from django_durable import Status, continue_as_new, control, gather, recv, retrieve, send, step, workflow
+from django_durable.erasure import erase
+from django_durable.exceptions import InvalidOption, WorkflowNotFound
+from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.testing import drain, shift
+from tests.testapp.models import Customer, Order
+
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def ada():
+    return Customer.objects.create()
+
+
+@pytest.fixture
+def bob():
+    return Customer.objects.create()
+
+
+@pytest.fixture
+def bill():
+    @workflow(about="customer")
+    def bill(customer, waits=False):
+        if waits:
+            recv("go")
+        return f"Invoice for {customer}"
+
+    return bill
+
+
+@pytest.fixture
+def refunds():
+    return []
+
+
+@pytest.fixture
+def buy(refunds):
+    @step
+    def refund(card):
+        refunds.append(str(card))
+        if refunds == ["expired"]:
+            raise ValueError(card)
+
+    @step(undo=refund)
+    def charge(card):
+        pass
+
+    @workflow
+    def buy(card):
+        charge(card)
+        recv("go")
+
+    return buy
+
+
+def read_report(erasure):
+    drain()
+    return control.events(erasure)["report"]
+
+
+def finish(erasure):
+    drain()
+    shift(3601)
+    drain()
+    return erasure.result(timeout=0)
+
+
+def exists(run):
+    return WorkflowStatus.objects.filter(pk=run.id).exists()
+
+
+@pytest.mark.parametrize("waits", [False, True])
+def test_a_parent_finishes_with_the_result_before_it_is_erased(ada, bob, bill, waits):
+    @workflow
+    def bill_all(ids):
+        rows = step(name="load")(lambda: [Customer.objects.get(pk=pk) for pk in ids])()
+        children = [bill.using(id=f"bill-{n}").enqueue(row, waits and n == 0) for n, row in enumerate(rows)]
+        recv("go")
+        return len(gather(*children))
+
+    invoice, parent = f"Invoice for {ada}", bill_all.enqueue([ada.pk, bob.pk])
+    drain()
+    erasure = erase(ada)
+    reason = "unfinished" if waits else "needed"
+    assert read_report(erasure) == {"erased": 0, "kept": {"bill-0": reason}, "row_deleted": False}
+    for run in ("bill-0", parent):
+        send(run, True, "go")
+    drain()
+    assert parent.result(timeout=0) == 2
+    assert erasure.result(timeout=0) == {"erased": 1, "kept": {parent.id: "reader"}, "row_deleted": True}
+    assert not StepOutput.objects.filter(output__contains=invoice).exists()
+    assert list(Customer.objects.all()) == [bob]
+    assert retrieve("bill-1").result() == f"Invoice for {bob}"
+
+
+def test_a_run_that_waits_for_the_persons_run_gets_its_result(ada, bill):
+    own = bill.enqueue(ada, waits=True)
+    waiter = workflow(name="waiter")(lambda: len(own.result())).enqueue()
+    drain()
+    erasure = erase(ada)
+    send(own, True, "go")
+    assert finish(erasure)["kept"] == {waiter.id: "reader"}
+    assert waiter.status == Status.SUCCESS
+    fork = waiter.fork(from_step=None)
+    drain()
+    with pytest.raises(WorkflowNotFound, match="erased"):
+        fork.result()
+
+
+def test_a_parent_that_has_continued_as_new_no_longer_needs_its_child(ada, buy):
+    @workflow
+    def loop(key):
+        if key:
+            buy.using(about=key).enqueue("card")
+            continue_as_new(None)
+        recv("never")
+
+    parent = loop.enqueue(f"testapp.customer:{ada.pk}")
+    drain()
+    assert finish(erase(ada)) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert parent.status == Status.WAITING
+
+
+def test_a_shared_run_is_neither_cancelled_nor_refunded(ada, bob, buy, refunds):
+    order = Order.objects.create(customer=ada)  # A plain delete cascades to it, and cancels its runs.
+    refer = workflow(name="refer")(lambda: buy.using(id="gift", about=[bob, order]).enqueue("Bob's").id)
+    own = refer.using(about=ada).enqueue()
+    of_order = buy.using(about=order).enqueue("Ada's")
+    drain()
+    assert finish(erase(ada)) == {"erased": 1, "kept": {"gift": "shared"}, "row_deleted": True}
+    assert (retrieve("gift").status, of_order.status) == (Status.WAITING, Status.CANCELLED)
+    assert refunds == ["Ada's"]
+    assert not exists(own)
+
+
+def test_a_row_stays_while_a_shared_run_holds_one_that_would_be_deleted_with_it(ada, bob, bill):
+    shared = bill.using(about=[ada, bob]).enqueue(Order.objects.create(customer=ada), waits=True)
+    erasure = erase(ada)
+    assert not read_report(erasure)["row_deleted"]
+    send(shared, True, "go")
+    assert finish(erasure)["row_deleted"]
+    assert shared.status == Status.SUCCESS
+    assert not Order.objects.exists()
+
+
+def test_a_failed_refund_stays_until_it_is_paid(ada, buy, refunds):
+    run = buy.using(about=ada).enqueue("expired")
+    drain()
+    erasure = erase(ada)
+    kept = read_report(erasure)["kept"]
+    [undo] = control.list_workflows(status="failed")
+    assert kept == {run.id: "needed", undo.id: "undo failed"}
+    control.retry(undo.id)
+    assert finish(erasure) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert len(refunds) == 2
+
+
+def test_an_undo_can_still_load_the_person(ada, buy, refunds):
+    name = str(ada)
+    buy.using(about=ada).enqueue(ada)
+    drain()
+    assert finish(erase(ada)) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert refunds == [name]
+    assert not Customer.objects.exists()
+
+
+def test_a_run_can_erase_the_person_that_it_is_about(ada):
+    done = []
+
+    @workflow(about="customer")
+    def close_account(customer):
+        erasure = step(name="forget", atomic=True)(lambda: erase(customer).id)()
+        recv("go")
+        done.append(erasure)
+
+    run = close_account.enqueue(ada)
+    drain()
+    send(run, True, "go")
+    drain()
+    assert retrieve(done[0]).result(timeout=0)["erased"] == 1
+
+
+def test_given_runs_are_erased_with_their_children_and_forks(ada, buy):
+    run = workflow(name="parent")(lambda: buy.enqueue("card").id).enqueue()
+    run.fork()
+    other = buy.enqueue("card")
+    drain()
+    erasure = erase(f"testapp.customer:{ada.pk}", runs=run)
+    finish(erasure)
+    assert {each.id for each in WorkflowStatus.objects.all()} == {erasure.id, other.id}
+
+
+def test_a_rollback_takes_the_erasure_back(ada, buy):
+    run = buy.using(about=ada).enqueue("card")
+    with transaction.atomic():
+        erasure = erase(ada)
+        transaction.set_rollback(True)
+    assert (run.status, exists(erasure), Customer.objects.count()) == (Status.ENQUEUED, False, 1)
+
+
+@pytest.mark.parametrize("person", [None, 7, "ada", [], Order()])
+def test_anything_but_one_row_is_refused(person):
+    with pytest.raises(InvalidOption, match="person"):
+        erase(person)
