@@ -8,9 +8,11 @@ from urllib.parse import urlsplit, urlunsplit
 import pytest
 from django.db import connection
 
-from django_durable import Status
+from django_durable import Status, control, health
+from django_durable.exceptions import StepTimeout
 from tests.lifecycle.workers import are_all, database_url, until
 from tests.sizes import size
+from tests.testapp.hosted_workflows import acall, call, read_marks
 from tests.testapp.lifecycle_workflows import (
     books,
     iterates_and_awaits,
@@ -19,6 +21,7 @@ from tests.testapp.lifecycle_workflows import (
     queries_then_isolates,
 )
 from tests.testapp.models import Probe
+from tests.testapp.workflows import echo
 
 ROLE = "durable_few_connections"
 RUNS = size(30, thorough=60)
@@ -85,4 +88,37 @@ def test_isolated_steps_wait_for_a_connection_and_do_not_fail(start, url):
     runs = queries_then_isolates.enqueue_many([((), {})] * 6)
     worker = start(DATABASE_URL=url)
     assert [run.result(timeout=MINUTE) for run in runs] == [[True, True]] * 6
-    assert "could not connect" in worker.lines
+    assert "retrying" not in worker.lines
+
+
+def allow_connections(limit):
+    with connection.cursor() as cursor:
+        cursor.execute(f"ALTER ROLE {ROLE} CONNECTION LIMIT {limit}")
+
+
+@pytest.mark.parametrize("url", [50], indirect=True)
+def test_code_waits_at_its_query_until_it_gets_a_connection_or_must_stop(start, url, tmp_path):
+    def enqueue(workflow, name, **options):
+        files.append(tmp_path / f"marks-{len(files)}")
+        return workflow.enqueue(name, str(files[-1]), **options)
+
+    files = []
+    start("--slots=20", DATABASE_URL=url)
+    echo.enqueue().result(timeout=MINUTE)  # The worker now has its own connections.
+    allow_connections(0)
+    modes = (False, True, "reuse")
+    waiting = [enqueue(workflow, "count", isolated=mode) for workflow in (call, acall) for mode in modes]
+    waiting += [enqueue(call, name) for name in ("count_in_own_loop", "count_async", "count_on_thread")]
+    cancelled = [enqueue(call, "count", isolated=mode) for mode in modes]
+    until(lambda: all(map(read_marks, files)))
+    until(lambda: "database connection" in str(health.problems(max_age=0.5)))
+    control.cancel(cancelled)
+    until(lambda: all(run.record.executor_id is None for run in cancelled))
+    for mode in modes:
+        with pytest.raises(StepTimeout):
+            call.enqueue("count", str(tmp_path / "late"), isolated=mode, timeout=0.3).result(timeout=MINUTE)
+
+    allow_connections(5)
+
+    assert {run.result(timeout=MINUTE) for run in waiting} == {0}
+    assert {len(read_marks(file)) for file in files} == {1}

@@ -116,3 +116,13 @@ def test_a_task_whose_program_dies_in_a_restart_of_the_service_is_left_to_the_ne
     (tmp_path / "done").touch()
     start(DURABLE_LEASE="30")
     assert (get_errors(result), result.status) == ([], "SUCCESSFUL")
+
+
+def test_tasks_can_share_a_process_which_ends_with_a_killed_worker(start, jobs):
+    worker = start("--slots=1")
+    results = [jobs.get_reused_pid.enqueue(), jobs.get_reused_pid.using(timeout=60).enqueue()]
+    (pid,) = {wait_for(result).return_value for result in results}
+    assert pid != worker.pid
+    assert is_running(pid)
+    worker.send(signal.SIGKILL)
+    until(lambda: not is_running(pid))

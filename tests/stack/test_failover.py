@@ -57,6 +57,16 @@ WORKFLOWS = """
     def slow():
         book_slowly()
 
+    @step(isolated="reuse")
+    def book_in_process():
+        connection.ensure_connection()
+        gate("first")
+        insert(1)
+
+    @workflow(name="slow in a process")
+    def slow_in_process():
+        book_in_process()
+
     @workflow(name="poison")
     def poison():
         os._exit(1)
@@ -111,7 +121,8 @@ def test_writes_that_a_promotion_loses_are_repeated_behind_a_pooler(
     assert replica.value("SELECT count(*) FROM durable_stream_entry") == 1
 
 
-def test_a_slot_leaves_a_frozen_primary(project, postgres, replica):
+@pytest.mark.parametrize("workflow", ["slow", "slow in a process"])
+def test_a_slot_leaves_a_frozen_primary(project, postgres, replica, workflow):
     project.write(
         "settings.py",
         f"""
@@ -119,7 +130,7 @@ def test_a_slot_leaves_a_frozen_primary(project, postgres, replica):
         DATABASES["default"]["OPTIONS"] = {{"target_session_attrs": "read-write", "connect_timeout": 2}}
         """,
     )
-    enqueue(project, "slow")
+    enqueue(project, workflow)
     worker = project.worker("--slots=1", "--heartbeat-file=alive")
     wait_at(project, "first")
     replica.hold_back()

@@ -160,3 +160,8 @@ def read_key(row):
 @task(isolated=True)
 async def aread_key(row):
     return str(row.pk)
+
+
+@task(isolated="reuse")
+def get_reused_pid():
+    return os.getpid()

@@ -8,8 +8,9 @@ import pytest
 from django.db import connection
 from django.db.backends.signals import connection_created
 
-from django_durable import step, workflow
+from django_durable import progress, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
+from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -105,3 +106,24 @@ def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
         return ask("EXECUTE answer")
 
     assert in_slot(prepare) == in_slot(prepare) == [42]
+
+
+@pytest.mark.parametrize(
+    ("change", "atomic"),
+    [
+        ("SET LOCAL search_path = acme", True),
+        ("SET LOCAL ROLE pg_monitor", True),
+        ("SELECT configure('search_path', 'acme')", True),
+        ("SELECT configure('role', 'pg_monitor')", False),
+        ("SET SESSION AUTHORIZATION pg_monitor; SET search_path = acme", False),
+    ],
+)
+def test_the_package_works_under_another_role_or_path_and_leaves_them_in_place(in_slot, change, atomic):
+    def use_package():
+        ask(change)
+        look = partial(ask, "SELECT current_user::text, session_user::text, current_setting('search_path')")
+        before = look()
+        progress("halfway")
+        return [echo.enqueue().status, look() == before]
+
+    assert in_slot(use_package, atomic=atomic) == ["ENQUEUED", True]

@@ -21,7 +21,17 @@ from typing import Any, ParamSpec, TypeVar
 from django_durable import compat
 from django_durable.core.obstacles import Obstacle
 from django_durable.core.run import Run
-from django_durable.database import connections, routing, tenants
+from django_durable.database import routing, tenants
+from django_durable.database.connections import (
+    WaitGuard,
+    close_all,
+    discard_lost_connections,
+    has_open_connections,
+    keep_connections,
+    lend_connections,
+    reset_connections,
+    share_with_context,
+)
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import DeadlinePassed, StepTimeout, Superseded
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
@@ -40,7 +50,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 class _ThreadState(threading.local):
-    guard: connections.WaitGuard | None = None  # None unless the thread has been adopted
+    guard: WaitGuard | None = None  # None unless the thread has been adopted
     hidden_loop: asyncio.AbstractEventLoop | None = None
     reported_loop: asyncio.AbstractEventLoop | None = None
     companion: ThreadPoolExecutor | None = None
@@ -72,10 +82,10 @@ def _check_connection_wait(context: WorkflowContext) -> None:
         raise StepTimeout(step.name, round(step.due - began, 2))
 
 
-def adopt_thread(guard: connections.WaitGuard = guard_connection_wait) -> None:
+def adopt_thread(guard: WaitGuard = guard_connection_wait) -> None:
     """Prepare this thread for runs. Call `clean_up()` after each."""
     _here.guard = guard
-    connections.keep_connections(guard)
+    keep_connections(guard)
 
 
 def is_adopted() -> bool:
@@ -99,7 +109,7 @@ def clean_up(run: Run | None) -> None:
             _here.reported_loop = loop
             extra = {"event": "loop_left", "workflow_id": run and run.id, "workflow": run and run.name}
             logger.warning(LOOP_LEFT, f"Run {run.name} {run.id}" if run else "A call", extra=extra)
-    connections.reset_connections()
+    reset_connections()
     _release_companion()
 
 
@@ -107,7 +117,7 @@ def release_thread() -> None:
     """Close the connections of an adopted thread, whatever state its code has left them in."""
     if (loop := compat.get_running_loop()) is not None:
         _hide(loop)
-    connections.close_all()
+    close_all()
     _release_companion()
 
 
@@ -123,16 +133,18 @@ def show_left_loop() -> None:
     if _here.hidden_loop is not None and compat.get_running_loop() is None:
         compat.set_running_loop(_here.hidden_loop)
         _here.hidden_loop = None
-        connections.share_with_context()
+        share_with_context()
 
 
-def hide_left_loop() -> bool:
-    """Hide a loop that the project's code has left in this thread. Return whether there was one."""
+def hide_left_loop() -> None:
+    """Hide a loop that the project's code has left in this thread. One that is running a task stays."""
     loop = compat.get_running_loop()
-    if loop is None or not is_adopted() or asyncio.current_task(loop) is not None:
-        return False
-    _hide(loop)
-    return True
+    if loop is not None and is_adopted() and asyncio.current_task(loop) is None:
+        _hide(loop)
+
+
+def is_loop_hidden() -> bool:
+    return _here.hidden_loop is not None
 
 
 def call_project_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
@@ -172,17 +184,17 @@ def _call_on_companion(function: Callable[[], R], using: str) -> R:
         return function()
     except BaseException as error:
         remember_outage(error, using)
-        connections.discard_lost_connections()  # The run will repeat the call.
+        discard_lost_connections()  # The run will repeat the call.
         raise
 
 
 def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
     """Give up this thread's connections if they are scarce, because its companion may be waiting for one."""
-    if future.done() or not connections.has_open_connections():
+    if future.done() or not has_open_connections():
         return
     compat.set_running_loop(None)  # Django refuses to close a connection under a loop.
     try:
-        connections.lend_connections()
+        lend_connections()
     finally:
         compat.set_running_loop(loop)
     loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)

@@ -1,0 +1,44 @@
+"""The health check reports work that is held up inside a live worker."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import health
+from tests.lifecycle.workers import LONGEST, until
+from tests.testapp.hosted_workflows import call, read_marks
+
+pytestmark = pytest.mark.slow
+
+
+@pytest.mark.parametrize(("limit", "isolated"), [("--max-memory=1", "reuse"), ("--max-tasks=1", False)])
+def test_recycling_waits_for_a_run_and_reports_that(start, tmp_path, limit, isolated):
+    run = call.enqueue("wait_for_file", str(tmp_path / "marks"), isolated=isolated)
+    worker = start(limit, "--shutdown-timeout=0").says(f"waiting for .* {run.id}")
+    until(lambda: run.id in str(health.problems(max_age=0.5)))
+    later = call.enqueue("count", str(tmp_path / "later"))
+    (tmp_path / "marks.go").touch()
+    assert worker.wait() == 0
+    assert (run.status, later.status, len(read_marks(tmp_path / "marks"))) == ("SUCCESS", "ENQUEUED", 1)
+
+
+def test_a_run_that_shutdowns_keep_interrupting_is_a_problem_until_it_ends(start, tmp_path):
+    def is_reported():
+        return run.id in str(health.problems(deep=True))
+
+    def start_again():
+        before = read_marks(tmp_path / "marks")
+        worker = start("--shutdown-timeout=0")
+        until(lambda: read_marks(tmp_path / "marks") != before)
+        return worker
+
+    run = call.enqueue("wait_for_file", str(tmp_path / "marks"))
+    for _ in range(3):
+        assert not is_reported()
+        assert start_again().stop() == 0
+    assert is_reported()
+    start_again()
+    assert is_reported()
+    (tmp_path / "marks.go").touch()
+    run.result(timeout=LONGEST)
+    assert not is_reported()

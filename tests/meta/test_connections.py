@@ -1,0 +1,28 @@
+"""Only `database/connections.py` opens and closes database connections."""
+
+from __future__ import annotations
+
+import ast
+import re
+
+from tests.meta.tree import PACKAGE, ROOT, modules
+
+OWNERS = {f"{PACKAGE}/database/connections.py", f"{PACKAGE}/compat.py"}
+OPENS_OR_CLOSES = re.compile(
+    r"""
+    (?: (?:connection|conn|raw|db) | connections\[.+\] ) \.(?:close|connect|finish)$
+    | ^connections\.close_all$ | ^psycopg\.connect$
+    | (?:close_old_connections|close_if_\w+|close_pool|create_connection|ensure_connection)$
+    """,
+    re.VERBOSE,
+)
+
+
+def test_no_other_module_opens_or_closes_a_connection():
+    found = {
+        module.place
+        for module in modules(ROOT, PACKAGE)
+        for node in ast.walk(module.tree)
+        if isinstance(node, ast.Attribute | ast.Name) and OPENS_OR_CLOSES.search(ast.unparse(node))
+    }
+    assert found == OWNERS

@@ -1,0 +1,61 @@
+"""Workflows that leave a mark in a file and then need a connection, from each place where code can run."""
+
+from __future__ import annotations
+
+import asyncio
+import os
+import time
+from pathlib import Path
+
+from django_durable import step, workflow
+from tests.testapp.models import Ledger
+
+
+def mark(file):
+    with open(file, "a") as marks:
+        print(os.getpid(), file=marks)
+
+
+def read_marks(file):
+    return list(map(int, Path(file).read_text().split())) if os.path.exists(file) else []
+
+
+@step
+def count(file):
+    mark(file)
+    return Ledger.objects.count()
+
+
+@step
+def count_in_own_loop(file):
+    mark(file)
+    return asyncio.run(Ledger.objects.acount())
+
+
+@step
+async def count_async(file):
+    mark(file)
+    return await Ledger.objects.acount()
+
+
+@step
+async def count_on_thread(file):
+    mark(file)
+    return await asyncio.to_thread(Ledger.objects.count)
+
+
+@step
+def wait_for_file(file):
+    mark(file)
+    while not os.path.exists(f"{file}.go"):
+        time.sleep(0.02)
+
+
+@workflow
+def call(name, file, **options):
+    return globals()[name].using(**options)(file)
+
+
+@workflow
+async def acall(name, file, **options):
+    return await globals()[name].using(**options).acall(file)

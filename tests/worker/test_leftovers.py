@@ -1,0 +1,158 @@
+"""A worker keeps working whatever a run does to its thread or to the event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from functools import cache
+
+import pytest
+from asgiref.sync import sync_to_async
+from django.db import connection
+
+from django_durable import step, workflow
+from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.pool import threads
+from tests.lifecycle.workers import LONGEST, until
+from tests.testapp.models import Ledger
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db(transaction=True)
+
+
+@pytest.fixture
+def start_worker(request):
+    def start_worker(**options):
+        worker = BackgroundWorker(slots=1, **options)
+        worker.start()
+        request.addfinalizer(worker.stop)
+
+    return start_worker
+
+
+@pytest.fixture
+def use_browser():
+    """Return a function that keeps a loop running in its thread and needs it later, as Playwright does."""
+    loop = asyncio.new_event_loop()
+    start = cache(lambda: asyncio._set_running_loop(loop))
+    yield lambda: start() or asyncio.get_running_loop() is loop
+    loop.close()
+
+
+def ask(statement):
+    with connection.cursor() as cursor:
+        cursor.execute(statement)
+        return cursor.fetchone()[0]
+
+
+def list_records(caplog, event):
+    return [record for record in caplog.records if getattr(record, "event", None) == event]
+
+
+def test_a_loop_that_is_left_running_serves_later_runs_and_does_not_affect_the_engine(
+    start_worker, use_browser, caplog
+):
+    errors = [ConnectionError()]
+
+    @step(max_attempts=2, interval=0.01)
+    def render():
+        if use_browser() and errors:
+            raise errors.pop()
+        return use_browser()
+
+    @step
+    async def upload():
+        return await Ledger.objects.acount()
+
+    @workflow
+    def publish():
+        return [render(), upload(), step(use_browser, name="check", atomic=True)(), use_browser()]
+
+    runs = [publish.enqueue() for _ in range(2)]
+    start_worker()
+    assert [run.result(timeout=LONGEST) for run in runs] == [[True, 0, True, True]] * 2
+    assert [record.workflow_id for record in list_records(caplog, "loop_left")] == [runs[0].id]
+
+
+def test_queries_under_a_loop_that_is_left_running_leak_no_connection(start_worker, use_browser, monkeypatch):
+    monkeypatch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
+
+    @workflow
+    def render():
+        return use_browser() and ask("SELECT pg_backend_pid()")
+
+    start_worker()
+    first, second, third = [render.enqueue().result(timeout=LONGEST) for _ in range(3)]
+    assert second == third
+    until(lambda: not ask(f"SELECT count(*) FROM pg_stat_activity WHERE pid = {first}"))
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_queries_in_asyncio_run_share_a_session_and_survive_its_loss(start_worker, is_async):
+    losses = ["SELECT pg_terminate_backend(pg_backend_pid())"]
+
+    @step
+    def query():
+        statements = [
+            losses.pop() if losses else "SHOW work_mem",
+            "SELECT set_config('work_mem', '71MB', false)",
+            "SHOW work_mem",
+        ]
+        return [asyncio.run(sync_to_async(ask)(each)) for each in statements]
+
+    async def await_query():
+        return await query.acall()
+
+    report = workflow(name="report")(await_query if is_async else lambda: query())
+    start_worker()
+    for _ in range(2):
+        assert report.enqueue().result(timeout=LONGEST) == [ask("SHOW work_mem"), "71MB", "71MB"]
+
+
+def test_a_thread_that_dies_while_it_is_idle_is_replaced(start_worker, monkeypatch, caplog):
+    monkeypatch.setattr(threads, "IDLE_CHECK_INTERVAL", 0.01)
+    monkeypatch.setattr(threads, "close_idle_connections", lambda expects_run: 1 / 0)
+    count = workflow(name="count")(lambda: Ledger.objects.count())
+    start_worker()
+    assert count.enqueue().result(timeout=LONGEST) == 0
+    until(lambda: list_records(caplog, "dead_part"))
+    assert count.enqueue().result(timeout=LONGEST) == 0
+
+
+def test_the_event_loop_continues_after_a_run_has_stopped_it(start_worker):
+    @workflow
+    async def stop_loop():
+        asyncio.get_running_loop().stop()
+        await asyncio.sleep(0.01)
+        return "continued"
+
+    start_worker()
+    assert stop_loop.enqueue().result(timeout=LONGEST) == "continued"
+
+
+def test_a_run_that_a_blocked_loop_does_not_start_is_released(start_worker, monkeypatch, caplog):
+    monkeypatch.setattr("django_durable.worker.services.monitors.SLOT_STUCK_AFTER", 0.1)
+    is_blocked, may_continue = threading.Event(), threading.Event()
+
+    @workflow
+    async def block():
+        is_blocked.set()
+        return may_continue.wait(LONGEST)
+
+    start_worker()
+    block.enqueue()
+    assert is_blocked.wait(LONGEST)
+    caplog.clear()
+    run = block.enqueue()
+    until(lambda: list_records(caplog, "not_started") and run.status == "ENQUEUED")
+    may_continue.set()
+    assert run.result(timeout=LONGEST)
+
+
+@pytest.mark.slow
+def test_a_worker_in_a_web_server_outlives_its_limits(start_worker, caplog):
+    caplog.set_level("INFO", "django_durable")
+    runs = [echo.enqueue(number) for number in range(5)]
+    start_worker(max_tasks=2, max_memory=1)
+    assert [run.result(timeout=LONGEST) for run in runs] == list(range(5))
+    assert (len(list_records(caplog, "recycled")), len(list_records(caplog, "no_memory_limit"))) == (2, 1)

@@ -1,0 +1,186 @@
+"""Steps and tasks with isolated="reuse" share long-lived processes."""
+
+from __future__ import annotations
+
+import logging
+import os
+import signal
+import threading
+import time
+from contextvars import ContextVar
+
+import pytest
+from django.db import connection, transaction
+
+from django_durable import progress, step, workflow
+from django_durable.exceptions import InvalidOption, StepOutOfMemory, StepProcessDied, StepTimeout
+from django_durable.models import WorkflowStatus
+from django_durable.worker.in_web_server import BackgroundWorker
+from tests.lifecycle.workers import LONGEST, until
+from tests.testapp.hosted_workflows import mark, read_marks
+from tests.workflows.test_isolated_steps import is_running
+
+pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
+customer = ContextVar("customer", default=None)
+ballast = []
+
+
+@step(isolated="reuse")
+def execute(name, *args):
+    return globals()[name](*args)
+
+
+def get_pid():
+    assert threading.current_thread() is threading.main_thread()
+    return os.getpid()
+
+
+def fail():
+    raise ValueError("out of stock")
+
+
+def nap():
+    time.sleep(1000)
+
+
+def crash():
+    os._exit(3)
+
+
+def grow(megabytes, seconds=0):
+    ballast.append(b"x" * (megabytes << 20))
+    time.sleep(seconds)
+
+
+def echo(value):
+    return value
+
+
+def leave_state():
+    """Change the state of the process, and return what it was."""
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT pg_backend_pid(), current_setting('work_mem'), set_config('work_mem', '71MB', false)"
+        )
+        state = [*cursor.fetchone(), customer.get(), signal.alarm(100)]
+    customer.set("acme")
+    return state
+
+
+def log_now_and_later():
+    logging.getLogger("shop").warning("during the call")
+    threading.Timer(0.1, logging.getLogger("shop").warning, ["after the call"]).start()
+
+
+def report_progress(file):
+    mark(file)
+    until(lambda: os.path.exists(f"{file}.go"))
+    progress("done")
+
+
+@pytest.fixture
+def worker():
+    worker = BackgroundWorker(slots=1, shutdown_timeout=0)
+    worker.start()
+    yield worker
+    worker.stop()
+
+
+@pytest.fixture(params=["sync", "async"])
+def job(request, worker):
+    def call(*args, **options):
+        return execute.using(**options)(*args)
+
+    async def acall(*args, **options):
+        return await execute.using(**options).acall(*args)
+
+    return workflow(name="job")(call if request.param == "sync" else acall)
+
+
+@pytest.fixture
+def call(job):
+    return lambda *args, **options: job.enqueue(*args, **options).result(timeout=LONGEST)
+
+
+def test_a_process_serves_many_calls_and_ends_with_its_worker(call, worker):
+    pid = call("get_pid")
+    with pytest.raises(ValueError, match="stock"):
+        call("fail")
+    assert call("echo", "x" * 900_000) == "x" * 900_000
+    assert call("get_pid", isolated=True) not in (pid, os.getpid())
+    assert call("get_pid", timeout=LONGEST) == pid != os.getpid()
+    worker.stop()
+    assert not is_running(pid)
+
+
+def test_a_call_gets_the_same_connection_but_no_session_state_context_or_alarm(call):
+    assert call("leave_state") == call("leave_state")
+
+
+def test_a_process_is_replaced_after_a_limit_or_a_crash(call):
+    for arguments, options, error in [
+        (["nap"], {"timeout": 0.1}, StepTimeout),
+        (["nap"], {"soft_timeout": 0.1}, StepTimeout),
+        (["grow", 400, 1000], {"max_memory": 400}, StepOutOfMemory),
+        (["crash"], {}, StepProcessDied),
+    ]:
+        pid = call("get_pid")
+        with pytest.raises(error):
+            call(*arguments, **options)
+        assert not is_running(pid)
+
+
+def test_a_memory_limit_applies_only_to_its_own_call(call):
+    pid = call("get_pid", max_memory=400)
+    call("grow", 400, 0.3)
+    assert call("get_pid") == pid
+    assert call("get_pid", max_memory=400) != pid
+
+
+def test_the_death_of_an_idle_process_fails_no_call(call):
+    os.kill(pid := call("get_pid"), signal.SIGKILL)
+    assert call("get_pid") != pid
+
+
+def test_a_cancel_kills_the_process(job, call, tmp_path):
+    run = job.enqueue("report_progress", str(tmp_path / "marks"))
+    (pid,) = until(lambda: read_marks(tmp_path / "marks"))
+    run.cancel()
+    until(lambda: not is_running(pid))
+    assert call("get_pid") != pid
+
+
+def test_a_stopping_worker_kills_the_process_and_releases_its_run(job, worker, tmp_path):
+    run = job.enqueue("report_progress", str(tmp_path / "marks"))
+    (pid,) = until(lambda: read_marks(tmp_path / "marks"))
+    worker.stop()
+    assert (run.status, run.record.claims, is_running(pid)) == ("ENQUEUED", 0, False)
+
+
+def test_log_records_arrive_before_the_call_returns_and_while_the_process_is_idle(call, caplog):
+    call("log_now_and_later")
+    assert "during the call" in caplog.messages
+    until(lambda: "after the call" in caplog.messages)
+
+
+def test_a_call_that_waits_for_a_lock_frees_its_slot(job, tmp_path):
+    blocked = job.enqueue("report_progress", str(tmp_path / "marks"))
+    until(lambda: read_marks(tmp_path / "marks"))
+    other = job.enqueue("get_pid")
+    with transaction.atomic():
+        WorkflowStatus.objects.select_for_update().get(pk=blocked.id)
+        (tmp_path / "marks.go").touch()
+        until(lambda: other.status == "SUCCESS")
+    blocked.result(timeout=LONGEST)
+    assert len(read_marks(tmp_path / "marks")) == 1
+
+
+def test_drain_calls_the_step_in_place(drain):
+    run = workflow(name="job")(lambda: execute("get_pid")).enqueue()
+    drain()
+    assert run.result() == os.getpid()
+
+
+def test_a_misspelled_mode_is_refused():
+    with pytest.raises(InvalidOption, match="reuse"):
+        execute.using(isolated="reused")
