@@ -199,9 +199,65 @@ def kill(world, ids):
     world.check_bystanders()
 
 
+@event("killed task process")
+def killed_task_process(world, ids):
+    """Steps and Django tasks may fail with their process. A Celery task without a time limit runs again."""
+    killed = {run: pid for run, pid in ledger.find("begin") if pid != world.workers[0].pid}
+    celery_tasks = {run.id for run in world.get_runs() if run.name == "Celery task"}
+    assert celery_tasks < killed.keys()
+    for pid in killed.values():
+        os.kill(pid, signal.SIGKILL)
+    world.may_fail.update(killed.keys() - celery_tasks)
+    workflows.with_reused_step.enqueue(True)
+    world.check_bystanders()
+    world.settle()
+    world.check_no_restarts(apart_from=celery_tasks)
+
+
+@event("recycling", start_worker=lambda world: world.start_worker(f"--max-memory={MAX_MEMORY}"))
+def recycling(world, ids):
+    """The worker outgrows its memory. It waits for its runs, even beyond its shutdown timeout."""
+    (old,) = world.workers
+    workflows.leak.enqueue(MAX_MEMORY)
+    world.expect(lambda: "--max-memory" in (ledger.FOLDER / "log").read_text(), "the worker was not recycled")
+    world.start_worker()
+    for _ in range(2):  # Each check includes a timeout that is as long as the shutdown timeout.
+        world.check_bystanders()
+    world.settle()
+    world.expect(lambda: old.poll() == 0, "the worker did not exit")
+    world.check_no_restarts()
+
+
 def execute(statement):
     with connection.cursor() as cursor:
         cursor.execute(statement)
+
+
+def start_worker_with_own_role(world):
+    """Limits on connections don't apply to a superuser."""
+    owner = connection.settings_dict["USER"]
+    execute(f"CREATE ROLE worker LOGIN IN ROLE {owner}")
+    world.start_worker(DATABASE_URL=world.server.address.replace(f"//{owner}@", "//worker@"))
+
+
+@event("shortage of connections", start_worker=start_worker_with_own_role)
+def shortage_of_connections(world, ids):
+    """The server refuses the connection that each run needs after its effect."""
+
+    def count_refusals():
+        return (world.server.data / "server.log").read_text().count("too many connections")
+
+    at_gate = dict(ledger.find("begin")).keys()
+    execute("ALTER ROLE worker CONNECTION LIMIT 0")
+    ledger.RECONNECTING.touch()
+    ledger.GATE.touch()
+    world.expect(lambda: at_gate <= dict(ledger.find("effect")).keys(), "a run with a connection was held up")
+    before = count_refusals()
+    world.expect(lambda: count_refusals() > before + 4 * len(at_gate), "the runs stopped asking")
+    execute("ALTER ROLE worker CONNECTION LIMIT -1")
+    world.check_bystanders()
+    world.settle()
+    world.check_no_restarts()
 
 
 @event("bad deploy and rollback", repeats=1)

@@ -65,6 +65,13 @@ class EnqueuingTask(Task):
         return [f"{run} enqueued {count} workflows" for run, count in enqueues.items() if count > 1]
 
 
+class ReusedStep(Feature):
+    def check(self, world, runs):
+        warmed = [pid for _, pid in ledger.find("warm up")]
+        if not {pid for _, pid in ledger.find("begin")} & set(warmed):
+            yield "no process was reused"
+
+
 class Charge(Feature):
     """The step at the gate has an undo. However often it is attempted, it is undone once."""
 
@@ -199,6 +206,8 @@ FEATURES = [
     Feature("async step with a thread", workflows.with_threaded_step),
     Feature("isolated step", workflows.with_isolated_step),
     Task("task", workflows.plain_task),
+    ReusedStep("step in a reused process", workflows.with_reused_step),
+    Task("task in a reused process", workflows.reused_task),
     EnqueuingTask("task that enqueues", workflows.enqueuing_task),
     Charge("unfinished step with an undo", workflows.with_charge),
     Deleting("run that deletes its row", workflows.deleting),

@@ -136,6 +136,23 @@ def with_isolated_step(undoable):
     isolated_step(workflow_id())
 
 
+@step(isolated="reuse")
+def warm_up(run):
+    ledger.note(run, "warm up", os.getpid())
+
+
+@step(isolated="reuse")
+def reused_step(run):
+    work(run)
+
+
+@workflow(name="step in a reused process")
+def with_reused_step(undoable):
+    prepare(undoable)
+    warm_up(workflow_id())
+    reused_step(workflow_id())
+
+
 @step
 def refund(run):
     with ledger.exclusively(run, run):
@@ -168,6 +185,10 @@ def deleting(undoable, order):
 
 
 if not IS_INCOMPATIBLE:
+
+    @task(isolated="reuse")
+    def reused_task():
+        work(workflow_id())
 
     @task
     def enqueuing_task():

@@ -141,6 +141,21 @@ def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
     assert {run.result() for run in (woken, *newer)} == {TODAY}
 
 
+def test_a_worker_of_the_previous_release_leaves_a_task_that_asks_for_a_reused_process(worker, settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.releases.mixed.tasks import get_release
+
+    newer, behind = (
+        retrieve(each.enqueue().id) for each in (get_release.using(isolated="reuse"), get_release)
+    )
+    with worker(PREVIOUS):
+        assert behind.result(timeout=30) == PREVIOUS
+    assert newer.record.claims == 0
+    shift(3600)
+    drain()
+    assert newer.result_now == TODAY
+
+
 def test_a_worker_whose_row_was_lost_postpones_no_run():
     woken = waits.enqueue()
     drain()

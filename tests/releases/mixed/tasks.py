@@ -1,8 +1,13 @@
 from __future__ import annotations
 
-from django_durable import recv
+from django_durable import __version__, recv
 from django_durable.tasks import task
 from tests.releases.mixed.workflows import TOPICS, book, once
+
+
+@task
+def get_release():
+    return __version__
 
 
 @task
