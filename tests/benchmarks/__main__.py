@@ -24,6 +24,8 @@ BENCHMARKS = (
     "sleepers",
     "workflows",
 )
+# These count buffers or bytes in tables that they have put in a certain state.
+WITHOUT_AUTOVACUUM = ("claim", "cost", "pinned")
 ROOT = Path(__file__).resolve().parents[2]
 
 
@@ -36,7 +38,9 @@ def main() -> None:
         options = {name: getattr(given, name) for name in ("against", "scale", "rounds", "postgres")}
         shapes.run(given.only, path=given.json, **options)
         return
-    os.environ["DATABASE_URL"] = server.start(given.postgres)
+    os.environ["DATABASE_URL"] = server.start(
+        given.postgres, autovacuum=given.benchmark not in WITHOUT_AUTOVACUUM
+    )
     os.environ["DJANGO_SETTINGS_MODULE"] = "tests.settings"
     if given.benchmark == "servers":
         os.environ["SECOND_DATABASE_URL"] = server.start(given.postgres)

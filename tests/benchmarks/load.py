@@ -68,5 +68,3 @@ def _load(order: str) -> None:
         columns = {"key": f"'k' || i % {KEYS}", "partition": "NULL", "priority": "0"}
         cursor.execute(LOAD_READY.format(n=ROWS, queue=QUEUE, **columns))
         cursor.execute("VACUUM (ANALYZE) durable_workflow_status")
-        cursor.execute("ALTER SYSTEM SET autovacuum = on")
-        cursor.execute("SELECT pg_reload_conf()")

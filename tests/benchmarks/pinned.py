@@ -4,6 +4,9 @@ The graveyard's heap is in random order. `plain`: a queue without limits, nothin
 `keyed`: beside the graveyard live rows of a key at its limit, and 5 000 groups. A poll asks which queues have
 work and claims; five rows arrive before each. The clock of the positions goes on a tenth of a second a poll,
 so full passes come as often as in a real process. Buffers are what the database touched, catalogs with it.
+
+`delays`, `wake-ups` and `turns` count the buffers of a whole run, after some runs of that kind have ended and
+after ten times as many. The full pass is counted separately.
 """
 
 from __future__ import annotations
@@ -11,7 +14,7 @@ from __future__ import annotations
 import statistics
 import time
 from collections.abc import Callable, Iterator, Sequence
-from contextlib import contextmanager
+from contextlib import closing, contextmanager
 from types import SimpleNamespace
 from uuid import uuid4
 
@@ -19,11 +22,15 @@ from django.db import connection
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.test.utils import override_settings
 
+from django_durable import send
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
+from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.benchmarks.data_sets import LOAD_READY, LOAD_RUNNING, QUEUE
 from tests.benchmarks.report import Report
+from tests.factories import ExecutorFactory
+from tests.testapp.workflows import echo
 
 SLOTS = 20
 ARRIVALS = 5
@@ -34,6 +41,10 @@ KEYS = {"plain": "NULL", "keyed": "'g' || mod(i, 5000)"}
 def run(quick: bool, only: Sequence[str]) -> Report:
     report = Report("pinned")
     dead, polls = (40_000, 60) if quick else (200_000, 200)
+    for shape in HISTORIES:
+        if not only or shape in only:
+            few, many = (_measure_timers(report, shape, ended) for ended in (dead // 10, dead))
+            report.add("growth", many / few, "ratio", shape=shape, dead=dead)
     for shape in KEYS:
         if not only or shape in only:
             with (
@@ -42,6 +53,53 @@ def run(quick: bool, only: Sequence[str]) -> Report:
             ):
                 _measure(report, shape, dead, polls)
     return report
+
+
+def _measure_timers(report: Report, shape: str, ended: int) -> float:
+    """Report and return the median buffers of a run, with the default settings."""
+    timer, claimer = MaintenanceTimer("default"), Claimer(ExecutorFactory.create().id, "default")
+
+    def poll() -> list[str]:
+        while not timer.tick():
+            pass
+        return claimer.queues_with_work([QUEUE])
+
+    def take() -> list[str]:
+        return [run.id for queue in poll() for run in claimer.claim(queue, SLOTS).runs]
+
+    def execute_run() -> None:
+        options = {"delays": {"delay": 1e-6}, "turns": {"limit_key": uuid4().hex, "ordered": True}}
+        run = echo.using(queue=QUEUE, **options.get(shape, {})).enqueue()
+        if shape == "wake-ups":
+            cursor.execute(SUSPEND + " WHERE id = ANY(%s)", [take()])
+            send(run, True)
+        if take() != [run.id]:
+            raise AssertionError(f"{run.id} was not claimed")
+        end([run.id])
+        poll()
+
+    with closing(connection.copy()) as pin, connection.cursor() as cursor:
+        cursor.execute("TRUNCATE durable_workflow_status, durable_turn, durable_queue, durable_limit")
+        Queue.objects.create(name=QUEUE)
+        text = LOAD_READY.format(n=ended, queue=QUEUE, key="NULL", partition="NULL", priority="0")
+        cursor.execute(text + " ORDER BY hashint4(i)")
+        hold_snapshot(pin)
+        cursor.execute(";".join([CLAIM, *HISTORIES[shape], END, "DELETE FROM durable_turn"]))
+        for _ in range(cursors.OLD_HORIZON):
+            cursor.execute("SELECT pg_current_xact_id()")
+        cursor.execute("VACUUM ANALYZE")
+        cost = statistics.median(_count_buffers(execute_run) for _ in range(20))
+        timer = MaintenanceTimer("default")
+        claimer.wake_cursors.forget()
+        report.add("run_buffers", cost, "buffers", shape=shape, dead=ended)
+        report.add("full_pass_buffers", _count_buffers(poll), "buffers", shape=shape, dead=ended)
+    return cost
+
+
+def _count_buffers(action: Callable[[], object]) -> int:
+    before = buffers()
+    action()
+    return buffers() - before
 
 
 def _measure(report: Report, shape: str, dead: int, polls: int) -> None:
@@ -149,6 +207,18 @@ END = """
 UPDATE durable_workflow_status
 SET status = 'SUCCESS', completed_at = now(), claim_seq = NULL, claim_token = NULL, executor_id = NULL
 """
+SUSPEND = """
+UPDATE durable_workflow_status
+SET status = 'WAITING', wait_topic = 'message ', claim_token = NULL, executor_id = NULL
+"""
+DELAY = "UPDATE durable_workflow_status SET status = 'DELAYED', claim_token = NULL, delay_until = "
+EARLIER = "now() - interval '1 minute' - random() * interval '1 hour'"
+# What happens to the runs between their claim and their end.
+HISTORIES = {
+    "delays": [DELAY + EARLIER],
+    "wake-ups": [f"{SUSPEND}, wake_at = now() + interval '1 day'", f"{SUSPEND}, wake_at = {EARLIER}"],
+    "turns": [DELAY + "'9800-01-01', headers = jsonb_build_object('turn', id)", DELAY + EARLIER],
+}
 ARRIVE = """
 INSERT INTO durable_workflow_status (
     id, name, status, queue, priority, seq, line, group_line, enqueued_xid, limit_key,

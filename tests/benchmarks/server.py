@@ -16,18 +16,17 @@ SETTINGS = {
     "max_connections": "300",
     "max_wal_size": "4GB",
     "checkpoint_timeout": "30min",
-    "autovacuum": "off",  # a benchmark vacuums where its text says so, and nothing else moves meanwhile
 }
 DBNAME = "benchmarks"
 
 
-def start(postgres: str) -> str:
+def start(postgres: str, *, autovacuum: bool = True) -> str:
     """Start the server of the wheel ("embedded") or of this machine ("system"); it ends with this process."""
     if postgres == "system":
         os.environ["DEVDB_BIN"] = "system"
     root = os.path.realpath(tempfile.mkdtemp(prefix="benchmarks-"))
     os.chmod(root, 0o711)  # as root, the server's account has to pass
-    devdb.Server(Path(root)).start(DBNAME, SETTINGS)
+    devdb.Server(Path(root)).start(DBNAME, SETTINGS | {"autovacuum": "on" if autovacuum else "off"})
     return devdb.url(root, dbname=DBNAME, ephemeral=True)  # the server runs: this only ties its life to ours
 
 

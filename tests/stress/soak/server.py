@@ -13,7 +13,12 @@ from example_project import devdb
 
 DBNAME = "soak"
 # Only the server crashes, not the machine: what it has written survives without fsync.
-SETTINGS = {"fsync": "off", "synchronous_commit": "on", "max_connections": "200"}
+SETTINGS = {
+    "fsync": "off",
+    "synchronous_commit": "on",
+    "max_connections": "200",
+    "autovacuum_naptime": "5s",  # The server rarely stays up for the default minute.
+}
 TERMINATE = """
 SELECT pg_terminate_backend(pid) FROM pg_stat_activity
 WHERE datname = %s AND backend_type = 'client backend' AND random() <= %s
