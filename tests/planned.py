@@ -381,6 +381,7 @@ NOT_EXPLAINED = {
     "update_turns": "needs a lock and rows of its own; tests/runs/test_turns.py counts what it reads",
     "select_overdue_runs": "reads the runs that are due, for a health check",
     "select_unrecovered_runs": "reads the runs that have a worker, for a health check",
+    "select_interrupted_runs": "reads the runs that have a worker, for a health check",
     **dict.fromkeys(
         ("update_run_times", "update_start_times", "update_step_times"), "in tests, time passes for all rows"
     ),
