@@ -1,4 +1,4 @@
-"""What `isolated=True` adds to each task, on a worker with one slot."""
+"""What isolation adds to each task, on a worker with one slot."""
 
 from __future__ import annotations
 
@@ -26,7 +26,7 @@ def run(quick: bool, only: Sequence[str]) -> Report:
         _measure(add, 1, 1)  # Wait for the worker to start.
         report.add("first_ms", _measure(add.using(isolated=True), 1, 1), "ms", task="empty", isolated=True)
         for name, task, arguments in (("empty", add, [1]), ("one query", count_groups, [])):
-            for isolated in (False, True):
+            for isolated in (False, "reuse", True):
                 milliseconds = _measure(task.using(isolated=isolated), count, *arguments)
                 report.add("each_ms", milliseconds, "ms", task=name, isolated=isolated)
     return report

@@ -63,7 +63,7 @@ WORKFLOWS = """
         gate("first")
         insert(1)
 
-    @workflow(name="slow in a process")
+    @workflow(name="slow_in_process")
     def slow_in_process():
         book_in_process()
 
@@ -121,7 +121,7 @@ def test_writes_that_a_promotion_loses_are_repeated_behind_a_pooler(
     assert replica.value("SELECT count(*) FROM durable_stream_entry") == 1
 
 
-@pytest.mark.parametrize("workflow", ["slow", "slow in a process"])
+@pytest.mark.parametrize("workflow", ["slow", "slow_in_process"])
 def test_a_slot_leaves_a_frozen_primary(project, postgres, replica, workflow):
     project.write(
         "settings.py",
