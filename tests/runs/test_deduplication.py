@@ -164,7 +164,9 @@ def cancel_running(drain):
 def expire(drain):
     run = once.using(expires_in=60).enqueue()
     WorkflowStatus.objects.filter(pk=run.id).update(expires_at=Now() - timedelta(seconds=1))
-    statements.fetch("update_expired", {"batch": 10, "error": "{}", "refused": []}, "default")
+    statements.fetch(
+        "update_expired", {"batch": 10, "error": "{}", "refused": [], "lookback": None}, "default"
+    )
     return run
 
 
@@ -172,7 +174,9 @@ def time_out(drain):
     run = once.using(timeout=60).enqueue()
     claim_ready()
     WorkflowStatus.objects.filter(pk=run.id).update(deadline=Now() - timedelta(seconds=1))
-    statements.fetch("update_past_deadline", {"batch": 10, "error": "{}", "refused": []}, "default")
+    statements.fetch(
+        "update_past_deadline", {"batch": 10, "error": "{}", "refused": [], "lookback": None}, "default"
+    )
     return run
 
 
