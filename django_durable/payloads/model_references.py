@@ -270,3 +270,8 @@ def _fetch(label: str, key: Any, using: str) -> models.Model:
         return rows.get()
     except models.ObjectDoesNotExist as missing:
         raise ReferenceLost(label, key) from missing
+    except ProgrammingError as error:
+        if not is_in_run.get():
+            raise
+        # During a deploy, a migration renames a table or a column before or after the workers restart.
+        raise PayloadUnreadable(f"the table of {label} does not fit its model") from error

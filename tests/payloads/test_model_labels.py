@@ -103,6 +103,32 @@ def test_a_run_waits_for_a_database_that_was_removed(order):
     assert run.status == Status.DELAYED
 
 
+@pytest.mark.django_db(transaction=True)
+def test_a_worker_that_predates_the_migration_leaves_the_run_alone(order, execute):
+    run = workflow(name="read")(lambda order: order.pk).enqueue(order)
+    execute("ALTER TABLE testapp_order RENAME TO testapp_purchase")
+    try:
+        drain()
+    finally:
+        execute("ALTER TABLE testapp_purchase RENAME TO testapp_order")
+    assert run.status == Status.DELAYED
+    shift(3600)
+    drain()
+    assert run.result() == order.pk
+
+
+def test_a_handler_waits_for_the_label_in_the_arguments_of_its_run(order, settings):
+    handler = workflow(name="handler")(lambda run: run.arguments()["order"].pk)
+    with before_the_rename(settings):
+        run = workflow(name="buy", on_failure=handler)(lambda order: None).enqueue(order)
+    run.cancel()
+    drain()
+    settings.DURABLE = {"RENAMED_MODELS": RENAMED}
+    shift(3600)
+    drain()
+    assert run.follow_ups()[0].result() == order.pk
+
+
 def test_the_check_reads_the_arguments_of_undos(order, settings):
     @step
     def refund(order):
