@@ -114,7 +114,7 @@ def is_repeated(error: BaseException) -> bool:
     """Return whether the engine would repeat the current step if it raised this error."""
     context = get_run_context()
     remember_outage(error, context.using)  # The engine must get the same answer.
-    return blame(error, context.run, context.using, context.stopping) is not Fault.CODE
+    return blame(error, context.run, context.using, context.stopping).fault is not Fault.CODE
 
 
 def is_transient(error: BaseException) -> bool:

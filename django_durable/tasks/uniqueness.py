@@ -63,7 +63,7 @@ def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) ->
     except TypeError:  # The arguments aren't JSON. Their fingerprints have a key if they need one.
         fingerprints = iter_fingerprints(name, None, dump_call((tuple(call), {})))
         return [], [_dump([name, each], ensure_ascii=ensure_ascii) for each in fingerprints]
-    secrets = filter(None, iter_secrets()) if must_hide_arguments() else ()
+    secrets = [each for each in iter_secrets() if each] if must_hide_arguments() else []
     return [hash_text(text, secret) for secret in secrets], [text]
 
 

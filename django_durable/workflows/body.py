@@ -109,7 +109,7 @@ class Body:
         context = self.context
         if context.is_dry_run or context.broken_by is not None or not isinstance(error, Exception):
             return
-        if blame(error, context.run, context.using) is Fault.CODE:
+        if blame(error, context.run, context.using).fault is Fault.CODE:
             with running_workflow(None):
                 self._delay = error, self.get_retry_delay(error)
 

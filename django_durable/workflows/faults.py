@@ -18,8 +18,9 @@ from django.core.exceptions import ObjectDoesNotExist
 from django_durable import exceptions
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
+from django_durable.database.connections import is_stale
 from django_durable.database.errors import is_own_timeout
-from django_durable.database.retry import is_conflict, is_outage, is_stale, retry_on_outage
+from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.exceptions.causes import walk_causes
 from django_durable.payloads import serializer
 from django_durable.payloads.classes import get_class_path
@@ -50,12 +51,7 @@ class Verdict(NamedTuple):
     cause: BaseException  # the error that decided it, which may be wrapped in the one that was raised
 
 
-def blame(error: BaseException, run: Run, using: str, stopping: threading.Event | None = None) -> Fault:
-    """Return just the fault of `judge()`, for callers that don't need the cause."""
-    return judge(error, run, using, stopping).fault
-
-
-def judge(
+def blame(
     error: BaseException,
     run: Run,
     using: str,

@@ -42,8 +42,8 @@ from django_durable.workflows.calls.enqueues import mark_suspended
 from django_durable.workflows.calls.versioning import restart
 from django_durable.workflows.faults import (
     Fault,
+    blame,
     find_mismatch,
-    judge,
     must_wait_for_deploy,
 )
 from django_durable.workflows.runtime.context import WorkflowContext
@@ -97,7 +97,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     """Act on whose fault the error is. An outage that the body keeps causing ends up as its own error."""
     context, run = body.context, body.context.run
     is_in_arguments = error is body.argument_error
-    fault, cause = judge(error, run, context.using, context.stopping)
+    fault, cause = blame(error, run, context.using, context.stopping)
     if fault is Fault.DEPLOY:
         return _handle_deploy_error(context, cause, is_in_arguments=is_in_arguments)
     if fault is Fault.INFRASTRUCTURE:

@@ -38,7 +38,7 @@ from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import add_headers, outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
-from django_durable.workflows.faults import Fault, judge
+from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.records import Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
@@ -182,7 +182,7 @@ class BatchLoop:
             try:
                 return query()
             except Exception as error:
-                fault, cause = judge(error, context.run, context.using, is_atomic=True)
+                fault, cause = blame(error, context.run, context.using, is_atomic=True)
                 if fault is Fault.INFRASTRUCTURE:
                     delay = retries.after_outage(cause)
                 else:

@@ -28,7 +28,7 @@ from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
-from django_durable.workflows.faults import Fault, blame, judge
+from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
@@ -172,7 +172,7 @@ class RecordedStepCall(StepCall):
         if isinstance(error, exceptions.Snooze):
             yield from self._snooze(error)
             return True
-        fault, cause = judge(error, context.run, context.using, context.stopping, is_atomic=self.step.atomic)
+        fault, cause = blame(error, context.run, context.using, context.stopping, is_atomic=self.step.atomic)
         is_stopping = context.stopping is not None and context.stopping.is_set()
         if fault is Fault.DEPLOY or (fault is Fault.INFRASTRUCTURE and is_stopping):
             ending = cause if fault is Fault.DEPLOY else exceptions.WorkerStopping()
@@ -215,7 +215,7 @@ class RecordedStepCall(StepCall):
             if not self.has_committed(output):
                 raise
             logger.exception(FAILED_AFTER_COMMIT, self.step.title, context.run.id, error)
-            if blame(error, context.run, context.using) is Fault.INFRASTRUCTURE:
+            if blame(error, context.run, context.using).fault is Fault.INFRASTRUCTURE:
                 retry.wait_for_database(context.using)
         return value, output
 

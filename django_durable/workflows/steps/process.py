@@ -54,7 +54,7 @@ from django_durable.payloads.model_references import (
     is_in_run,
 )
 from django_durable.signals import process_started, process_stopping
-from django_durable.workflows.faults import Fault, judge
+from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
 from django_durable.workflows.steps.channel import (
@@ -284,7 +284,7 @@ def _flush() -> None:
 
 
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
-    fault, cause = (Fault.CODE, error) if call.run is None else judge(error, call.run, call.using)
+    fault, cause = (Fault.CODE, error) if call.run is None else blame(error, call.run, call.using)
     if fault is Fault.DEPLOY:
         error = cause  # A wrapper would arrive without it.
     if isinstance(error, ControlFlow) or fault is Fault.DEPLOY:
