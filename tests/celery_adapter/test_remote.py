@@ -15,7 +15,7 @@ from kombu import Queue
 
 from django_durable import models, workflow
 from django_durable.testing import drain
-from tests.celery_adapter.project import echo
+from tests.celery_adapter.project import echo, flaky, limited
 
 PONG = {"ok": "pong"}
 
@@ -81,6 +81,16 @@ def test_a_delayed_task_is_scheduled_on_one_worker_of_its_queue(app):
     (entry,) = scheduled.pop("celery@a")
     assert (entry["eta"], entry["request"]["id"]) == (eta.isoformat(), result.id)
     assert scheduled == {"celery@mail": [], "celery@b": []}
+
+
+def test_a_retry_is_scheduled_and_a_task_behind_its_rate_limit_is_reserved(app):
+    models.Limit.objects.set("celery:limited", rate_limit=1, rate_period=3600)
+    retrying, _, held = flaky.delay(1), limited.delay(1), limited.delay(2)
+    drain()
+    add_worker("a")
+    inspect = app.control.inspect()
+    assert [each["request"]["id"] for each in inspect.scheduled()["celery@a"]] == [retrying.id]
+    assert [each["id"] for each in inspect.reserved()["celery@a"]] == [held.id]
 
 
 def test_active_queues_follow_the_workers_options_and_pauses(new_app):

@@ -79,6 +79,14 @@ def test_the_arguments_of_queues_are_reported(new_app, queues):
     assert "x-message-ttl of the queue 'mail'" in check()
 
 
+def test_the_settings_of_the_prefork_pool_are_reported_only_without_fork(app, monkeypatch):
+    config = {"worker_pool": "prefork", "worker_concurrency": 2, "task_time_limit": 60}
+    app.conf.update(config)
+    assert check() == ""
+    monkeypatch.setattr("django_durable.contrib.celery.checks.can_fork", lambda: False)
+    assert [name for name in config if name in check()] == list(config)
+
+
 def test_task_options_are_reported_wherever_the_project_has_set_them(new_app):
     class AtMostOnce(Task):
         acks_late = False

@@ -21,7 +21,8 @@ from kombu import Connection, Queue
 from kombu.common import Broadcast
 from kombu.transport.base import to_rabbitmq_queue_arguments
 
-from django_durable.contrib.celery import beat, gradual, project, results, support
+from django_durable.contrib.celery import beat, gradual, pool, project, results, support
+from django_durable.integration import can_fork
 
 BACKEND = f"{results.__name__}:Backend"
 # The receivers in these packages are known to be harmless if they aren't called.
@@ -116,6 +117,7 @@ def _check_worker(app: Any) -> Iterator[CheckMessage]:
     ignored = [
         *_find_ignored_apps(app),
         *_find_ignored_settings(app),
+        *_find_ignored_pool_settings(app),
         *_find_ignored_queue_arguments(app),
         *_find_ignored_receivers(app),
         *_find_ignored_bootsteps(app),
@@ -140,6 +142,19 @@ def _find_ignored_settings(app: Any) -> Ignored:
             continue
         if project.is_set(app, name) and entry.reports(app.conf[name], DEFAULTS.get(name)):
             yield f"Celery's setting {name}", entry.hint
+
+
+def _find_ignored_pool_settings(app: Any) -> Ignored:
+    names = list(support.PREFORK_SETTINGS)
+    if not can_fork():
+        names += ["task_time_limit", "task_soft_time_limit"]
+        names += ["worker_pool"] if pool.asks_for_prefork(app) else []
+        hint = "This system has no fork(), so tasks run as threads. Run the workers on Linux or in WSL."
+    elif not pool.asks_for_prefork(app):
+        hint = "Set CELERY_WORKER_POOL = 'prefork', or use --slots, --max-tasks and --max-memory."
+    else:
+        return
+    yield from ((f"Celery's setting {name}", hint) for name in names if app.conf[name])
 
 
 def _find_ignored_queue_arguments(app: Any) -> Ignored:

@@ -25,6 +25,7 @@ from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.models import Result, get_rows, is_in_transaction
 from django_durable.contrib.celery.project import get_app
+from django_durable.integration import decode_call
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.workflows.calls.handle import Handle
 
@@ -110,7 +111,11 @@ def _select_tasks(**filters: Any) -> Iterator[QuerySet[WorkflowStatus]]:
 def _read_tasks(**filters: Any) -> Iterator[tuple[WorkflowStatus, Message]]:
     for tasks in _select_tasks(**filters):
         for run in tasks.order_by("delay_until", "created_at"):
-            yield run, runs.read_last_message(Handle(run.id, tasks.db))
+            if run.attempt:  # A retry may have other arguments.
+                yield run, runs.read_last_message(Handle(run.id, tasks.db))
+            else:
+                args, kwargs = decode_call(run.input, run.serialization)
+                yield run, Message(*args, **kwargs)
 
 
 def _describe(node: Node, run: WorkflowStatus, message: Message, *, safe: bool = False) -> dict[str, Any]:

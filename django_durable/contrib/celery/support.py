@@ -11,6 +11,8 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Literal
 
+from django_durable.contrib.celery.pool import PREFORK
+
 
 @dataclass(frozen=True)
 class Support:
@@ -52,6 +54,9 @@ BACKEND_PREFIXES = honoured("""
     arangodb azureblockblob cache cassandra cosmosdbsql couchbase database elasticsearch gcs mongodb redis s3
 """)
 
+# These are reported unless the project has chosen the prefork pool.
+PREFORK_SETTINGS = honoured("worker_concurrency worker_max_memory_per_child worker_max_tasks_per_child")
+
 SETTINGS = {
     **honoured("""
         accept_content enable_utc imports include timezone
@@ -71,8 +76,9 @@ SETTINGS = {
         task_remote_tracebacks task_repr_maxlevels task_retry_on_worker_lost task_routes task_serializer
         task_soft_time_limit task_store_eager_result task_store_errors_even_if_ignored task_time_limit
         task_track_started
-        worker_concurrency worker_disable_rate_limits worker_max_memory_per_child worker_max_tasks_per_child
+        worker_disable_rate_limits
     """),
+    **PREFORK_SETTINGS,
     **irrelevant("""
         beat_max_loop_interval beat_remote_control_max_tick_age beat_schedule_filename beat_sync_every
         broker_channel_error_retry broker_connection_max_retries broker_connection_retry
@@ -111,7 +117,7 @@ SETTINGS = {
     **reported("worker_log_datefmt worker_log_format worker_redirect_stdouts_level", LOGGING),
     **reported("worker_task_log_datefmt worker_task_log_format", LOGGING),
     **reported(
-        "worker_pool", "Use 'prefork' or 'threads'.", when=lambda pool: pool not in ("prefork", "threads")
+        "worker_pool", "Use 'prefork' or 'threads'.", when=lambda pool: pool not in (*PREFORK, "threads")
     ),
     **reported("worker_pool_start_method", "Remove the setting. Task processes come from a fork server."),
     **reported("worker_soft_shutdown_timeout", "Use `run_queues --shutdown-timeout`."),
