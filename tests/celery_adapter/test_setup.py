@@ -129,7 +129,7 @@ assert find_related_module("django_durable", "tasks") is None
 
 def test_the_settings_and_the_app_of_the_guide_work(settings):
     setup, moving = blocks("py", "docs/celery.md")
-    given = {"INSTALLED_APPS": ["django_durable"]}
+    given = {"INSTALLED_APPS": []}
     exec(setup, given)
     assert given["INSTALLED_APPS"] == ["django_durable", ADAPTER]
     assert {name: given[f"CELERY_{name.upper()}"] for name in CONFIG} == CONFIG
@@ -155,6 +155,7 @@ def test_a_plain_setup_passes_the_checks():
         ({"beat_schedule": {"odd": {"task": "echo", "schedule": Conditional(60)}}}, "E031"),
         ({"beat_scheduler": "shop.Scheduler"}, "W031"),
         ({"worker_send_task_events": True}, "W032"),
+        ({"worker_max_tasks_per_child": 1}, "W032"),
     ],
     ids=lambda value: " ".join(value) if isinstance(value, dict) else value,
 )
