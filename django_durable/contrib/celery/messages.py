@@ -10,7 +10,7 @@ from datetime import datetime
 from functools import cached_property
 from typing import Any, Self
 
-from celery.utils.nodenames import gethostname
+from celery.utils.nodenames import default_nodename, gethostname
 from celery.utils.saferepr import saferepr
 from celery.utils.time import maybe_iso8601, maybe_make_aware
 from kombu.compression import decompress
@@ -121,7 +121,7 @@ class Message:
             "properties": properties,
             "reply_to": properties.get("reply_to"),
             "correlation_id": properties.get("correlation_id"),
-            "hostname": gethostname(),
+            "hostname": default_nodename(gethostname()),
             "delivery_info": properties["delivery_info"] | delivery,
         }
 

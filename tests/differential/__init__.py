@@ -1,0 +1,1 @@
+"""The Celery adapter on real servers, beside a prefork worker with Redis."""
