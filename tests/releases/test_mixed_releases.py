@@ -22,6 +22,8 @@ from tests.factories import ExecutorFactory
 from tests.lifecycle.workers import database_url, until
 from tests.meta.tree import ROOT
 from tests.releases import old_code
+from tests.releases.celery_project.scenario import check_finished, play
+from tests.releases.dumps import new_database
 from tests.releases.mixed.workflows import (
     TOPICS,
     Currency,
@@ -154,6 +156,13 @@ def test_a_worker_of_the_previous_release_leaves_a_task_that_asks_for_a_reused_p
     shift(3600)
     drain()
     assert newer.result_now == TODAY
+
+
+def test_the_previous_release_finishes_the_celery_retries_chains_and_chords_of_this_one(tmp_path):
+    old = old_code.extract(tmp_path)
+    with new_database():
+        play("begin")
+        check_finished(play("finish", old))
 
 
 def test_a_worker_whose_row_was_lost_postpones_no_run():

@@ -2,10 +2,6 @@
 
 from __future__ import annotations
 
-import json
-import os
-import subprocess
-import sys
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -23,10 +19,9 @@ from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
-from tests.lifecycle.workers import database_url
-from tests.meta.tree import ROOT
 from tests.releases import stored_encrypted, stored_rows
 from tests.releases import stored_features as features
+from tests.releases.celery_project.scenario import check_finished, play
 from tests.releases.dumps import DUMPS, new_database, restored
 from tests.releases.fill import CENTURY, DAY, values
 from tests.releases.stored_schedules import TASKS, asked, confirm, declare
@@ -344,25 +339,4 @@ def test_an_encrypted_step_that_was_between_two_attempts_is_refunded_once(effect
 
 @since_0_4
 def test_stored_celery_retries_chains_and_chords_finish_and_repeat_no_task():
-    command = [sys.executable, "-m", "tests.releases.celery_project", "finish"]
-    environment = os.environ | {"DATABASE_URL": database_url()}
-    report = json.loads(subprocess.check_output(command, cwd=ROOT, env=environment, timeout=120))
-
-    assert report["before"]["retrying"] == ["RETRY", "ConnectionError('retrying')"]
-    assert report["before"]["chain"] == report["before"]["chord"] == ["PENDING", None]
-    assert report["after"].pop("revoked")[0] == "REVOKED"
-    assert report["after"] == {
-        "succeeded": ["SUCCESS", ["succeeded"]],
-        "failed": ["FAILURE", "ValueError('failed')"],
-        "retrying": ["SUCCESS", ["retrying"]],
-        "chain": ["SUCCESS", ["link 1", "link 2", "link 3"]],
-        "chord": ["SUCCESS", [["member 1"], ["member 2"], ["member 3"], "body"]],
-        "queued": ["SUCCESS", ["queued"]],
-    }
-    retried = [f"{name}, retry 1" for name in ("retrying", "link 2", "member 1")]
-    assert Counter(report["calls"]) == Counter([*retried, "link 3", "member 3", "body", "queued"])
-    unsuccessful = [row for row in control.list_workflows(queue="celery") if row.status != "SUCCESS"]
-    assert {row.id: row.status for row in unsuccessful} == {
-        "celery failed": "ERROR",
-        "celery revoked": "CANCELLED",
-    }
+    check_finished(play("finish"))
