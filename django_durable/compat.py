@@ -10,6 +10,7 @@ from __future__ import annotations
 import asyncio
 import gc
 import logging
+import os
 import subprocess
 import sys
 import threading
@@ -197,6 +198,17 @@ def replace_parent_executor(executor: Executor) -> Iterator[None]:
         SyncToAsync.thread_sensitive_context.reset(token)
 
 
+@contextmanager
+def awaiting_on(loop: asyncio.AbstractEventLoop) -> Iterator[None]:
+    """Make `async_to_sync` use a loop that runs on another thread during the block, instead of a new one."""
+    state = SyncToAsync.threadlocal
+    state.main_event_loop, state.main_event_loop_pid = loop, os.getpid()
+    try:
+        yield
+    finally:
+        state.main_event_loop = None
+
+
 def is_temporary_loop(loop: asyncio.AbstractEventLoop) -> bool:
     """Return whether `async_to_sync` created this loop for a single call."""
     return loop in AsyncToSync.loop_thread_executors
@@ -219,6 +231,11 @@ def get_server_version(connection: BaseDatabaseWrapper) -> int:
 
 def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
     return connection.get_connection_params()
+
+
+def get_pool(connection: BaseDatabaseWrapper) -> Any:
+    """Return the psycopg pool of a PostgreSQL connection, or None if it has none."""
+    return connection.pool  # type: ignore[attr-defined]
 
 
 def wrap_database_errors(connection: BaseDatabaseWrapper) -> AbstractContextManager[None]:

@@ -48,6 +48,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import is_draining, perform
+from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
 from django_durable.workflows.steps.call import RecordedStepCall
 from django_durable.workflows.steps.fork_server import is_supported as can_fork
 from django_durable.workflows.steps.process import is_task_process
@@ -64,6 +65,8 @@ __all__ = [
     "Prefork",
     "Recycling",
     "adapters",
+    "call_on_thread",
+    "call_package_code",
     "call_self_recording",
     "can_fork",
     "close_all",

@@ -266,6 +266,25 @@ def test_the_default_executor_is_the_one_that_asyncio_run_uses():
     assert asyncio.run(get_thread_name()) == thread.name
 
 
+def test_async_to_sync_can_be_given_a_loop_for_a_block():
+    async def get_loop():
+        return asyncio.get_running_loop()
+
+    def compare(loop):
+        with compat.awaiting_on(loop):
+            during = async_to_sync(get_loop)()
+        return during is loop, async_to_sync(get_loop)() is loop
+
+    async def main():
+        return await asyncio.to_thread(compare, await get_loop())
+
+    assert asyncio.run(main()) == (True, False)
+
+
+def test_a_connection_has_no_pool_by_default():
+    assert compat.get_pool(connection) is None
+
+
 def test_only_using_sets_an_explicit_database():
     assert compat.get_explicit_database(Ledger.objects.all()) is None
     assert compat.get_explicit_database(Ledger.objects.using("other")) == "other"

@@ -13,11 +13,14 @@ from __future__ import annotations
 
 import logging
 import math
+import os
 import socket
 import threading
 import time
 from collections.abc import Callable, Iterator
+from concurrent import futures
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext, suppress
+from contextvars import copy_context
 from functools import partial
 from itertools import count
 from typing import Any
@@ -30,7 +33,7 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database.errors import NO_FREE_CONNECTION, is_connection_lost
+from django_durable.database.errors import is_connection_lost, is_connection_shortage
 from django_durable.database.prepared import IDLE
 from django_durable.database.sessions import Session, as_string, changes_session
 from django_durable.database.wrappers import is_own_query
@@ -63,6 +66,7 @@ _waiting_since: dict[object, float] = {}  # an entry for each wait for a connect
 _disrupted_at: dict[str, float] = {}  # by alias
 _stale: WeakSet[Error] = WeakSet()
 _kept: WeakSet[_KeptConnection] = WeakSet()  # of all threads
+_inherited: list[Any] = []  # the connections of a parent process; psycopg warns if one is freed while open
 
 
 # Opening and closing
@@ -259,27 +263,65 @@ def get_oldest_request() -> float | None:
     return min(_waiting_since.copy().values(), default=None)
 
 
-def _connect_when_free(connect: Callable[[], Any], using: str, guard: WaitGuard) -> Any:
+class _Wait(ExitStack):
+    """One thread's wait for a connection. It doesn't begin until `check()` is first called."""
+
+    def __init__(self, using: str, guard: WaitGuard) -> None:
+        super().__init__()
+        self.began = time.monotonic()
+        self._using = using
+        self._guard = guard
+        self._check: Callable[[], None] | None = None
+        self._is_logged = False
+
+    def check(self, reason: str) -> None:
+        """Report that no connection is free yet, and raise an exception if the wait must end."""
+        if self._check is None:
+            self.enter_context(requesting_connection(self.began))
+            self._check = self.enter_context(self._guard())
+        if not self._is_logged and time.monotonic() - self.began > LONG_WAIT:
+            self._is_logged, extra = True, {"event": "connection_wait", "database": self._using}
+            logger.warning(SHORTAGE, self._using, reason, extra=extra)
+        lend_connections()  # This thread's other databases may share the limit.
+        self._check()
+
+
+def _connect_when_free(connect: Callable[[], Any], using: str, pool: Any, guard: WaitGuard) -> Any:
     """Call `connect`, and repeat it for as long as the server or the pool has no free connection."""
-    began = time.monotonic()
-    if began - (get_oldest_request() or began) > LONG_WAIT:
-        time.sleep(SHORTAGE_BACKOFF.longest)  # Otherwise this thread would take back what it has just closed.
-    with ExitStack() as waiting:
-        check, is_logged = None, False
+    with _Wait(using, guard) as wait:
+        if pool is None and wait.began - (get_oldest_request() or wait.began) > LONG_WAIT:
+            time.sleep(SHORTAGE_BACKOFF.longest)  # Otherwise it would take back what it has just closed.
         for failures in count(1):
             try:
-                return connect()
+                return connect() if pool is None else _take_from_pool(connect, pool, wait)
             except Exception as error:
                 if not _is_shortage(error, using):
                     raise
-                if not is_logged and time.monotonic() - began > LONG_WAIT:
-                    is_logged, extra = True, {"event": "connection_wait", "database": using}
-                    logger.warning(SHORTAGE, using, first_line(error), extra=extra)
-            if check is None:
-                waiting.enter_context(requesting_connection(began))
-                check = waiting.enter_context(guard())
+                reason = first_line(error)
+            wait.check(reason)
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
-            check()
+
+
+def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: _Wait) -> Any:
+    """Call `connect`. If the pool is empty, another thread does so, because nothing can interrupt that."""
+    if pool.get_stats()["pool_available"]:
+        return connect()
+    taken: futures.Future[Any] = futures.Future()
+
+    def take() -> None:
+        try:
+            taken.set_result(connect())
+        except Exception as error:
+            taken.set_exception(error)
+
+    threading.Thread(target=copy_context().run, args=[take], name="durable-pool-wait", daemon=True).start()
+    try:
+        while not futures.wait([taken], SHORTAGE_BACKOFF.longest).done:
+            wait.check("its pool is empty")
+    except BaseException:
+        taken.add_done_callback(lambda _: taken.exception() or pool.putconn(taken.result()))
+        raise
+    return taken.result()
 
 
 def _is_shortage(error: Exception, using: str) -> bool:
@@ -289,9 +331,14 @@ def _is_shortage(error: Exception, using: str) -> bool:
         try:
             try_connecting(using)  # A pool also times out if its server is down.
         except psycopg.Error as refusal:
-            return _is_shortage(refusal, using)
+            return is_connection_shortage(refusal)
         return True
-    return isinstance(error, psycopg.OperationalError) and NO_FREE_CONNECTION.search(str(error)) is not None
+    return is_connection_shortage(error)
+
+
+def was_refused_elsewhere(error: BaseException) -> bool:
+    """Return whether a thread of the project has found no free connection. This one would have waited."""
+    return _here.guard is not None and is_connection_shortage(error.__cause__)
 
 
 # Keeping connections between runs
@@ -310,6 +357,8 @@ class _KeptConnection:
         connection.connect = partial(self._connect, connection.connect)
         if connection.vendor == "postgresql":
             connection.get_new_connection = partial(self._open_session, connection.get_new_connection, guard)
+            if self.is_pooled:
+                connection.close = partial(self._return_to_pool, connection.close)
         compat.add_execute_wrapper(connection, self._watch_query)
         _kept.add(self)
 
@@ -336,10 +385,6 @@ class _KeptConnection:
     def close(self) -> None:
         if self._is_left_in_transaction():
             self.abandon()
-        elif self.is_pooled and (session := self.session) is not None:
-            session.stop_observing()
-            if not session.reset():
-                _discard(self.connection)
         self.connection.close()
         forget_losses(self.connection.alias)
 
@@ -397,11 +442,20 @@ class _KeptConnection:
             compat.ignore_max_age(self.connection)
 
     def _open_session(self, connect: Callable[[Any], Any], guard: WaitGuard, params: Any) -> Any:
-        raw = _connect_when_free(partial(connect, params), self.connection.alias, guard)
+        pool = compat.get_pool(self.connection)
+        raw = _connect_when_free(partial(connect, params), self.connection.alias, pool, guard)
         self._session = Session.of(raw, has_tenants=has_tenants(self.connection))
-        self._session.reset()  # The code of another run may have returned it to the pool.
         self._session.begin_set_up()
         return raw
+
+    def _return_to_pool(self, close: Callable[[], None]) -> None:
+        """Reset the session first, also if it is the code that closes the connection."""
+        if (session := self.session) is not None:
+            self.connection.validate_thread_sharing()
+            session.stop_observing()
+            if self._is_left_in_transaction() or not session.reset():
+                self.connection.connection.close()
+        close()
 
     def _watch_query(
         self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any
@@ -450,6 +504,19 @@ def keep_connections(guard: WaitGuard) -> None:
         with suppress(ImproperlyConfigured):  # Its driver is missing, which only matters if a run uses it.
             if alias not in _here.kept or _here.kept[alias].connection is not connections[alias]:
                 _here.kept[alias] = _KeptConnection(connections[alias], guard)
+
+
+def _forget_in_fork() -> None:
+    """Make a process that the code has forked open its own connections, as it would if none were kept."""
+    _waiting_since.clear()
+    for kept in _list_open():
+        if kept.is_spare and not kept.is_pooled:
+            _inherited.append(kept.connection.connection)
+            kept.connection.connection = None
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_forget_in_fork)
 
 
 def share_with_context() -> None:

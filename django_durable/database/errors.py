@@ -69,6 +69,18 @@ KINDS = {
 # libpq gives no code for a refused connection, so these messages of PostgreSQL and PgBouncer stand for 53300.
 NO_FREE_CONNECTION = re.compile(
     "too many (?:clients|connections)|remaining connection slots|no more connections|connections exceeded"
+    # PostgreSQL translates them into the language of lc_messages.
+    "|zu viele Verbindungen|verbleibenden Verbindungen"
+    "|demasiad[oa]s (?:clientes|conexiones)|conexiones restantes"
+    "|trop de (?:clients|connexions)|connexions? restants"
+    "|tropp[ie] (?:client|connessioni)|slot di connessione"
+    "|för många (?:klienter|uppkopplingar)|anslutningsslottar"
+    "|слишком много (?:клиентов|подключений)|слоты подключений"
+    "|багато (?:клієнтів|підключень)|слоти підключень"
+    "|ბევრი (?:კლიენტია|კავშირი)"
+    "|(?:クライアント数|接続)が多すぎます|残りの接続"
+    "|접속(?:자 )?수를 초과|남은 연결 슬롯"
+    "|太多的客户|连接太多|保留的连接位置"
 )
 
 
@@ -96,6 +108,14 @@ def classify_error(error: BaseException) -> ErrorKind | None:
 def is_connection_lost(error: BaseException) -> bool:
     """Return whether the error says that a connection to any database was lost or refused."""
     return classify_error(error) is ErrorKind.CONNECTION_LOST
+
+
+def is_connection_shortage(error: BaseException | None) -> bool:
+    """Return whether this is the driver's error for a server that has no free connection."""
+    import psycopg
+
+    is_refusal = isinstance(error, psycopg.OperationalError) and error.pgconn is not None
+    return is_refusal and NO_FREE_CONNECTION.search(str(error)) is not None
 
 
 def is_read_only(error: BaseException) -> bool:

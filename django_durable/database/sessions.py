@@ -83,7 +83,7 @@ class Session:
         self.may_have_other_access = False
         self._raw: Connection[Any] = proxy(raw)  # A strong reference would keep it alive in `_sessions`.
         self._has_tenants = has_tenants
-        self._cursor_class = raw.cursor_factory
+        self._cursor_class: Any = raw.cursor_factory
         self._cursors: WeakSet[Any] = WeakSet()
         self._is_changed_permanently = False
         self._is_shared = False

@@ -6,7 +6,7 @@ import psycopg.errors
 import pytest
 from django.db import InternalError, OperationalError
 
-from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
+from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate, is_connection_shortage
 
 CODES = sorted(
     code
@@ -91,3 +91,20 @@ def test_an_error_that_a_project_raised_from_one_of_the_driver_is_the_projects()
     error = ValueError("the order could not be stored")
     error.__cause__ = psycopg.errors.DeadlockDetected()
     assert classify_error(error) is None
+
+
+@pytest.mark.parametrize(
+    ("message", "is_shortage"),
+    [
+        ("sorry, too many clients already", True),
+        ("zu viele Verbindungen von Rolle »shop«", True),
+        ("désolé, trop de clients sont déjà connectés", True),
+        ("現在クライアント数が多すぎます", True),
+        ("the database system is starting up", False),
+    ],
+)
+def test_a_shortage_of_connections_is_recognized_in_the_language_of_the_server(message, is_shortage):
+    refusal = psycopg.OperationalError(
+        f"connection failed: {message}", pgconn=psycopg.errors.FinishedPGconn()
+    )
+    assert is_connection_shortage(refusal) == is_shortage

@@ -14,3 +14,5 @@ TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 if "DURABLE_POOL" in os.environ:
     DATABASES["default"]["CONN_MAX_AGE"] = 0  # noqa: F405
     DATABASES["default"].setdefault("OPTIONS", {})["pool"] = True  # noqa: F405
+if "DURABLE_REPLICA" in os.environ:
+    DATABASES["replica"] = DATABASES["default"].copy()  # noqa: F405

@@ -6,9 +6,9 @@ from collections.abc import Iterator
 from urllib.parse import urlsplit, urlunsplit
 
 import pytest
-from django.db import connection
+from django.db import OperationalError, connection
 
-from django_durable import Status, control, health
+from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
 from tests.lifecycle.workers import are_all, database_url, until
 from tests.sizes import size
@@ -75,6 +75,14 @@ def test_async_steps_isolated_steps_and_threads_get_their_turn_in_a_small_pool(s
     assert [run.result() for run in runs] == [[True, True]] * 4
 
 
+def test_a_connection_that_the_code_returns_to_the_pool_is_reset(start):
+    start(DURABLE_POOL="1")
+    call.enqueue("lock_and_close", 7).result(timeout=MINUTE)
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_try_advisory_xact_lock(7)")
+        assert cursor.fetchone() == (True,)
+
+
 def test_a_slot_keeps_a_connection_on_which_its_body_still_iterates(start):
     for name in "abc":
         Probe.note("", name)
@@ -117,8 +125,44 @@ def test_code_waits_at_its_query_until_it_gets_a_connection_or_must_stop(start, 
     for mode in modes:
         with pytest.raises(StepTimeout):
             call.enqueue("count", str(tmp_path / "late"), isolated=mode, timeout=0.3).result(timeout=MINUTE)
+    with pytest.raises(OperationalError):  # This thread can't wait, and its step must not be repeated.
+        enqueue(call, "count_on_own_thread").result(timeout=MINUTE)
 
     allow_connections(5)
 
     assert {run.result(timeout=MINUTE) for run in waiting} == {0}
     assert {len(read_marks(file)) for file in files} == {1}
+
+
+@pytest.mark.parametrize("url", [50], indirect=True)
+def test_a_run_does_not_wait_for_a_connection_that_it_holds_itself(start, url, tmp_path, settings):
+    pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.testapp.isolated_jobs import count_loops
+
+    start("--no-listen", "--no-maintenance", DATABASE_URL=url, DURABLE_REPLICA="1")
+    echo.enqueue().result(timeout=MINUTE)
+    allow_connections(3)  # The worker needs two.
+    for name in ("count_in_each_database", "count_in_own_loop_and_after"):
+        assert call.enqueue(name, str(tmp_path / name)).result(timeout=MINUTE) == 0
+        assert len(read_marks(tmp_path / name)) == 1
+    run = retrieve(count_loops.enqueue().id)
+    assert run.result(timeout=MINUTE) == [1, run.id]
+
+
+def test_a_wait_for_the_pool_is_reported_and_ends_at_a_cancel_or_a_timeout(start, tmp_path):
+    def fill_pool(file):
+        runs = [call.enqueue("hold_connection", str(file)) for _ in range(2)]
+        until(lambda: len(read_marks(file)) == 2)
+        return runs
+
+    start("--no-maintenance", DURABLE_POOL="1")
+    fill_pool(tmp_path / "first")
+    cancelled = call.enqueue("count", str(tmp_path / "cancelled"))
+    until(lambda: "database connection" in str(health.problems(max_age=0.5)), POOL_TIMEOUT / 2)
+    cancelled.cancel()
+    until(lambda: cancelled.record.executor_id is None, POOL_TIMEOUT / 2)
+    with pytest.raises(StepTimeout):
+        call.enqueue("count", str(tmp_path / "late"), timeout=0.3).result(timeout=POOL_TIMEOUT / 2)
+    (tmp_path / "first.go").touch()
+    fill_pool(tmp_path / "second")  # The abandoned waits have given their connections back.

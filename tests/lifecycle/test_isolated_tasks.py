@@ -122,6 +122,8 @@ def test_tasks_can_share_a_process_which_ends_with_a_killed_worker(start, jobs):
     worker = start("--slots=1")
     results = [jobs.get_reused_pid.enqueue(), jobs.get_reused_pid.using(timeout=60).enqueue()]
     (pid,) = {wait_for(result).return_value for result in results}
+    for result in [jobs.count_loops.enqueue(), jobs.count_loops.enqueue()]:
+        assert wait_for(result).return_value == [1, result.id]
     assert pid != worker.pid
     assert is_running(pid)
     worker.send(signal.SIGKILL)

@@ -7,6 +7,8 @@ import os
 import time
 from pathlib import Path
 
+from django.db import close_old_connections, connection, connections
+
 from django_durable import step, workflow
 from tests.testapp.models import Ledger
 
@@ -42,6 +44,36 @@ async def count_async(file):
 async def count_on_thread(file):
     mark(file)
     return await asyncio.to_thread(Ledger.objects.count)
+
+
+@step
+def count_on_own_thread(file):
+    mark(file)
+    return asyncio.run(asyncio.to_thread(Ledger.objects.count))
+
+
+@step
+def count_in_own_loop_and_after(file):
+    return count_in_own_loop(file) + Ledger.objects.count()
+
+
+@step
+def count_in_each_database(file):
+    mark(file)
+    return sum(Ledger.objects.using(alias).count() for alias in connections)
+
+
+@step
+def lock_and_close(key):
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_advisory_lock(%s)", [key])
+    close_old_connections()
+
+
+@step
+def hold_connection(file):
+    Ledger.objects.count()
+    wait_for_file(file)
 
 
 @step

@@ -20,6 +20,7 @@ from django_durable.tasks import task
 from tests.testapp.models import Ledger, Probe
 
 calls = []
+loops = set()
 RETRIED = {"max_attempts": 2, "backoff": lambda error, result: 0}
 
 
@@ -165,3 +166,11 @@ async def aread_key(row):
 @task(isolated="reuse")
 def get_reused_pid():
     return os.getpid()
+
+
+@task(isolated="reuse")
+async def count_loops():
+    loops.add(asyncio.get_running_loop())
+    await Ledger.objects.acount()
+    await asyncio.to_thread(Ledger.objects.count)
+    return [len(loops), workflow_id()]

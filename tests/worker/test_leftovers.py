@@ -74,6 +74,24 @@ def test_a_loop_that_is_left_running_serves_later_runs_and_does_not_affect_the_e
     assert [record.workflow_id for record in list_records(caplog, "loop_left")] == [runs[0].id]
 
 
+def test_the_threads_of_to_thread_keep_a_loop_that_is_left_running(start_worker, request):
+    loop, started = asyncio.new_event_loop(), set()
+    request.addfinalizer(loop.close)
+
+    def use_browser():
+        if threading.current_thread() not in started:
+            started.add(threading.current_thread())
+            asyncio._set_running_loop(loop)
+        return asyncio.get_running_loop() is loop
+
+    @step
+    async def render():
+        return all([await asyncio.to_thread(use_browser) for _ in range(10)])
+
+    start_worker()
+    assert workflow(name="publish")(lambda: render()).enqueue().result(timeout=LONGEST)
+
+
 def test_queries_under_a_loop_that_is_left_running_leak_no_connection(start_worker, use_browser, monkeypatch):
     monkeypatch.setenv("DJANGO_ALLOW_ASYNC_UNSAFE", "1")
 

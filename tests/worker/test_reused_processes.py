@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import logging
+import multiprocessing
 import os
 import signal
 import threading
@@ -67,6 +68,28 @@ def leave_state():
     return state
 
 
+def get_backend():
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_backend_pid()")
+        return cursor.fetchone()[0]
+
+
+def get_backend_in_fork():
+    with multiprocessing.get_context("fork").Pool(1) as pool:
+        return pool.apply(get_backend)
+
+
+def install_handlers():
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    signal.signal(signal.SIGALRM, lambda *_: ballast.append("alarm"))
+
+
+def receive_signals():
+    signal.raise_signal(signal.SIGTERM)
+    signal.raise_signal(signal.SIGALRM)
+    return ballast
+
+
 def log_now_and_later():
     logging.getLogger("shop").warning("during the call")
     threading.Timer(0.1, logging.getLogger("shop").warning, ["after the call"]).start()
@@ -115,6 +138,18 @@ def test_a_process_serves_many_calls_and_ends_with_its_worker(call, worker):
 
 def test_a_call_gets_the_same_connection_but_no_session_state_context_or_alarm(call):
     assert call("leave_state") == call("leave_state")
+
+
+def test_a_fork_does_not_share_the_connection_of_an_earlier_call(call):
+    backend = call("get_backend")
+    assert call("get_backend_in_fork") != backend
+    assert call("get_backend") == backend
+
+
+def test_a_handler_for_alarms_outlasts_its_call_but_one_for_stop_signals_does_not(call):
+    call("install_handlers")
+    call("get_pid", soft_timeout=LONGEST)
+    assert call("receive_signals") == ["alarm"]
 
 
 def test_a_process_is_replaced_after_a_limit_or_a_crash(call):

@@ -16,9 +16,10 @@ from typing import Any
 from django_durable import compat
 from django_durable.database.connections import lend_connections
 from django_durable.runs.headers import default_context
-from django_durable.worker.pool.threads import ClosingThreads, SerialExecutor, ThreadPool
+from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_when
 from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.hosting import ClosingThreads
 from django_durable.workflows.runtime.tasks import CountingTaskFactory
 
 DATABASE_THREADS = 8

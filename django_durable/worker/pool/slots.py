@@ -233,7 +233,7 @@ class Slots:
         A run may find no free slot if its queue previously had only runs of the other kind. Such a run is
         released.
         """
-        free = {True: self.free_async_slots, False: max(self.free_slots, ahead)}
+        free = {True: self.free_async_slots, False: max(self.free_slots, self._limit(ahead))}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
         for queue, kind in {(run.queue, kinds[run.name]) for run in runs}:
             self._kinds.setdefault(queue, {})[kind] = time.monotonic()

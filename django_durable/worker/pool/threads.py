@@ -14,7 +14,6 @@ from collections import deque
 from collections.abc import Callable, Iterator
 from concurrent.futures import Executor, Future
 from contextlib import contextmanager
-from contextvars import copy_context
 from functools import partial
 from typing import Any, Generic, ParamSpec, TypeVar
 
@@ -31,8 +30,8 @@ from django_durable.database.connections import (
 )
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.workflows.runtime import hosting
-from django_durable.workflows.runtime.context import current, enclosing_workflow
-from django_durable.workflows.runtime.threads import TrackedThreads, track_call
+from django_durable.workflows.runtime.context import enclosing_workflow
+from django_durable.workflows.runtime.threads import track_call
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -278,30 +277,3 @@ class SerialExecutor(Executor):
         else:
             hosting.clean_up(self._owner)
             future.set_result(result)
-
-
-class ClosingThreads(TrackedThreads):
-    """The threads behind `asyncio.to_thread()`.
-
-    They close their connections after each call, because the worker's connection budget doesn't include them.
-    """
-
-    def __init__(self, using: str) -> None:
-        super().__init__(thread_name_prefix="asyncio", initializer=hosting.adopt_thread)
-        self.using = using
-
-    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
-        def call_and_close() -> R:
-            refresh_connections()
-            try:
-                return function(*args, **kwargs)
-            except BaseException as error:
-                retry.remember_outage(error, self.using)
-                raise
-            finally:
-                hosting.release_thread()
-
-        # Pass on the body's context, so that a durable call on that thread raises an error.
-        if current() is not None:
-            return super().submit(copy_context().run, call_and_close)
-        return super().submit(call_and_close)

@@ -77,13 +77,7 @@ def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = Fal
     `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` is
     the name of the async variant for error messages. It defaults to the call's name with the prefix `a`.
     """
-    is_from_project = not hosting.is_loop_hidden()
-    hosting.hide_left_loop()
-    try:
-        return _perform(call, begin, is_async=is_async, instead=instead)
-    finally:
-        if is_from_project:
-            hosting.show_left_loop()
+    return hosting.call_package_code(_perform, call, begin, is_async=is_async, instead=instead)
 
 
 def _perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool, instead: str) -> Any:

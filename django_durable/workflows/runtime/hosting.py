@@ -9,13 +9,15 @@ from __future__ import annotations
 
 import asyncio
 import logging
+import os
 import threading
 import time
 from collections.abc import Callable, Iterator
-from concurrent.futures import Executor, Future, ThreadPoolExecutor
+from concurrent.futures import Executor, Future, ThreadPoolExecutor, wait
 from contextlib import contextmanager
-from contextvars import Context
+from contextvars import Context, copy_context
 from functools import partial
+from queue import Empty, SimpleQueue
 from typing import Any, ParamSpec, TypeVar
 
 from django_durable import compat
@@ -29,14 +31,15 @@ from django_durable.database.connections import (
     has_open_connections,
     keep_connections,
     lend_connections,
+    refresh_connections,
     reset_connections,
     share_with_context,
 )
 from django_durable.database.retry import remember_outage
 from django_durable.exceptions import DeadlinePassed, StepTimeout, Superseded
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
-from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, step_here
-from django_durable.workflows.runtime.threads import track_call
+from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, step_here
+from django_durable.workflows.runtime.threads import TrackedThreads, track_call
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -53,7 +56,7 @@ class _ThreadState(threading.local):
     guard: WaitGuard | None = None  # None unless the thread has been adopted
     hidden_loop: asyncio.AbstractEventLoop | None = None
     reported_loop: asyncio.AbstractEventLoop | None = None
-    companion: ThreadPoolExecutor | None = None
+    companion: Companion | None = None
 
 
 _here = _ThreadState()
@@ -124,8 +127,7 @@ def release_thread() -> None:
 def _release_companion() -> None:
     if (companion := _here.companion) is not None:
         _here.companion = None
-        companion.submit(release_thread)
-        companion.shutdown(wait=False)
+        companion.calls.put(None)
 
 
 def show_left_loop() -> None:
@@ -143,8 +145,15 @@ def hide_left_loop() -> None:
         _hide(loop)
 
 
-def is_loop_hidden() -> bool:
-    return _here.hidden_loop is not None
+def call_package_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
+    """Call a function of the package, which may query even if its caller has left a loop running."""
+    is_from_project = _here.hidden_loop is None
+    hide_left_loop()
+    try:
+        return function(*args, **kwargs)
+    finally:
+        if is_from_project:
+            show_left_loop()
 
 
 def call_project_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
@@ -171,33 +180,108 @@ class Companions(Executor):
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         if _here.guard is None:  # The project has started this thread.
             return compat.get_default_sync_executor().submit(function, *args, **kwargs)
-        if _here.companion is None:
-            _here.companion = ThreadPoolExecutor(1, "durable-companion", adopt_thread, (_here.guard,))
-        call = partial(tenants.bind(function), *args, **kwargs)
-        future = _here.companion.submit(_call_on_companion, call, routing.current_unchecked())
+        if _here.companion is None or _here.companion.pid != os.getpid():
+            _here.companion = Companion(_here.guard, routing.current_unchecked())
+        future: Future[R] = Future()
+        _here.companion.calls.put((future, partial(tenants.bind(function), *args, **kwargs)))
         _lend_connections_until(future, asyncio.get_running_loop())
         return track_call(future)
 
 
-def _call_on_companion(function: Callable[[], R], using: str) -> R:
-    try:
-        return function()
-    except BaseException as error:
-        remember_outage(error, using)
-        discard_lost_connections()  # The run will repeat the call.
-        raise
+companions = Companions()
+
+
+class Companion:
+    """A thread that executes its `calls` in order, until it gets None."""
+
+    def __init__(self, guard: WaitGuard, using: str) -> None:
+        self.calls: SimpleQueue[tuple[Future[Any], Callable[[], Any]] | None] = SimpleQueue()
+        self.pid = os.getpid()  # A fork doesn't have the thread.
+        self._using = using
+        threading.Thread(target=self._work, args=[guard], name="durable-companion", daemon=True).start()
+
+    def _work(self, guard: WaitGuard) -> None:
+        adopt_thread(guard)
+        for future, function in iter(self._take, None):
+            if future.set_running_or_notify_cancel():
+                try:
+                    future.set_result(self._call(function))
+                except BaseException as error:
+                    future.set_exception(error)
+        release_thread()
+
+    def _take(self) -> tuple[Future[Any], Callable[[], Any]] | None:
+        while True:
+            try:
+                return self.calls.get(timeout=CHECK_INTERVAL)
+            except Empty:
+                lend_connections()  # The run's own thread may be waiting for one.
+
+    def _call(self, function: Callable[[], R]) -> R:
+        try:
+            return call_project_code(function)
+        except BaseException as error:
+            remember_outage(error, self._using)
+            discard_lost_connections()  # The run will repeat the call.
+            raise
 
 
 def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
     """Give up this thread's connections if they are scarce, because its companion may be waiting for one."""
-    if future.done() or not has_open_connections():
-        return
+    if not future.done() and has_open_connections():
+        _lend_despite_loop()
+        loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
+
+
+def _lend_despite_loop() -> None:
+    loop = compat.get_running_loop()
     compat.set_running_loop(None)  # Django refuses to close a connection under a loop.
     try:
         lend_connections()
     finally:
         compat.set_running_loop(loop)
-    loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
 
 
-companions = Companions()
+def call_on_thread(function: Callable[[], R]) -> R:
+    """Call the function with a new connection, and wait for it."""
+
+    def call(guard: WaitGuard | None) -> R:
+        if guard is not None:
+            adopt_thread(guard)
+        try:
+            return function()
+        finally:
+            close_all()
+
+    with ThreadPoolExecutor(1) as thread:
+        future = thread.submit(copy_context().run, call, _here.guard)
+        while not wait([future], CHECK_INTERVAL).done:
+            _lend_despite_loop()
+        return future.result()
+
+
+class ClosingThreads(TrackedThreads):
+    """The threads behind `asyncio.to_thread()`.
+
+    They close their connections after each call, because the worker's connection budget doesn't include them.
+    """
+
+    def __init__(self, using: str, guard: WaitGuard = guard_connection_wait) -> None:
+        super().__init__(thread_name_prefix="asyncio", initializer=partial(adopt_thread, guard))
+        self.using = using
+
+    def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
+        def call_and_close() -> R:
+            refresh_connections()
+            try:
+                return call_project_code(function, *args, **kwargs)
+            except BaseException as error:
+                remember_outage(error, self.using)
+                raise
+            finally:
+                release_thread()
+
+        # Pass on the body's context, so that a durable call on that thread raises an error.
+        if current() is not None:
+            return super().submit(copy_context().run, call_and_close)
+        return super().submit(call_and_close)

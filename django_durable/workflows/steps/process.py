@@ -22,7 +22,6 @@ from traceback import walk_stack
 from types import FrameType
 from typing import Any, NoReturn
 
-from asgiref.sync import async_to_sync
 from django.db import connections, transaction
 from django.db.backends.signals import connection_created
 
@@ -32,6 +31,7 @@ from django_durable.core.prefork import Recycling
 from django_durable.database import locks, routing, sessions, tenants
 from django_durable.database.connections import (
     IDLE_CHECK_INTERVAL,
+    WaitGuard,
     cancel_queries,
     close_all,
     close_idle_connections,
@@ -67,10 +67,12 @@ from django_durable.workflows.steps.channel import (
     Target,
 )
 from django_durable.workflows.steps.process_logs import ForwardingHandler
+from django_durable.workflows.steps.process_loop import call_async
 from django_durable.workflows.steps.process_tree import measure_resident_memory
 
 SHORTEST_ALARM = 0.001  # seconds
 LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction
+SOFT_TIMEOUT = "{} reached its soft timeout of {:g} s"
 NOT_IN_MODULE = (
     "is isolated, but its process can't find it in module {!r}. If the code has changed, restart the worker."
 )
@@ -164,8 +166,7 @@ class CallServer:
         self._is_retiring = False
 
     def serve(self) -> None:
-        for number in STOP_SIGNALS:
-            signal.signal(number, self._note_signal)  # Programs that the code starts would inherit SIG_IGN.
+        self._ignore_stop_signals()
         signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
         signal.signal(signal.SIGURG, self._leave_frozen_server)
         connection_created.connect(sessions.abort_queries_on_disconnect)
@@ -190,6 +191,10 @@ class CallServer:
             self._worker.send(Kind.JOINING)
             compat.join_threads()
             _flush()
+
+    def _ignore_stop_signals(self) -> None:
+        for number in STOP_SIGNALS:
+            signal.signal(number, self._note_signal)  # Programs that the code starts would inherit SIG_IGN.
 
     def _note_signal(self, *_: object) -> None:
         self._was_signalled = True
@@ -232,6 +237,7 @@ class CallServer:
                 return
             self._worker.send(Kind.READY, bytes(self._log_handler.mark_end_of_call()), after=result)
             hosting.clean_up(call.run)
+        self._ignore_stop_signals()  # A handler that this call has left must not cut off the next one.
         sys.stdout.flush()
 
     def _start(self, target: Target) -> float:
@@ -245,6 +251,7 @@ class CallServer:
                 locks.join_pool(self._worker)
                 hosting.call_project_code(process_started.send_robust, None, isolated=False)
                 hosting.clean_up(None)
+                self._ignore_stop_signals()
         self._worker.send(Kind.STARTED, b"%d" % os.getpid())
         started = time.monotonic()
         if not self._is_reused:
@@ -254,7 +261,8 @@ class CallServer:
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Make the call, and encode its result. A value that can't be pickled counts as an error."""
         try:
-            return _encode(IsolatedResult(_call_in_context(call, references, started)))
+            value = _call_in_context(call, references, started, self._worker.guard_connection_wait)
+            return _encode(IsolatedResult(value))
         except MemoryError:
             self._is_retiring = True
             return OUT_OF_MEMORY
@@ -296,7 +304,9 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
     return result._replace(is_database_away=not is_reachable(call.using))
 
 
-def _call_in_context(call: IsolatedCall, references: list[Reference], started: float) -> Any:
+def _call_in_context(
+    call: IsolatedCall, references: list[Reference], started: float, guard: WaitGuard
+) -> Any:
     """Call the code in the context of its step and run, as the worker would."""
     from django_durable.runs.headers import restored
     from django_durable.runs.writer import Writer
@@ -318,11 +328,13 @@ def _call_in_context(call: IsolatedCall, references: list[Reference], started: f
         continue_trace(call.trace)
         stack.callback(signal.setitimer, signal.ITIMER_REAL, 0)  # The code may leave an alarm behind.
         function = target.bind(call.args, call.kwargs)
-        if iscoroutinefunction(function):  # Async code can't fetch a row on first use.
-            for reference in references:
-                reference.look_up()
-        with convert_soft_timeout(target.kind, target.name, target.limits.soft_timeout):
+        stack.enter_context(convert_soft_timeout(target.kind, target.name, target.limits.soft_timeout))
+        if not iscoroutinefunction(function):
             return _call_with_soft_timeout(target, function, started)
+        for reference in references:  # Async code can't fetch a row on first use.
+            reference.look_up()
+        function = partial(_await_with_soft_timeout, target, function, started)
+        return call_async(function, using, guard, is_reused=target.limits.reuses_process)
 
 
 def _call_no_step(*call: Any) -> NoReturn:
@@ -331,16 +343,9 @@ def _call_no_step(*call: Any) -> NoReturn:
 
 
 def _call_with_soft_timeout(target: Target, function: Callable[[], Any], started: float) -> Any:
-    seconds = target.limits.soft_timeout
-    if seconds is None:
-        return (
-            async_to_sync(function)()
-            if iscoroutinefunction(function)
-            else hosting.call_project_code(function)
-        )
-    message = f"{target.title} reached its soft timeout of {seconds:g} s"
-    if iscoroutinefunction(function):
-        return async_to_sync(_cancel_at)(started + seconds, function, message)
+    if (seconds := target.limits.soft_timeout) is None:
+        return hosting.call_project_code(function)
+    message = SOFT_TIMEOUT.format(target.title, seconds)
     with _interrupt_at(started + seconds, target.soft_timeout_error(message)):
         return hosting.call_project_code(function)
 
@@ -354,9 +359,13 @@ def convert_soft_timeout(kind: str, name: str, seconds: float | None) -> Iterato
         raise StepTimeout(name, seconds or 0, kind).with_traceback(error.__traceback__) from None
 
 
-async def _cancel_at(due: float, function: Callable[[], Awaitable[Any]], message: str) -> Any:
-    """Await the function, and cancel it at the monotonic time `due`."""
-    limit = asyncio.timeout(due - time.monotonic())
+async def _await_with_soft_timeout(
+    target: Target, function: Callable[[], Awaitable[Any]], started: float
+) -> Any:
+    if (seconds := target.limits.soft_timeout) is None:
+        return await function()
+    message = SOFT_TIMEOUT.format(target.title, seconds)
+    limit = asyncio.timeout(started + seconds - time.monotonic())
     try:
         async with limit:
             return await function()
@@ -381,9 +390,10 @@ def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
         cancel_queries()
         raise error
 
-    signal.signal(signal.SIGALRM, interrupt)
+    previous = signal.signal(signal.SIGALRM, interrupt)
     signal.setitimer(signal.ITIMER_REAL, max(due - time.monotonic(), SHORTEST_ALARM))
     try:
         yield
     finally:
         signal.setitimer(signal.ITIMER_REAL, 0)
+        signal.signal(signal.SIGALRM, previous or signal.SIG_DFL)

@@ -7,9 +7,9 @@ import logging
 import socket
 import threading
 import traceback
+from collections.abc import Callable
 from contextlib import suppress
 from contextvars import copy_context
-from functools import partial
 from typing import Any
 
 from django_durable import compat
@@ -84,7 +84,8 @@ class LogReceiver:
 
     def use_current_context(self) -> None:
         """Let filters and handlers see the caller's run and tenant."""
-        self._handle = partial(copy_context().run, tenants.bind(_handle_line))
+        context, handle = copy_context(), tenants.bind(_handle_line)
+        self._handle: Callable[[bytes], None] = lambda line: context.run(handle, line)
 
     def wait_for_end_of_call(self, seconds: float) -> bool:
         return self._ends_of_calls.acquire(timeout=seconds) or not self._thread.is_alive()

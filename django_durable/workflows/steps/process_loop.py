@@ -1,0 +1,62 @@
+"""Runs the async code of a task process, whose main thread executes its `sync_to_async()` calls."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Awaitable, Callable
+from contextlib import nullcontext, suppress
+from functools import cache
+from typing import Any
+
+from asgiref.sync import async_to_sync
+
+from django_durable import compat
+from django_durable.database.connections import WaitGuard, is_connection_wanted, lend_connections
+from django_durable.workflows.replay.branches import CHECK_INTERVAL
+from django_durable.workflows.runtime.context import enclosing_workflow
+from django_durable.workflows.runtime.hosting import ClosingThreads
+from django_durable.workflows.runtime.threads import wait_for_threads
+
+_get_threads = cache(ClosingThreads)
+
+
+def call_async(
+    function: Callable[[], Awaitable[Any]], using: str, guard: WaitGuard, *, is_reused: bool
+) -> Any:
+    """Await the function. A reused process keeps its loop, because clients and locks are bound to it."""
+
+    async def call() -> Any:
+        asyncio.get_running_loop().set_default_executor(_get_threads(using, guard))
+        _lend_connections_until(ended := asyncio.Event())
+        try:
+            return await function()
+        finally:
+            if (context := enclosing_workflow()) is not None:
+                await wait_for_threads(context)
+            ended.set()
+
+    with compat.awaiting_on(_get_loop()) if is_reused else nullcontext():
+        return async_to_sync(call)()
+
+
+def _lend_connections_until(ended: asyncio.Event) -> None:
+    """Give up the main thread's connections if a call of `asyncio.to_thread()` is waiting for one."""
+    if not ended.is_set():
+        if is_connection_wanted() and (main_thread := compat.get_parent_executor()) is not None:
+            main_thread.submit(lend_connections)
+        asyncio.get_running_loop().call_later(CHECK_INTERVAL, _lend_connections_until, ended)
+
+
+@cache
+def _get_loop() -> asyncio.AbstractEventLoop:
+    loop = asyncio.new_event_loop()
+
+    def run() -> None:
+        asyncio.set_event_loop(loop)
+        while True:  # The code may stop the loop, and so does a task that raises one of these exceptions.
+            with suppress(SystemExit, KeyboardInterrupt):
+                loop.run_forever()
+
+    threading.Thread(target=run, name="durable-event-loop", daemon=True).start()
+    return loop
