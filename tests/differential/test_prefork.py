@@ -70,9 +70,8 @@ class Shop(Project):
 @pytest.fixture
 def shop(project, server, tmp_path):
     """A new project on the database that `project` has migrated."""
-    server.query(
-        "TRUNCATE durable_workflow_status, durable_step_output, durable_executor, durable_celery_result CASCADE"
-    )
+    tables = "durable_workflow_status, durable_step_output, durable_executor, durable_celery_result"
+    server.query(f"TRUNCATE {tables} CASCADE")
     with closing(Shop(tmp_path, server.url())) as shop:
         shop.write("settings.py", SETTINGS)
         shop.write("app/__init__.py", "from tests.differential.tasks import app")
