@@ -1,4 +1,4 @@
-"""Every app of the repository at once, on settings that start no server: what the type checker reads."""
+"""Settings for the type checker. They install every app and start no database server."""
 
 from __future__ import annotations
 

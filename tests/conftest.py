@@ -1,4 +1,4 @@
-"""What every test can use, how the tests are shared out, and a header with the versions in use."""
+"""Shared fixtures and pytest hooks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Take workflow functions out of the process, as a deploy does. After each test, conftest does it."""
+"""Unregisters workflows, to simulate a deploy that removes or replaces them."""
 
 from __future__ import annotations
 

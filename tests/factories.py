@@ -1,4 +1,4 @@
-"""Rows that a test needs but does not want to describe."""
+"""Model factories."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Faults that PostgreSQL itself makes: a trigger raises for chosen writes, as often as it is told to."""
+"""Injects database errors with a trigger that fails chosen writes a given number of times."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Change a statement or a function of the package for the length of a test."""
+"""Temporarily changes one of the package's statements or functions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a claim has to take, read off the definition: slow, plain, the truth the planner is tested against."""
+"""A slow, simple reference implementation of the claim, which the planner is compared with."""
 
 from __future__ import annotations
 

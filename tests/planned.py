@@ -1,4 +1,4 @@
-"""What is asked of each statement on a big table: the parameters to explain it with, what it may touch."""
+"""The parameters and buffer budget of each statement in the query plan tests."""
 
 from __future__ import annotations
 

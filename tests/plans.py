@@ -1,6 +1,6 @@
-"""Ask a server of its own how it runs the statements of the package: `python -m tests.plans` prints JSON.
+"""Explains the package's statements on a temporary server: `python -m tests.plans` prints JSON.
 
-state → statement → the plan, the indexes it reads of big tables, and the buffers it touches.
+For each state of the tables and each statement, it gives the plan, the indexes used and the buffers touched.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A whole queue at one moment, as rows of the tables, and what a claim of it has to take."""
+"""Stores a queue's state in the database, and computes what a claim should take from it."""
 
 from __future__ import annotations
 

@@ -1,8 +1,7 @@
-"""Real connections, each in a thread of its own, brought into the order that a test wants to see.
+"""Runs database sessions in separate threads, in an order that the test chooses.
 
-Nothing waits for a time: a side that shall be blocked is proved to be so by PostgreSQL, which names the
-sessions that it waits for, before the other side lets go. A writer never waits in the server, so it counts as
-blocked once it pauses before another attempt.
+Nothing depends on timing: one side continues only when PostgreSQL reports that the other is blocked. A writer
+never waits in the server, so it counts as blocked once it pauses before another attempt.
 """
 
 from __future__ import annotations

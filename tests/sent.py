@@ -1,4 +1,4 @@
-"""Statements as they were sent, whole or by the name of a plan that the server keeps."""
+"""Identifies the package's statements in captured queries, whether or not they were prepared."""
 
 from __future__ import annotations
 

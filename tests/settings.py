@@ -1,4 +1,4 @@
-"""A host project as small as the app allows: the tests' settings, for their child processes too."""
+"""Minimal Django settings for the tests and their subprocesses."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""How several processes share the tests out: xdist's scheduler, and what is begun first."""
+"""Distributes the tests among xdist's processes, starting with the longest."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The async twins of what is called by name, looked up, listed and turned; and what an async body is told."""
+"""The async functions for enqueueing, retrieving, listing and changing runs."""
 
 from __future__ import annotations
 

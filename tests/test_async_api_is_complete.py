@@ -1,4 +1,4 @@
-"""Whoever writes async code finds a twin of every door that reads or writes the database."""
+"""Every public function that uses the database has an async version."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What `manage.py check` tells of a project that could not run workflows, or would run them badly."""
+"""The system checks report invalid or risky configurations."""
 
 from __future__ import annotations
 

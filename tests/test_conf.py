@@ -1,4 +1,4 @@
-"""The setting DURABLE is one value: read once, whole, and again when it changes."""
+"""The DURABLE setting is validated, cached, and reloaded when it changes."""
 
 from __future__ import annotations
 

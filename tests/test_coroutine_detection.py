@@ -1,4 +1,4 @@
-"""What other code is told of a step by looking at it, as asgiref and Django do."""
+"""asgiref and Django can tell whether a step is a coroutine function."""
 
 from __future__ import annotations
 

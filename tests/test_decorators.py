@@ -1,4 +1,4 @@
-"""What a decorator says about a function, and whether a call fits it."""
+"""The decorators validate their options, and check calls against the function's signature."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Lengths of time as people write and read them."""
+"""Parsing and formatting durations."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Each message that a developer meets in the first hour names what to do."""
+"""The errors for common beginners' mistakes say how to fix them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A developer sees the line that failed: in what `result()` raises, in the log, and in a test's output."""
+"""Tracebacks show the failing line in `result()`, in the log and in test output."""
 
 from __future__ import annotations
 

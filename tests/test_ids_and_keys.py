@@ -1,4 +1,4 @@
-"""Ids, keys, names and priorities: stored exactly as given, or refused with the reason."""
+"""Ids, keys, names and priorities are either accepted unchanged or rejected with a reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What Prometheus reads: of all queues from the database, and of this process from what it runs."""
+"""The Prometheus metrics for all queues and for a single process."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Programs and stored values of earlier releases find what they name."""
+"""The import paths of earlier releases still work, in code and in stored values."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Options are checked when they are said, kept as one value, and never changed."""
+"""Run options are validated on creation and are immutable."""
 
 from __future__ import annotations
 

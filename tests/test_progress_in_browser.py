@@ -1,4 +1,4 @@
-"""A page that shows a run follows it to its end, in a real browser and without anything inline."""
+"""A progress page updates in a real browser until the run ends, without inline scripts."""
 
 from __future__ import annotations
 

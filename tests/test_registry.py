@@ -1,4 +1,4 @@
-"""One name, one function."""
+"""The registry maps each name and alias to exactly one workflow."""
 
 from __future__ import annotations
 

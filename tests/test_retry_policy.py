@@ -1,4 +1,4 @@
-"""Delays are finite whatever a policy or its callables say, and a bad policy is refused in words."""
+"""Retry policies compute finite delays and reject invalid arguments."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Sentry's SDK makes an event of a run that failed, with the lines of the body; nothing is sent anywhere."""
+"""Sentry's SDK captures a failed run as one event with its traceback."""
 
 from __future__ import annotations
 

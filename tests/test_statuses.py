@@ -1,4 +1,4 @@
-"""The table of verbs says one thing, and everything that reads it reads the same."""
+"""The statuses, the transition table and the SQL statements agree with each other."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A page that shows runs, queues and functions changes nothing, and waits for nothing."""
+"""Rendering a run, queue or workflow in a template has no side effects and never blocks."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Traces by the SDK of OpenTelemetry: one from the request over the enqueue to each step."""
+"""One OpenTelemetry trace covers the request, the enqueue and each step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Views for the project's own URLs: a run's progress, health, figures; each shows no more than it may."""
+"""The progress, health and metrics views, and who may see their data."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A declared function keeps what others have put on it, and loses nothing of what it is for."""
+"""The decorators preserve a function's attributes, and can't be applied twice."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""One turn of each job of a worker, for tests that need its effect and are about something else."""
+"""Runs a worker's background jobs once, for tests that need their effects."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs for the admin to show, which the engine itself has brought to their status."""
+"""Creates runs in each status for the admin tests, by executing them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whatever stands in an address or a form of the admin, it is answered: what no row can hold is not found."""
+"""Invalid URLs and form values never cause a server error."""
 
 from __future__ import annotations
 

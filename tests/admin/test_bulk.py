@@ -1,4 +1,4 @@
-"""Commands on all that a list shows: a question first, then a background run on a set that is fixed."""
+"""A bulk action asks for confirmation, then changes a fixed set of runs in the background."""
 
 from __future__ import annotations
 

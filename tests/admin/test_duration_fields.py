@@ -1,4 +1,4 @@
-"""Lengths of time as a form takes them."""
+"""The admin's form field for durations."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The app's front page: each queue in numbers that are links, what needs a person, what failed lately."""
+"""The overview page shows each queue's counts, current problems and recent failures."""
 
 from __future__ import annotations
 

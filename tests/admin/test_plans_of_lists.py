@@ -1,4 +1,4 @@
-"""The list of runs looks for a status that few rows have through a small index, not through all rows."""
+"""The filters of the run list use indexes instead of scanning the table."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The table of rights: who may see and do what, at GET and at POST."""
+"""Each admin page and action requires its permission, for both GET and POST."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Schedules in the admin: edited by the checks that the code's own go through, run and paused."""
+"""Adding, editing, triggering and pausing schedules in the admin."""
 
 from __future__ import annotations
 

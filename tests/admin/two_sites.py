@@ -1,4 +1,4 @@
-"""Addresses of a project that shows the app on an AdminSite of its own, beside the default one."""
+"""A URLconf with a custom AdminSite beside the default one."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Prints how django-unfold answers for each page of the app; run by a test, on its database."""
+"""A script that requests each admin page under django-unfold and prints the results."""
 
 from __future__ import annotations
 

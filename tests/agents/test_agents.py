@@ -1,4 +1,4 @@
-"""Agents in workflows: what a model or a tool has given is never asked for again."""
+"""An agent in a workflow never repeats a recorded model request or tool call."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The suite that pydantic-ai has for durable engines: a recovery repeats nothing that is recorded."""
+"""Runs pydantic-ai's conformance suite for durable engines."""
 
 from __future__ import annotations
 

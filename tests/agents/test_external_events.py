@@ -1,4 +1,4 @@
-"""A handler passes a token on, and what is sent to the token reaches the agent, once."""
+"""An agent can wait for an external answer, which is delivered once through a token."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What an agent does can be read from a stream of its run, also after its worker was replaced."""
+"""An agent's events can be read from a stream, even after its worker crashes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the client of a real provider does in a workflow; its answers come from this file."""
+"""Agents with the real OpenAI client and mocked HTTP responses."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Requests to a provider begin as its limit allows, whichever agents and workers make them."""
+"""All agents and workers share a provider's rate limit."""
 
 from __future__ import annotations
 

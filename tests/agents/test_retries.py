@@ -1,4 +1,4 @@
-"""How often an agent's operations are tried, and when it tries no further."""
+"""Retries of an agent's model requests and tool calls."""
 
 from __future__ import annotations
 

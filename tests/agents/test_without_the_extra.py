@@ -1,4 +1,4 @@
-"""A project without pydantic-ai can import the package, and is told what a name of it needs."""
+"""Without a suitable pydantic-ai, the import error says what to install."""
 
 from __future__ import annotations
 

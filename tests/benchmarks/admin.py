@@ -1,7 +1,7 @@
-"""How long the admin's pages take, from the request to the whole answer, beside millions of ended runs.
+"""Response times of the admin with millions of finished runs.
 
-Each page is asked for several times by a client that is logged in; the middle time counts. Of several
-addresses of a kind, such as the filters and the searches, the slowest does.
+A logged-in client requests each page several times, and the median is reported. For a group of URLs, such as
+the filters or the searches, the slowest is reported.
 """
 
 from __future__ import annotations

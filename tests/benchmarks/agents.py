@@ -1,8 +1,8 @@
-"""A thousand async runs on one worker with its defaults, each of three steps that await 5 s in all.
+"""A thousand async runs on one worker with default options. Each has three steps that await 5 s in total.
 
-They wait for others, as runs do that call language models. With BENCH_ORM=1 each step asks the database too.
-With --scripted they are agents of pydantic-ai: three requests to a scripted model, and two tools. If the
-package dbos is installed, the same agents run on its integration afterwards.
+This resembles runs that call language models. With BENCH_ORM=1, each step also queries the database. With
+--scripted, the runs are pydantic-ai agents that make three requests to a scripted model and call two tools.
+If dbos is installed, the same agents then run on its integration.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Workflows to measure with, declared in the benchmark and in its workers."""
+"""The workflows that the benchmarks run."""
 
 from __future__ import annotations
 

@@ -1,10 +1,10 @@
-"""One claim of 20 from 100 000 and 1 000 000 ready rows, with its commit, beside ranking the whole line.
+"""The median time to claim 20 of 100,000 or 1,000,000 ready runs, compared with ranking the whole queue.
 
-Cold: a claimer without remembered positions, on a connection that claimed before; what it took is put back
-and vacuumed away before the next, so that each sees the same queue. Warm: the process keeps positions where
-it finds that they pay; claims follow one another, and between them what was claimed is settled and as many
-rows arrive. Both as a worker does it:
-the question which queues have work comes first and is not part of the time. Medians.
+A cold claim has no cursors, but its connection has claimed before. Its runs are put back and the table is
+vacuumed, so each cold claim sees the same queue. Warm claims use cursors where those help. Between them, the
+claimed runs finish and as many new ones arrive.
+
+The time includes the commit, but not the preceding query for the queues that have work.
 """
 
 from __future__ import annotations

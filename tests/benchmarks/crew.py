@@ -1,4 +1,4 @@
-"""Worker processes of a benchmark, and what they use."""
+"""Starts the worker processes of a benchmark and measures their resource usage."""
 
 from __future__ import annotations
 

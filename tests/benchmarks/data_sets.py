@@ -1,9 +1,8 @@
-"""The queues that the claim is measured on, each as SQL over i = 0 … n - 1: nothing is random.
+"""The backlogs of the claim benchmark. Each is deterministic SQL over i = 0 … n - 1.
 
-A layout says where the rows lie that a claim has to pass over or prefer: in `front` of the others, `mixed`
-among them or `behind` them. For the sets where all rows are alike the layout says whether a key's rows are
-neighbours (front, behind) or not (mixed). With one key, or none, the three are the same queue, measured
-again: their numbers differ by chance only.
+A layout places the rows that a claim must skip or prefer in `front` of the others, `mixed` among them or
+`behind` them. If all rows are alike, it decides whether a key's rows are adjacent (front, behind) or not
+(mixed). With at most one key, the three layouts are identical and their results differ only by noise.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""The claim as one statement that ranks the whole queue: what the windows are measured against."""
+"""The baseline of the claim benchmark: a single statement that ranks the whole queue."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a benchmark found: a Markdown table for people, JSON for programs."""
+"""Formats benchmark results as a Markdown table or as JSON."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Sleeping workflows on one worker: what they cost while they sleep, and how late they wake."""
+"""Measures the cost of sleeping workflows on one worker, and how late they wake."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tests' host project as a worker of a benchmark sees it."""
+"""Settings for the workers of the benchmarks."""
 
 from __future__ import annotations
 

@@ -1,9 +1,9 @@
-"""Workflows of five steps through whole worker processes of 100 slots, and one workflow of many steps alone.
+"""Throughput of five-step workflows on workers with 100 slots, and of one workflow with many steps.
 
-Processes run where the system puts them, and each kept on one core (`--core`).
+Workers are measured both unpinned and pinned to one core each (`--core`).
 
-Time runs by the database's clock, without the start-up of processes: from the commit of the enqueue, by
-which all runs stand in line, or from the start of the one, to the last end.
+Times come from the database's clock and exclude process startup. They run from the commit that enqueues all
+runs, or from the start of the single run, until the last run finishes.
 """
 
 from __future__ import annotations

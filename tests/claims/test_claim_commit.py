@@ -1,4 +1,4 @@
-"""What a claim's commit waits for, and what it leaves as it was."""
+"""A claim commits asynchronously, without affecting later transactions."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Counts from the oldest on against all in flight, in random histories."""
+"""Counting from the oldest claim number finds every run in flight, in random histories."""
 
 from __future__ import annotations
 

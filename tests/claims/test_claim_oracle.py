@@ -1,4 +1,4 @@
-"""On a server, a claim of any queue takes exactly what the oracle says, in its order, and writes no more."""
+"""A claim on PostgreSQL takes the same runs as the reference implementation, in the same order."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Counts begin at the oldest run in flight: never behind one, and not in the graveyard before it.
+"""Counts for limits start at the oldest run in flight, so they skip dead rows and miss no live ones.
 
-Random histories of claimers, of claims that know of no limit and stay open, and of limits that come and go;
-each look is made as soon as it can be, so that the oldest follows as closely as the rules allow.
+The random histories include claims that stay uncommitted, and limits that are added and removed. The oldest
+claim number is refreshed as often as the rules allow.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""When positions are built from nothing, and what heals only then."""
+"""When a full pass rebuilds a queue's cursors, and which missed runs it finds."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""Cursors against the oracle: random histories of claimers and peers.
+"""Claims that use cursors match the reference implementation, in random histories.
 
-The interval of the full pass is an hour here, so that it heals nothing: what a claim misses stays missed.
+The interval between full passes is an hour here, so that a full pass can't hide a missed run.
 """
 
 from __future__ import annotations

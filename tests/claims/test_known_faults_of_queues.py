@@ -1,6 +1,6 @@
-"""What others' queues did to their users, tried on this one: lost wake-ups, lost arguments, burned attempts.
+"""Bugs known from other job queues, such as lost wake-ups, lost arguments and wasted attempts.
 
-Each twice, as claims read from the head of the line and as they read behind positions.
+Each test runs with and without cursors.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""Who changes a limit in a transaction that stays open holds up its runs, and is named in the log."""
+"""A transaction that locks a limit is logged, and blocks only that limit's runs."""
 
 from __future__ import annotations
 

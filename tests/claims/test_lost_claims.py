@@ -1,4 +1,4 @@
-"""A claim that is committed while its answer is lost: its runs go on in the worker that made it."""
+"""A worker still executes the runs of a claim that committed but whose response was lost."""
 
 from __future__ import annotations
 

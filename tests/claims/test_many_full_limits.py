@@ -1,4 +1,4 @@
-"""Keys and partitions without room, learned of all at once: which they are, and what a claim makes of it."""
+"""A claim finds and skips full limit keys and partitions, however many there are."""
 
 from __future__ import annotations
 

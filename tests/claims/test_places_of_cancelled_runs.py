@@ -1,4 +1,4 @@
-"""A run that is cancelled, or late, keeps its place in limits until its body has ended."""
+"""A cancelled or timed-out run counts against limits until its code has stopped."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The window of a rate is a length of time: clocks put forward or back make it neither shorter nor longer."""
+"""Daylight saving time doesn't change the length of a rate limit's window."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A server that loses a process by kill -9 recovers under the same postmaster, and may have lost claims."""
+"""PostgreSQL's crash recovery, which can lose claims, is detected even if the postmaster survives."""
 
 from __future__ import annotations
 

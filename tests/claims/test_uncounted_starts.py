@@ -1,4 +1,4 @@
-"""What a rate counted and was no start: runs that are put back before anything of them was done."""
+"""Runs released before they start don't count against a rate limit."""
 
 from __future__ import annotations
 

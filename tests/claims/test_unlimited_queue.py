@@ -1,4 +1,4 @@
-"""Claims of a queue that nothing reorders: one statement that is all of a transaction."""
+"""A claim from a queue without limits is a single statement in its own transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Why a run does not run: each cause with its numbers, who holds it, and how it ends."""
+"""The explanation of why a run is waiting names the cause and what will end the wait."""
 
 from __future__ import annotations
 

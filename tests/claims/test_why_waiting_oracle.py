@@ -1,4 +1,4 @@
-"""What is said to hold a run back is what holds it back: compared with what a worker really takes."""
+"""The reported reasons for waiting agree with what a worker actually claims."""
 
 from __future__ import annotations
 

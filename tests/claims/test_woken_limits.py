@@ -1,4 +1,4 @@
-"""Runs that woke: which of them a worker takes under its own limits, and what coming back counts for."""
+"""How per-worker limits and rate limits apply to runs that wake up."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""The backend under the names and with the doors that the tests of others expect.
+"""Adapts DurableBackend to the names and methods that other projects' tests expect.
 
-Apps declare tasks before the models are loaded, so what needs those is imported later.
+Apps declare tasks before models are loaded, so imports that need models are deferred.
 """
 
 from __future__ import annotations

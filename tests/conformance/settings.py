@@ -1,4 +1,4 @@
-"""The tests' settings with tasks in the database, as a project has them that changed the one line."""
+"""The test settings, with DurableBackend as the task backend."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tests of others that are not run on this backend, each with the reason; a plugin of pytest."""
+"""A pytest plugin that skips the third-party tests that don't apply, each with a reason."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Source releases from the package index, whose tests are used and not kept in this project."""
+"""Downloads the source releases that contain the third-party tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which modules of tests are taken from where, and what is put in the place of the backends they name."""
+"""Lists the third-party test modules, and the substitutions that point them at this backend."""
 
 from __future__ import annotations
 

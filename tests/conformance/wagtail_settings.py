@@ -1,4 +1,4 @@
-"""A site of Wagtail whose tasks run on this backend: the one setting that is not Wagtail's own is TASKS."""
+"""Settings for a standard Wagtail site, with TASKS set to this backend."""
 
 from __future__ import annotations
 

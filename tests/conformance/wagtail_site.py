@@ -1,4 +1,4 @@
-"""Wagtail, which declares its tasks by the backport's decorator on every version of Django, with a worker."""
+"""A worker runs Wagtail's tasks, which use the django-tasks backport on every Django version."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Rows in batches: none gets lost or changes its place, and each batch is as small as it has to be."""
+"""Bulk writes are split into batches of limited size, and keep their rows' order and values."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs sleep by the database's clock, which few of them ask."""
+"""The database's clock is the source of time, and is queried at most once a second."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A day is 24 hours in every length that is given, also where the clocks are put forward or back."""
+"""A day in a duration is always 24 hours, even across a change to daylight saving time."""
 
 from __future__ import annotations
 

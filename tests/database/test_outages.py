@@ -1,4 +1,4 @@
-"""Only the database being away is an outage; an error that looks like it is a failure like any other."""
+"""Only an unavailable database counts as an outage. Similar errors from user code are failures."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a role or server is set to is for the statements of users; the package's own have their own limits."""
+"""The timeouts of a role or server apply to users' queries. The package sets its own."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What refuses a write: a server that takes none, which is waited for, or a transaction of the user's own."""
+"""A read-only server is an outage, but a user's read-only transaction is not."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What roles and databases may be set to, and the package works all the same."""
+"""The package works with unusual session settings, such as another IntervalStyle."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The blocks that are neither a page's Python program nor commands, and the list of what has a test."""
+"""Tests the remaining code blocks of the docs, and checks that every block has a test."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The reference has each name of the package with its default, and no other."""
+"""The reference lists exactly the package's public names and options, with their defaults."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Each message that the page explains is one that the package gives."""
+"""The messages on the troubleshooting page exist in the code."""
 
 from __future__ import annotations
 

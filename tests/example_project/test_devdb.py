@@ -1,4 +1,4 @@
-"""The launcher of the embedded server: who shares it, who ends it, and what it says when it cannot start."""
+"""Starting, sharing and stopping the embedded PostgreSQL server."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The example project as a newcomer meets it: every command a process, on a database of the test's own."""
+"""Runs the example project's commands in subprocesses, as a new user would."""
 
 from __future__ import annotations
 

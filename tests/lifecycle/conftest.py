@@ -1,4 +1,4 @@
-"""Each test starts its workers by `start`; whatever happens, none outlives it."""
+"""The `start` fixture, which starts worker processes and stops them after the test."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A line to the database that can go dead without being cut: what is sent into it disappears."""
+"""A database proxy that can silently drop traffic while its connections stay open."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""kill -9 in the second of an agent's two tools."""
+"""An agent continues on another worker after SIGKILL during a tool call."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Limits that are edited while real workers run: nothing that runs is touched, the next claim knows."""
+"""An edited limit applies to a worker's next claim, and doesn't interrupt running work."""
 
 from __future__ import annotations
 

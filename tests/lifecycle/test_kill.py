@@ -1,4 +1,4 @@
-"""kill -9 at any moment: nothing lost, nothing doubled that was recorded, atomic steps exactly once."""
+"""After SIGKILL, no run is lost, no recorded step is repeated and atomic steps commit once."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""kill -9 at every durable call of a body that makes them all: each call is there once, as if nothing was."""
+"""Each kind of durable call takes effect once, even if the worker is killed at that call."""
 
 from __future__ import annotations
 

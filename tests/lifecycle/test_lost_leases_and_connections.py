@@ -1,4 +1,4 @@
-"""A worker that is frozen, or loses its connections, or its database: who may write, and what goes on."""
+"""Runs survive a worker that freezes or loses its database connections."""
 
 from __future__ import annotations
 

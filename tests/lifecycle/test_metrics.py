@@ -1,4 +1,4 @@
-"""A worker that answers Prometheus on a port of its own."""
+"""A worker serves Prometheus metrics on its metrics port."""
 
 from __future__ import annotations
 

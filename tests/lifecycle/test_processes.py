@@ -1,4 +1,4 @@
-"""Several processes under one command."""
+"""`run_queues --processes` starts, replaces and stops its child processes."""
 
 from __future__ import annotations
 

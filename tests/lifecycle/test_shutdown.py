@@ -1,4 +1,4 @@
-"""How a worker ends when it is asked to: drained, released, or at once; never counted as a failure."""
+"""A worker that shuts down finishes or releases its runs, and fails none of them."""
 
 from __future__ import annotations
 

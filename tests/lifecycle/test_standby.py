@@ -1,4 +1,4 @@
-"""A database that answers and stores nothing, like a standby: waited for as if it were away."""
+"""Workers wait for a read-only database, such as a standby, to accept writes."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A task of django.tasks whose worker is killed goes on in another, behind the steps that are recorded."""
+"""A Django task continues after its recorded steps when its worker is killed."""
 
 from __future__ import annotations
 

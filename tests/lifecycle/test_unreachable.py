@@ -1,4 +1,4 @@
-"""A database that is not there, and a line to it that went dead without a word."""
+"""Workers cope with an unreachable database and with connections that stop responding."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Workers as real processes on the test's database, and waiting for facts about them."""
+"""Helpers that start worker processes and wait for conditions."""
 
 from __future__ import annotations
 

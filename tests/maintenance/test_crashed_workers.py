@@ -1,4 +1,4 @@
-"""What lost executors ran goes back to its place in line, whoever recovers it, and as often as it takes."""
+"""Recovery returns a dead worker's runs to their original positions in the queue."""
 
 from __future__ import annotations
 

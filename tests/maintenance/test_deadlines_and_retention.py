@@ -1,4 +1,4 @@
-"""Deadlines, expiry and retention: who is ended, who is deleted, and above all who is not."""
+"""Maintenance ends overdue runs and deletes old ones, and leaves all others alone."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What is due by the clock: delayed and woken runs join the line, each at its time, the earliest first."""
+"""Delayed and sleeping runs join the queue when they are due, earliest first."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`expires_in` is about the start: a run that began in time goes on, whatever brings it back in line."""
+"""`expires_in` applies only until a run first starts."""
 
 from __future__ import annotations
 

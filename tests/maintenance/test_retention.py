@@ -1,4 +1,4 @@
-"""What `run_queues` deletes when `DURABLE["RETENTION"]` says how long ended runs are kept."""
+"""Workers delete finished runs according to `DURABLE["RETENTION"]`."""
 
 from __future__ import annotations
 

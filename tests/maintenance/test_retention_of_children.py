@@ -1,4 +1,4 @@
-"""What a run that did not succeed may ask for again is kept as long as it is."""
+"""Child runs are kept for as long as their parent may need them."""
 
 from __future__ import annotations
 

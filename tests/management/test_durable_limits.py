@@ -1,4 +1,4 @@
-"""`manage.py durable_limits`: what it shows, sets and clears, and what it says where it cannot."""
+"""Listing, setting and clearing limits with `durable_limits`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`durable_replay`: does the code of here still fit the history of a run?"""
+"""`durable_replay` checks whether the current code matches a run's history."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`manage.py durable_schedules`: what it shows and does, and what it says where it cannot."""
+"""Listing and managing schedules with `durable_schedules`."""
 
 from __future__ import annotations
 

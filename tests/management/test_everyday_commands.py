@@ -1,4 +1,4 @@
-"""`durable_status`, `durable_enqueue` and `durable_prune`, and how people write times for them."""
+"""The commands `durable_status`, `durable_enqueue`, `durable_prune` and `durable_queues`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Commands that meet older tables say that they have to be migrated."""
+"""Commands report unapplied migrations."""
 
 from __future__ import annotations
 

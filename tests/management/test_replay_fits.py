@@ -1,4 +1,4 @@
-"""A replay of unchanged code fits, however its run ended, and changes nothing, whatever the body does."""
+"""`durable_replay` accepts unchanged code however the run ended, and never writes."""
 
 from __future__ import annotations
 

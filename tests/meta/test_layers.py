@@ -1,4 +1,4 @@
-"""The contract of the layers, as `lint-imports` judges it."""
+"""The import contracts of `lint-imports` hold."""
 
 from __future__ import annotations
 

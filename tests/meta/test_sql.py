@@ -1,4 +1,4 @@
-"""Where SQL may stand, and what each statement says of itself."""
+"""SQL is kept in its own files, each with a valid header."""
 
 from __future__ import annotations
 

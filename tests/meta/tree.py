@@ -1,4 +1,4 @@
-"""The files and modules of the repository, for the tests of its rules."""
+"""Lists the repository's files and Python modules."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A project whose default database is no PostgreSQL keeps its workflows in another one, without a router."""
+"""If the default database isn't PostgreSQL, another can hold the runs without a router."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the tables must carry: numbers without end, and a host that may not create anything."""
+"""The schema handles large sequence values and restricted roles, and rejects invalid rows."""
 
 from __future__ import annotations
 

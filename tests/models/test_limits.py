@@ -1,4 +1,4 @@
-"""Limits as their users handle them: set, edited while runs are in flight, cleared, refused in words."""
+"""Setting, editing, validating and clearing limits."""
 
 from __future__ import annotations
 

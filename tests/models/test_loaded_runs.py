@@ -1,4 +1,4 @@
-"""A backlog that was dumped and loaded elsewhere stays before what is enqueued after it."""
+"""Runs restored from a dump keep their order, ahead of runs that are enqueued later."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The default queue and the queues of the settings, written after each migrate."""
+"""`migrate` creates the default queue and the queues declared in the settings."""
 
 from __future__ import annotations
 

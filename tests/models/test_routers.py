@@ -1,4 +1,4 @@
-"""A limit is changed where the workers read it, whatever a router of the project says of its models."""
+"""Limits and queues are saved in the workers' database, regardless of the project's routers."""
 
 from __future__ import annotations
 

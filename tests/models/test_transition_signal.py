@@ -1,4 +1,4 @@
-"""Each verb that changes a status is told of by `transition`, once a run, in the transaction that does it."""
+"""Each status change sends `transition` once per run, inside its transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Exceptions as projects write them: with arguments of their own, with attributes, or broken outright."""
+"""Sample exception classes with custom arguments, attributes or broken methods."""
 
 from __future__ import annotations
 

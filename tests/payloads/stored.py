@@ -1,4 +1,4 @@
-"""Values of every storable kind, the classes they are of, and what it means that one came back."""
+"""Sample values of every serializable type, and a strict comparison for them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What an `except` block can read of the objects that a recorded error holds."""
+"""Objects attached to an exception are still readable after it is stored and restored."""
 
 from __future__ import annotations
 

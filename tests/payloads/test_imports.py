@@ -1,4 +1,4 @@
-"""A stored name finds the project's classes wherever they are defined, and runs no script."""
+"""Deserializing imports the project's classes by name, but never imports a script."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Errors of well-known packages come back whole from their records. Each needs its package."""
+"""Exceptions of popular libraries are restored intact. Each test needs its library."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Instances and Django's kinds of text on their way through a payload."""
+"""Serializing model instances and Django's string types."""
 
 from __future__ import annotations
 

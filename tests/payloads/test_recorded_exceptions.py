@@ -1,4 +1,4 @@
-"""Any exception can be written down and read; it is made again with its own type wherever that is safe."""
+"""Any exception can be stored, and is restored with its own type where that is safe."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Rows that async code gets out of a payload are there at once: it cannot fetch them when it needs them."""
+"""Model instances are fetched in advance for async code, which can't load them lazily."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What goes into a payload column comes back as it was, or is refused in words before any SQL."""
+"""A value is either restored unchanged, or rejected with a clear error before any query."""
 
 from __future__ import annotations
 

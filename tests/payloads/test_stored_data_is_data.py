@@ -1,4 +1,4 @@
-"""A record or a form field creates data, and never calls the code that it names."""
+"""Reading a payload or a form field never executes code that it names."""
 
 from __future__ import annotations
 

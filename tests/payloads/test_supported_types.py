@@ -1,4 +1,4 @@
-"""Classes in payloads: found by name, built without constructors, refused when they have changed."""
+"""Stored instances are rebuilt without their constructors, or rejected if their class no longer fits."""
 
 from __future__ import annotations
 

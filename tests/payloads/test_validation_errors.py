@@ -1,4 +1,4 @@
-"""Django's ValidationError as a recorded error: its messages, fields, codes and parameters come back."""
+"""A stored ValidationError keeps its messages, fields, codes and parameters."""
 
 from __future__ import annotations
 

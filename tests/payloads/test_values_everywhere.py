@@ -1,4 +1,4 @@
-"""What cannot be stored is a failure in words at every door; what can be stored passes each unchanged."""
+"""Every call that stores a value preserves it, or raises a clear error if it can't be serialized."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The planner step by step: what it plans, leaves out, takes back, asks for, and says stopped it."""
+"""Examples of how the planner picks runs, asks for more rows and reports full limits."""
 
 from __future__ import annotations
 

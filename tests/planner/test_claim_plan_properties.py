@@ -1,4 +1,4 @@
-"""The planner against the oracle in thousands of random worlds; the number in a failure is its seed."""
+"""The planner matches the reference implementation on random queues. A failure shows its seed."""
 
 from __future__ import annotations
 

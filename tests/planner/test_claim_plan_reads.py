@@ -1,4 +1,4 @@
-"""How little is read: queues of some thousand rows, laid out to make a claim read on, and what suffices."""
+"""The planner reads few rows, even from large queues in an unfavourable order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What stopped a claim, in words."""
+"""The description of the limits that stopped a claim."""
 
 from __future__ import annotations
 

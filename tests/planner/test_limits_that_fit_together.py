@@ -1,4 +1,4 @@
-"""Limits that do not fit together are told in words, by the column that is wrong."""
+"""Contradictory limits are rejected with an error that names the field."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The oracle itself: hand-made queues, and the closed formula that holds where a row has one key."""
+"""Checks the claim's reference implementation against examples and a closed formula."""
 
 from __future__ import annotations
 

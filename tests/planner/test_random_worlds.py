@@ -1,4 +1,4 @@
-"""The random worlds read their queue as the database would, and exercise every rule of the planner."""
+"""The simulated queues behave like the database, and exercise every rule of the planner."""
 
 from __future__ import annotations
 

@@ -1,6 +1,6 @@
-"""A random queue whose rows are read in parts, and may turn out to be held or gone only when they are locked.
+"""Random in-memory queues whose rows may turn out to be locked or deleted when they are claimed.
 
-`Claim` is the loop of a claim without a database.
+`Claim` runs the claim loop on them, without a database.
 """
 
 from __future__ import annotations

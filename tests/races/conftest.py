@@ -1,4 +1,4 @@
-"""Two connections and more; what they commit is taken away after the test."""
+"""Fixtures for tests with several concurrent connections."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What the sides of a race do: claims, verbs and writes, each one call."""
+"""Helpers that perform one side of a race: a claim, a command or a write."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Queued runs, and claims of them, for the races between claims."""
+"""Helpers that enqueue and claim runs, for races between claims."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Several claimers on connections of their own, each stopped before every statement until it is its turn."""
+"""Steps several concurrent claims through their statements, one at a time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Who looks at runs in the admin waits for nobody, and holds nobody up."""
+"""Admin pages neither wait for row locks nor block writes."""
 
 from __future__ import annotations
 

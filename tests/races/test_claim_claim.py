@@ -1,4 +1,4 @@
-"""Two claims at once: no row goes to both, and no limit is exceeded, whoever commits first."""
+"""Concurrent claims never take the same run or exceed a limit."""
 
 from __future__ import annotations
 

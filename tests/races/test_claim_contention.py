@@ -1,4 +1,4 @@
-"""Claims that got into each other's way wait for one another, and for nothing that does not come."""
+"""Claims that contend with each other take turns, but never wait indefinitely."""
 
 from __future__ import annotations
 

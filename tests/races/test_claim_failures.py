@@ -1,4 +1,4 @@
-"""A claim that fails leaves nothing behind; a claimer that knows a queue sees what becomes of it."""
+"""A failed claim changes nothing, and the next claim notices changes to the queue."""
 
 from __future__ import annotations
 

@@ -1,7 +1,7 @@
-"""Claims of one world stepped through each other at random: each takes what the oracle says of what it found.
+"""Randomly interleaved claims each match the reference implementation.
 
-A claim is judged by its own account: the rooms it counted last, the rows it found held, and those that had
-left the line. That its counts were right is judged by the tables: no limit is passed, nothing is taken twice.
+Each claim is checked against what it saw: its last counts, and the rows that were locked or gone. The tables
+then show that no limit was exceeded and no run was claimed twice.
 
 A longer run: CLAIM_WORLDS=20000 python -m pytest tests/races/test_claim_interleavings.py
 """

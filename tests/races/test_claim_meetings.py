@@ -1,4 +1,4 @@
-"""Two claims meet in a chosen order; what a peer holds is left to it, and no limit is passed."""
+"""In specific interleavings, a claim skips what another has locked and exceeds no limit."""
 
 from __future__ import annotations
 

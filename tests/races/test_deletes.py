@@ -1,4 +1,4 @@
-"""A run goes while others still tell it something: nothing of it stays behind, for a later run of its id."""
+"""Deleting a run during concurrent writes leaves no rows for a later run with the same id."""
 
 from __future__ import annotations
 

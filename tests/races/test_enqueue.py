@@ -1,4 +1,4 @@
-"""The same id, or the same deduplication id, from two connections: one run, and both callers learn of it."""
+"""Concurrent enqueues with the same id or deduplication id create one run."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A run's end, its undo and other commands meet: nothing is left out, and nothing continues after an undo."""
+"""When commands race with a run's end, no undo is lost and no undone run continues."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A body goes on while its checkpoint is in flight, as far as its next durable call and no further."""
+"""A workflow continues while its checkpoint is being written, but only up to its next durable call."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two people who set one limit at once, and a claim that counts it meanwhile."""
+"""Editing a limit concurrently with another edit or a claim."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A run whose row somebody holds locked keeps nobody waiting but itself, and is told the truth afterwards."""
+"""A locked run delays only its own checkpoints, which stay in order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A run is taken from a worker that was thought lost, and still writes."""
+"""Recovery races with a worker that is presumed dead but still writes."""
 
 from __future__ import annotations
 

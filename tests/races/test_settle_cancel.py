@@ -1,4 +1,4 @@
-"""A run ends while somebody cancels it: the first that commits decides, the other learns it."""
+"""When a run finishes while it is being cancelled, the first commit wins."""
 
 from __future__ import annotations
 

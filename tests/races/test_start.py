@@ -1,4 +1,4 @@
-"""`start()`: durable, at once, in this process."""
+"""`start()` executes a durable run immediately in the calling process."""
 
 from __future__ import annotations
 

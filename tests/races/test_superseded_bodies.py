@@ -1,4 +1,4 @@
-"""A superseded execution writes no message, event, stream entry, child, timer or verb, however it tries."""
+"""No durable call of a superseded execution has any effect."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Two verbs meet over one run in every status: the outcome is that of one after the other."""
+"""Two concurrent commands on a run act as if one ran after the other."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Verbs that meet each other, or who reads: none fails for it, and what each sees fits together."""
+"""Commands survive deadlocks, and concurrent readers see a consistent state."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""No wake-up is lost: somebody leaves to wait while what it waits for comes, in both orders."""
+"""No wake-up is lost when a run suspends just as the thing it waits for arrives."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a run lacks that goes on after its end: its deduplication id, and what a cancelled step gave."""
+"""Restarting a finished run doesn't reclaim its deduplication id, and repeats an interrupted step."""
 
 from __future__ import annotations
 

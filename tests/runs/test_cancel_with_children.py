@@ -1,4 +1,4 @@
-"""A cancel that takes with it what a run started: all of it, whatever ended in between, and again."""
+"""A cascading cancel reaches all descendants, even those of finished children."""
 
 from __future__ import annotations
 

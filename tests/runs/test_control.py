@@ -1,4 +1,4 @@
-"""What is done to runs from outside, and from other bodies: fork, rewind, delete, delays, edits, cascades."""
+"""Forking, rewinding, deleting, delaying and editing runs, from inside and outside workflows."""
 
 from __future__ import annotations
 

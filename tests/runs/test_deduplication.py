@@ -1,4 +1,4 @@
-"""A deduplication id is held by one active run of a queue, and let go by every end."""
+"""Only one active run per queue holds a deduplication id, and releases it when it ends."""
 
 from __future__ import annotations
 

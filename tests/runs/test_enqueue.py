@@ -1,4 +1,4 @@
-"""A run is put in line in the caller's transaction, with exactly what the caller said of it."""
+"""`enqueue()` stores a run with its options, in the caller's transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs of older releases, whose tasks had numbers of their own: a cut leaves what had begun before."""
+"""Forking and rewinding runs of older releases, which numbered each asyncio task's calls separately."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An id is a promise: one run, of one function, whoever asks and however often."""
+"""An id identifies one run of one workflow, however often it is enqueued."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What every door that takes runs, queues or columns makes of one alone, of a handle, and of the rest."""
+"""Commands and filters accept single values, handles and lists, and reject other types."""
 
 from __future__ import annotations
 

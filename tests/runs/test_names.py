@@ -1,4 +1,4 @@
-"""Names travel as parameters only: whatever they look like, they are stored, matched and run as they are."""
+"""Names with special characters are stored and matched unchanged, and never interpreted as SQL."""
 
 from __future__ import annotations
 

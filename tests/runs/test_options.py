@@ -1,4 +1,4 @@
-"""Each option of an enqueue is stored alike, whichever call it is said to."""
+"""All enqueue functions store options in the same way."""
 
 from __future__ import annotations
 

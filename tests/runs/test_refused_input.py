@@ -1,4 +1,4 @@
-"""What cannot be stored is refused before any SQL, in words that name it; the transaction goes on."""
+"""Invalid input is rejected before any query, so the caller's transaction stays usable."""
 
 from __future__ import annotations
 

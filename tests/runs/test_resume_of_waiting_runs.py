@@ -1,4 +1,4 @@
-"""A run ended while it waits, by whichever end and for whatever, goes on from there when it is resumed."""
+"""A run that was stopped during a wait continues from that wait when it is resumed."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A failed run goes on from what led to its end: that and what came after is done again."""
+"""Retrying a failed run repeats the call that failed and everything after it."""
 
 from __future__ import annotations
 

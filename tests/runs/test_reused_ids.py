@@ -1,4 +1,4 @@
-"""A run that was cancelled, deleted and enqueued anew under its id while its old body still runs."""
+"""A deleted run that is still executing can't affect a new run with the same id."""
 
 from __future__ import annotations
 

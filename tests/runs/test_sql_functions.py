@@ -1,4 +1,4 @@
-"""Triggers and programs in other languages enqueue and send by SQL functions, with the same refusals."""
+"""The SQL functions enqueue runs and send messages with the same validation as Python."""
 
 from __future__ import annotations
 

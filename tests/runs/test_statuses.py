@@ -1,4 +1,4 @@
-"""Each verb changes a run in the statuses its table names, and in no other."""
+"""Each command applies only to the statuses that the transition table allows."""
 
 from __future__ import annotations
 

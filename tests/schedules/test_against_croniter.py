@@ -1,6 +1,6 @@
-"""Next occurrences beside croniter's, around every change of the clock of ten years in twelve zones.
+"""Compares occurrences with croniter's around ten years of clock changes in twelve time zones.
 
-They differ in one thing: a time of day that comes twice has one run here, and two there.
+There is one intended difference: a repeated local time occurs once here, and twice in croniter.
 """
 
 from __future__ import annotations

@@ -1,4 +1,4 @@
-"""A schedule that is due starts its run once, whoever looks, and a bad one stops no other."""
+"""A due schedule starts exactly one run, and a broken schedule doesn't block the others."""
 
 from __future__ import annotations
 

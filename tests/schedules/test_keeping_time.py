@@ -1,4 +1,4 @@
-"""A schedule loses no occurrence and no pause to late workers, deploys, backfills or jitter."""
+"""Occurrences and pauses survive late workers, deploys, backfills and jitter."""
 
 from __future__ import annotations
 

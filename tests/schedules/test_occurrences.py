@@ -1,4 +1,4 @@
-"""At which instants a schedule runs, above all where clocks are put forward or back."""
+"""Computing a schedule's occurrences, especially around daylight saving time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Workflows of the stress runs, declared in these and in their workers."""
+"""The workflows of the stress tests."""
 
 from __future__ import annotations
 

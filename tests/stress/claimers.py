@@ -1,8 +1,8 @@
-"""Claimers in processes of their own that end at once what they claimed, and a record of what ran when.
+"""Processes that claim runs, finish them at once and record when each was running.
+
+This starts one, which prints "ready" and then waits for a line of input:
 
     python -m tests.stress.claimers '{"queues": ["one"], "slots": 20, "seconds": 20}'
-
-is one of them; it says "ready" and waits for a line.
 """
 
 from __future__ import annotations

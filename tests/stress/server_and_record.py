@@ -1,4 +1,4 @@
-"""A PostgreSQL for one stress run, and the file in which the steps of its workflows leave a record."""
+"""The PostgreSQL server of a stress test, and the file in which its steps are logged."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Many claimers, two queues that meet their keys in opposite orders, limits edited: none is passed.
+"""No limit is exceeded while many processes claim from two queues and the limits are edited.
 
 A longer run: CLAIM_SECONDS=300 python -m pytest tests/stress/test_claim_limits.py --timeout 900
 """

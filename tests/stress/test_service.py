@@ -1,4 +1,4 @@
-"""Starting, stopping and waking in any order, from many threads at once, of every part of a worker."""
+"""A worker's services can be started, stopped and woken from many threads at once."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tests' host project as a worker of a stress run sees it."""
+"""Settings for the workers of the stress tests."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a task may say beside Django's own options: retries, a timeout, and keys made of its arguments."""
+"""The options that this backend adds to Django tasks: retries, timeouts and keys."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tasks of django.tasks as runs: what Django's own tests of its contract do not show."""
+"""Django tasks execute as runs. Django's own backend tests are run by tests/conformance."""
 
 from __future__ import annotations
 

@@ -1,1 +1,1 @@
-"""The host project's own app: tables that bodies write to, and workflows to run."""
+"""The Django app that provides models and workflows for the tests."""

@@ -1,4 +1,4 @@
-"""An agent that notes each request and tool; its second tool never ends the first time."""
+"""An agent that logs its requests and tool calls. Its second tool hangs on the first call."""
 
 from __future__ import annotations
 

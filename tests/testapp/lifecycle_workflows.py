@@ -1,4 +1,4 @@
-"""Workflows that leave traces of every moment at which their worker may be killed."""
+"""Workflows that record their progress, for tests that kill workers."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A workflow that makes every kind of durable call, and ends its own worker where it is told to."""
+"""A workflow that makes every kind of durable call, and kills its worker at a chosen one."""
 
 from __future__ import annotations
 

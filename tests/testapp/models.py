@@ -1,4 +1,4 @@
-"""What bodies leave behind, so that a test can count how often each really ran."""
+"""Models that workflows write to, so that tests can count their effects."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Workflow functions of the host project, found at start-up as any project's are."""
+"""Workflows that are discovered at startup, as in any project."""
 
 from __future__ import annotations
 

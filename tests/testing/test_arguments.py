@@ -1,4 +1,4 @@
-"""What the test tools make of arguments: those of runs, and their own."""
+"""How the test helpers compare a run's arguments and validate their own."""
 
 from __future__ import annotations
 

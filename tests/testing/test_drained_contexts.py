@@ -1,4 +1,4 @@
-"""What a drained body activates ends with its run, as in the slot of a worker."""
+"""Under drain(), context that a run activates doesn't leak into other runs or the test."""
 
 from __future__ import annotations
 

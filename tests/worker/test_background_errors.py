@@ -1,4 +1,4 @@
-"""A background part whose work fails: told once, tried again, never ended in silence."""
+"""A failing background service logs its error once and keeps retrying."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The command line of a worker, said again to its children; and its log lines."""
+"""The options of `run_queues`, how they reach child processes, and its log output."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Which refusals of a connection a worker waits out, as libpq tells them of a server that refuses."""
+"""A worker waits after a temporary connection error, and exits after a permanent one."""
 
 from __future__ import annotations
 

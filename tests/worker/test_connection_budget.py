@@ -1,4 +1,4 @@
-"""What a worker says, and leaves out, where it cannot have all the connections that it needs."""
+"""A worker warns and adjusts its options when too few connections are available."""
 
 from __future__ import annotations
 

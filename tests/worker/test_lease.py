@@ -1,4 +1,4 @@
-"""An executor's lease: written, renewed, lost, and never trusted longer than it is sure to run."""
+"""Registering, renewing and losing a worker's lease."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Notifications: heard when they arrive, missed without harm, and known to be missed."""
+"""The listener receives notifications, and detects when they aren't being delivered."""
 
 from __future__ import annotations
 

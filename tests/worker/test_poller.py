@@ -1,4 +1,4 @@
-"""When a worker asks for work, what it claims, and what it leaves alone."""
+"""When the poller polls, and which runs it claims."""
 
 from __future__ import annotations
 

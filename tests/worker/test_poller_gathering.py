@@ -1,4 +1,4 @@
-"""With many slots and a line that goes on, a few runs that ended are written and claimed for together."""
+"""A busy worker batches the outcomes of finished runs with its next claim."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A queue that a limit holds back: when its poller comes back to it, and what it says of it."""
+"""The poller logs why a queue is blocked by a limit, and polls again when there is capacity."""
 
 from __future__ import annotations
 

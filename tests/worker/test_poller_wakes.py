@@ -1,4 +1,4 @@
-"""Runs that woke: taken first; those that this worker may not take are not asked for without end."""
+"""Woken runs are claimed first, and those blocked by a limit cause no extra polls."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Group commit: what many slots write goes in together, each guarded by its own claim, and none gets lost."""
+"""The writer commits many runs' results together, and checks each run's claim separately."""
 
 from __future__ import annotations
 

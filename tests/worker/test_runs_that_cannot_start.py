@@ -1,4 +1,4 @@
-"""Runs that cannot be started, claimed in one batch with those that can."""
+"""A run with invalid arguments fails without affecting the others in its claim."""
 
 from __future__ import annotations
 

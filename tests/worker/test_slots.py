@@ -1,4 +1,4 @@
-"""Slots: how many run, what a body leaves behind in its thread, and that no body can end one."""
+"""Slots limit how many runs execute at once, and clean up their threads after each run."""
 
 from __future__ import annotations
 

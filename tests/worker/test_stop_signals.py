@@ -1,4 +1,4 @@
-"""What signals ask of a worker."""
+"""The first stop signal starts a graceful shutdown, and the second forces it."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a worker reports of slots and queues in which nothing goes on."""
+"""A worker reports stuck runs and queues that no worker serves."""
 
 from __future__ import annotations
 

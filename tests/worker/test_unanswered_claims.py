@@ -1,4 +1,4 @@
-"""A commit whose answer is lost with its connection was a commit: nothing of it happens twice."""
+"""Nothing is done twice when a commit succeeds but its response is lost."""
 
 from __future__ import annotations
 

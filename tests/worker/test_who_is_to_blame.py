@@ -1,4 +1,4 @@
-"""Lost connections, crashes and stalls are charged only to whoever caused them."""
+"""Lost connections, crashes and stalls count only against the run that caused them."""
 
 from __future__ import annotations
 

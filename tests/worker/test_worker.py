@@ -1,4 +1,4 @@
-"""One worker from its first moment to its last, in this process: what it does, says, and leaves behind."""
+"""A complete worker in the test process, from startup to shutdown."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Branches of an async body that make several calls each: a replay gives every branch its own results."""
+"""A replay gives each branch of an async workflow its own results."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Async bodies and steps: the same calls, numbered when they are made."""
+"""Executing and replaying async workflows and steps."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An atomic step's own writes and its checkpoint stand or fall together."""
+"""An atomic step's writes and its checkpoint commit in the same transaction."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Between the tries of a step a body is out of reach of its writes, and yet learns that it is over."""
+"""A step isn't retried after its run is cancelled or times out."""
 
 from __future__ import annotations
 

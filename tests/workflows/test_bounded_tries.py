@@ -1,4 +1,4 @@
-"""No step is called more often than its settings say, whatever ends between its tries."""
+"""A step never exceeds its maximum attempts, even across crashes and lost connections."""
 
 from __future__ import annotations
 

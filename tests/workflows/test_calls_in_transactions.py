@@ -1,4 +1,4 @@
-"""Whatever durable call a body makes inside its own atomic(): refused before it does anything."""
+"""A durable call inside a workflow's own atomic() block is rejected and has no effect."""
 
 from __future__ import annotations
 

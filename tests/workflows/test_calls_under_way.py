@@ -1,4 +1,4 @@
-"""What identifies a call when the code changes, or when the history begins again."""
+"""Idempotency keys change when a run restarts, and a patch doesn't affect a step that is being retried."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A body that cancels its own run with others, or with the runs it started: the others first, then itself."""
+"""A workflow that cancels itself together with other runs cancels the others first."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An async body that gives a durable call up: a replay gives up the same one, whatever it would give."""
+"""A durable call that an async workflow cancelled is cancelled again on replay."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An error costs a run the same, wherever it is raised and however it is wrapped."""
+"""An error is classified by its cause, wherever it is raised and however it is wrapped."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A body that does not repeat itself is told so, once, and nothing of it goes on."""
+"""A run stops with a clear error when its code no longer matches its history."""
 
 from __future__ import annotations
 

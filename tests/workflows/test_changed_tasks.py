@@ -1,4 +1,4 @@
-"""Code that starts other tasks than before: what is recorded is found again, or the run says so."""
+"""If new code starts different asyncio tasks, a replay finds their checkpoints or reports a mismatch."""
 
 from __future__ import annotations
 

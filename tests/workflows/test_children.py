@@ -1,4 +1,4 @@
-"""Bodies that start other runs and wait for them."""
+"""Starting child workflows and waiting for their results."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a body asks for with values that make no sense ends in plain words, and breaks no slot."""
+"""Control flow exceptions with invalid values end the run cleanly and don't harm the worker."""
 
 from __future__ import annotations
 

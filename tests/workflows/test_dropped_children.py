@@ -1,4 +1,4 @@
-"""A call that a retry or a rewind drops leaves its child alone; the call in its place starts its own."""
+"""When a retry or rewind drops a call, its child keeps running and the new call starts another."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What a body gets from a step, value or error, is the same at each replay, so that it takes the same way."""
+"""A step returns the same value or raises the same error on every replay."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""What follows a bad end: the undo of a run's steps, and its failure handler."""
+"""After a failure or a cancel, a run's steps are undone and its failure handler is called."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Isolated steps: in a process of their own, which ends at their bounds."""
+"""An isolated step runs in a separate process, which is stopped at its time and memory limits."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Generators that a body leaves half-way end while the run is its own: their calls are never plain ones."""
+"""A workflow's unfinished generators are closed within its run, so no cleanup step goes unrecorded."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Branches of an async body that pass a lock on: a replay passes it on in the same order."""
+"""The branches of an async workflow acquire a lock in the same order on replay."""
 
 from __future__ import annotations
 

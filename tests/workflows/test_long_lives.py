@@ -1,4 +1,4 @@
-"""Runs that live long: they begin anew under their id, and what waits costs as much for each message."""
+"""Long-lived runs can continue as new, and handle each message at a constant cost."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Runs that a process leaves to others come back no faster than it can put them off beside its own work."""
+"""Runs deferred for missing code return at a limited rate."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Whatever the parameters of a user's function are called, they can be given by name."""
+"""A function's keyword arguments never clash with the package's own parameter names."""
 
 from __future__ import annotations
 

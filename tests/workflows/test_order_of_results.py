@@ -1,4 +1,4 @@
-"""Branches of an async body race: a replay gives them their results in the order of the first time."""
+"""A replay delivers results to concurrent branches in their original order."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Waits that are all over when a run wakes end in the order of their branches."""
+"""If several waits are over when a run wakes, they return in the order of their branches."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""However a body ends, its run ends: once, in plain words, and the next run is taken."""
+"""Whatever a workflow returns or raises, its run gets one outcome and the worker continues."""
 
 from __future__ import annotations
 

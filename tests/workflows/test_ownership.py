@@ -1,4 +1,4 @@
-"""An execution that lost its run writes nothing more, and its body learns it at the next durable call."""
+"""An execution that has lost its run can't write, and stops at its next durable call."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Changing code, debounced calls, and what a run takes along from where it was enqueued."""
+"""Patches, debouncing, and the context that a run inherits from its caller."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A codec or serializer of the project may query while it decodes, so a replay keeps it off the loop."""
+"""A replay decodes values outside the event loop, because a custom serializer may run queries."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tasks of an async body end with its execution, and the log has nothing to say about that."""
+"""A workflow's open asyncio tasks end with its execution, without spurious errors in the log."""
 
 from __future__ import annotations
 

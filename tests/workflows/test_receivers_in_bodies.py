@@ -1,4 +1,4 @@
-"""Receivers of signals that a durable call sends: what they call is no part of the body that made it."""
+"""Calls made by a signal receiver aren't recorded in the workflow that caused the signal."""
 
 from __future__ import annotations
 

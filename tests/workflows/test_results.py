@@ -1,4 +1,4 @@
-"""What the holder of a handle gets: the value, the error with its type, or why there is neither."""
+"""`result()` returns a run's value, raises its error, or explains why there is no result."""
 
 from __future__ import annotations
 

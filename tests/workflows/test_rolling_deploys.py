@@ -1,4 +1,4 @@
-"""A worker with old code meets runs that new code has marked by patch(): it leaves them to newer workers."""
+"""A worker with old code leaves runs that have recorded a new patch() to newer workers."""
 
 from __future__ import annotations
 

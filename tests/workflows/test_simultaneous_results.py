@@ -1,4 +1,4 @@
-"""Results that come to an async body at the same moment reach its branches one after the other."""
+"""Simultaneous results are delivered to an async workflow's branches one at a time."""
 
 from __future__ import annotations
 

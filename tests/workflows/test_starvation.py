@@ -1,4 +1,4 @@
-"""A parent keeps a place of its queue from its own children, and is told so."""
+"""A warning is logged when a parent holds the capacity that its children need."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A recorded step never runs again; what it gave or raised comes back."""
+"""A recorded step isn't executed again. Its result or error is replayed."""
 
 from __future__ import annotations
 

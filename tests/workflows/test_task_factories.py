@@ -1,4 +1,4 @@
-"""Tasks of an async body that another factory made: counted all the same, or refused in words."""
+"""With a custom asyncio task factory, durable calls are either tracked or clearly rejected."""
 
 from __future__ import annotations
 

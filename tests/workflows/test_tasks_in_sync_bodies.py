@@ -1,4 +1,4 @@
-"""Tasks that a blocking body runs by async_to_sync: those whose calls a replay would mix up are refused."""
+"""Under async_to_sync(), durable calls are rejected if their order is unpredictable."""
 
 from __future__ import annotations
 

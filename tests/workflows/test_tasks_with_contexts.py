@@ -1,4 +1,4 @@
-"""Tasks that are started with a context of their own count their calls apart, like all others."""
+"""An asyncio task with an explicit context gets its own results on replay."""
 
 from __future__ import annotations
 

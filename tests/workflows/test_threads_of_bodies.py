@@ -1,4 +1,4 @@
-"""A body's durable calls come from its own thread, whatever runs them; those of other threads are refused."""
+"""Durable calls from threads that a workflow starts are rejected."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Bodies that wait: they leave the worker, and come back when what they wait for is there."""
+"""A workflow that sleeps or waits is suspended, and resumes when its wait is over."""
 
 from __future__ import annotations
 

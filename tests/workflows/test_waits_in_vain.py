@@ -1,4 +1,4 @@
-"""Bodies that wait for what is not there, or can never come: told at once, and the same at every replay."""
+"""A wait that can never succeed ends at once, and does the same on replay."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A headless Chromium before a server of the test's own, whose pages allow nothing but their own files."""
+"""Fixtures for headless Chromium and a live server with a strict Content Security Policy."""
 
 from __future__ import annotations
 

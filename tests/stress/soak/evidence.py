@@ -1,4 +1,4 @@
-"""What a soak run leaves for its checks. Times are Unix seconds: server and workers share one clock."""
+"""The data that a soak run collects for its checks. Times are Unix seconds on a shared clock."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The tests' host project as a soak run and its workers see it."""
+"""Settings for a soak run and its workers."""
 
 from __future__ import annotations
 

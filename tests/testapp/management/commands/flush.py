@@ -1,7 +1,7 @@
-"""Django's `flush`, in place of it, for the end of a test: rows are deleted that the test left.
+"""A faster replacement for Django's `flush`, which runs after each transactional test.
 
-A TRUNCATE of all tables gives each of them and each of their indexes a new file, which takes longer than most
-tests do. It is kept for what was written a lot, so that no test meets the dead rows of many others.
+TRUNCATE creates a new file for each table and index, which takes longer than most tests. So small tables are
+emptied with DELETE. Larger ones are truncated, to keep dead rows from piling up.
 """
 
 from __future__ import annotations
