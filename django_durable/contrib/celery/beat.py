@@ -140,7 +140,7 @@ def _is_crontab_due(entry: ScheduleEntry) -> bool:
         return False
     if (deadline := entry.app.conf.beat_cron_starting_deadline) is None:
         return True
-    fired_at = retrieve(workflow_id()).record.created_at  # The time in the queue doesn't count.
+    fired_at = retrieve(str(workflow_id())).record.created_at  # The time in the queue doesn't count.
     if fired_at.timestamp() - due_at.timestamp() > deadline:
         logger.warning(TOO_LATE, entry.name, due_at, extra={"event": "celery_beat_skipped"})
         return False

@@ -9,7 +9,8 @@ from typing import Any
 from weakref import ReferenceType
 
 from celery import Task, signals
-from celery.app import annotations, backends
+from celery.app import backends
+from celery.app.annotations import resolve_all
 from celery.app.defaults import DEFAULTS
 from celery.backends.base import DisabledBackend
 from celery.backends.rpc import RPCBackend
@@ -205,7 +206,7 @@ def _get_own_options(task: Any) -> dict[str, Any]:
         if not base.__module__.startswith("celery."):
             # Binding a task sets __bound__, and then copies the app's defaults to its class.
             options.update(takewhile(lambda item: item[0] != "__bound__", vars(base).items()))
-    for annotation in annotations.resolve_all(task.app.annotations, task):
+    for annotation in resolve_all(task.app.annotations, task):
         options.update(annotation)
     return options
 
