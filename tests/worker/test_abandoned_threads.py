@@ -93,7 +93,9 @@ def test_a_run_is_not_suspended_while_a_step_that_timed_out_still_has_a_thread(w
 
     @step(timeout=0.05)
     async def book():
-        await asyncio.to_thread(provider)
+        call = asyncio.get_running_loop().run_in_executor(None, provider)
+        assert provider.called.wait(LONGEST)  # Block the loop, so that the timeout can't come first.
+        await call
 
     def trip():
         with pytest.raises(StepTimeout):

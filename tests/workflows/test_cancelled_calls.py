@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import asyncio
+from contextlib import asynccontextmanager
 from threading import Event
 
 import pytest
@@ -58,6 +59,22 @@ def note(what: object) -> object:
     return what
 
 
+@asynccontextmanager
+async def timeout_during_the_first_call():
+    """Expire once the first step has started. Later executions get plenty of time."""
+
+    def expire_if_started():
+        if calls:
+            timeout.reschedule(0)
+        else:
+            asyncio.get_running_loop().call_later(0.001, expire_if_started)
+
+    async with asyncio.timeout(30) as timeout:
+        if not calls:
+            expire_if_started()
+        yield
+
+
 async def under_a_timeout(slow):
     async with asyncio.timeout(0.02):
         return await slow.acall() if slow is not patient else await patient()
@@ -104,11 +121,10 @@ def test_a_replay_gives_up_the_same_call_as_the_first_execution(die_once, mean, 
 
 def test_a_cancelled_call_is_made_if_the_replay_does_not_cancel_it_again(die_once, monkeypatch):
     monkeypatch.setattr(tasks_module, "MARGIN", 0.01)
-    is_hasty = [True, False]
 
     @workflow
     async def changed():
-        async with asyncio.timeout(0.02 if is_hasty.pop(0) else None):
+        async with timeout_during_the_first_call():
             try:
                 return await patient()
             except asyncio.CancelledError:
@@ -165,7 +181,7 @@ def test_a_retry_of_the_run_repeats_the_call_whose_timeout_failed_it(drain, monk
 
     @workflow(max_attempts=2)
     async def hasty():
-        async with asyncio.timeout(30 if calls else 0.02):
+        async with timeout_during_the_first_call():
             return await patient()
 
     run = hasty.enqueue()

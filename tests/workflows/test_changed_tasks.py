@@ -145,8 +145,11 @@ async def beside_a_heartbeat(work):
         heartbeat.cancel()
 
 
-async def with_a_timeout(work):
-    await asyncio.wait([asyncio.create_task(work)], timeout=0.5)
+async def with_a_timeout(work, seconds):
+    task = asyncio.create_task(work)
+    # Retrieve the error. Otherwise asyncio would log it during some later test.
+    task.add_done_callback(lambda _: task.cancelled() or task.exception())
+    await asyncio.wait([task], timeout=seconds)
 
 
 CHANGES = {
@@ -156,7 +159,7 @@ CHANGES = {
     "replaced": (lambda: only_these(one("a")), lambda: ask("b")),
     "beside a queue": (lambda: beside_a_queue(one("a")), lambda: beside_a_queue(other("a"))),
     "beside a heartbeat": (lambda: only_these(one("a")), lambda: beside_a_heartbeat(other("a"))),
-    "with a timeout": (lambda: with_a_timeout(one("a")), lambda: with_a_timeout(other("a"))),
+    "with a timeout": (lambda: with_a_timeout(one("a"), 60), lambda: with_a_timeout(other("a"), 0.5)),
     "after a cancelled task": (lambda: only_these(one("a")), lambda: after_a_cancelled_task(other("a"))),
 }
 

@@ -150,12 +150,12 @@ def test_a_result_that_is_slow_to_load_still_wins_its_race(die_once, monkeypatch
 
 @pytest.mark.django_db(transaction=True)
 def test_a_result_that_is_overtaken_while_it_is_decoded_loses_in_a_replay(worker, monkeypatch):  # noqa: F811
-    decoding = threading.Event()
+    decoding, overtaken = threading.Event(), threading.Event()
 
     def decode_slowly(value, *stored):
         if value == "slow":
             decoding.set()
-            time.sleep(0.1)
+            assert overtaken.wait(30)
         return as_replayed(value, *stored)
 
     monkeypatch.setattr("django_durable.workflows.steps.call.as_replayed", decode_slowly)
@@ -172,6 +172,7 @@ def test_a_result_that_is_overtaken_while_it_is_decoded_loses_in_a_replay(worker
     @workflow
     async def racing():
         tasks = [asyncio.create_task(call) for call in (slow.acall(), quick())]
+        tasks[1].add_done_callback(lambda _: overtaken.set())
         seen.append([await ended for ended in asyncio.as_completed(tasks)])
         await arecv()
 
