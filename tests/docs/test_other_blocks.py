@@ -84,7 +84,7 @@ def test_the_sql_blocks_run_and_grant_a_worker_enough():
     with connection.cursor() as cursor:
         cursor.execute("CREATE ROLE worker")
         for block in blocks("sql"):
-            cursor.execute(block)
+            cursor.execute(block, {"id": run.id} if "%(id)s" in block else None)
         cursor.execute("SET LOCAL ROLE worker")
     drain()
     assert run.result() == 7
