@@ -21,7 +21,7 @@ from tests.crashes import DieOnce
 from tests.plans import BIG
 from tests.shares import Shares, is_short
 from tests.sizes import IS_THOROUGH
-from tests.stages import select_stage
+from tests.stages import is_left_out, select_stage
 
 MAX_PROCESSES = 4
 
@@ -60,6 +60,10 @@ def pytest_xdist_auto_num_workers(config: pytest.Config) -> int:
 
 def pytest_xdist_make_scheduler(config: pytest.Config, log: Any) -> Shares:
     return Shares(config, log)
+
+
+def pytest_ignore_collect(collection_path: Path, config: pytest.Config) -> bool | None:
+    return is_left_out(config, collection_path) or None  # False would overrule pytest's own exclusions.
 
 
 def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item]) -> None:

@@ -29,6 +29,8 @@ class Shares(LoadScopeScheduling):  # type: ignore[misc]  # xdist ships no types
             return asked[1]
         if nodeid.startswith("tests/combinations/"):
             return nodeid.rpartition(": ")[0]  # the event
+        if nodeid.startswith("tests/celery_adapter/"):
+            return "celery_adapter"  # The adapter is migrated whenever a process enters this folder.
         if "test_stored_runs.py" in nodeid:
             return nodeid.rpartition("[")[2]  # the dump
         return "browser" if "browser" in nodeid.partition("::")[0] else nodeid

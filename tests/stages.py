@@ -2,7 +2,11 @@
 
 from __future__ import annotations
 
+from pathlib import Path
+
 import pytest
+
+TESTS = Path(__file__).resolve().parent
 
 # Prefixes of node ids, below tests/. A test can also be marked with `pytest.mark.slow`.
 SLOW = (
@@ -79,19 +83,27 @@ SLOW = (
 )
 
 
+def wants_slow_tests(config: pytest.Config, path: Path) -> bool:
+    """Return whether the command line has `--slow`, or names this file or a folder that contains it."""
+    named = {(config.invocation_params.dir / each.partition("::")[0]).resolve() for each in config.args}
+    named -= {config.rootpath, TESTS}
+    return config.getoption("slow") or not named.isdisjoint([path, *path.parents])
+
+
+def is_left_out(config: pytest.Config, path: Path) -> bool:
+    """Return whether a file has only slow tests that weren't asked for, so that it needn't be imported."""
+    is_slow = path.suffix == ".py" and str(path).removeprefix(f"{TESTS}/").startswith(SLOW)
+    return is_slow and not wants_slow_tests(config, path)
+
+
 def select_stage(config: pytest.Config, items: list[pytest.Item]) -> None:
     """Mark the slow tests, and deselect them unless they were asked for."""
-    for item in items:
-        if item.nodeid.removeprefix("tests/").startswith(SLOW):
-            item.add_marker(pytest.mark.slow)
-    if config.getoption("slow"):
-        return
-    named = {(config.invocation_params.dir / each.partition("::")[0]).resolve() for each in config.args}
-    named -= {config.rootpath, config.rootpath / "tests"}
     kept: list[pytest.Item] = []
     deselected: list[pytest.Item] = []
     for item in items:
-        is_wanted = not item.get_closest_marker("slow") or named & {item.path, *item.path.parents}
+        if item.nodeid.removeprefix("tests/").startswith(SLOW):
+            item.add_marker(pytest.mark.slow)
+        is_wanted = not item.get_closest_marker("slow") or wants_slow_tests(config, item.path)
         (kept if is_wanted else deselected).append(item)
     config.hook.pytest_deselected(items=deselected)
     items[:] = kept
