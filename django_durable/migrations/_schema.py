@@ -152,10 +152,14 @@ def complete_unmigrated_schema(using: str) -> None:
 
 
 def _get_operations() -> Iterator[Operation]:
-    """Yield the operations of all migrations, in order."""
-    for module in pkgutil.iter_modules(import_module(__package__).__path__):
-        if module.name[0].isdigit():
-            yield from import_module(f"{__package__}.{module.name}").Migration.operations
+    """Yield the operations of the migrations that a new database applies, in order."""
+    modules = pkgutil.iter_modules(import_module(__package__).__path__)
+    names = [module.name for module in modules if module.name[0].isdigit()]
+    classes = {name: import_module(f"{__package__}.{name}").Migration for name in names}
+    replaced = {name for migration in classes.values() for _, name in migration.replaces}
+    for name, migration in classes.items():
+        if name not in replaced:
+            yield from migration.operations
 
 
 def _is_migrated_here(app_label: str, schema_editor: Any) -> bool:

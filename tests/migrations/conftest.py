@@ -15,6 +15,7 @@ import psycopg
 import pytest
 from psycopg import sql
 
+from tests.migrations.schema_dump import read_definitions
 from tests.warm_start import WarmProcess
 
 SERVER = os.environ["DATABASE_URL"]
@@ -26,6 +27,14 @@ given = {{name: getattr(base, name) for name in dir(base) if name.isupper()}}
 settings.configure(**{{**given, **{overrides!r}}})
 from django.core.management import execute_from_command_line
 execute_from_command_line(sys.argv)
+"""
+UNSQUASHED = """
+from django.db import connection
+from django.db.migrations.executor import MigrationExecutor
+from django.db.migrations.loader import MigrationLoader
+executor = MigrationExecutor(connection)
+executor.loader = MigrationLoader(connection, replace_migrations=False)
+executor.migrate([("durable", "0001_initial")])
 """
 _numbers = count()
 
@@ -71,6 +80,10 @@ class Scratch:
         )
         return done.returncode, done.stdout
 
+    def read_schema(self) -> list[str]:
+        with self.connect() as connection:
+            return read_definitions(connection)
+
     def tables(self) -> set[str]:
         with self.connect() as connection:
             rows = connection.execute(
@@ -88,6 +101,13 @@ def _administer(statement: str, *names: str) -> None:
 def empty() -> Iterator[Scratch]:
     """A database without a table."""
     yield from _database("CREATE DATABASE {}")
+
+
+@pytest.fixture
+def unsquashed(empty: Scratch) -> Scratch:
+    """A database that has only the first migration, and so can't use the squashed one."""
+    empty.manage("shell", "-c", UNSQUASHED)
+    return empty
 
 
 @pytest.fixture(scope="session")

@@ -159,13 +159,13 @@ def test_a_project_without_time_zones_stores_the_instants_that_others_do(empty):
     assert instants[1][1] == timedelta(seconds=60)
 
 
-def test_migrate_warns_about_a_live_worker_of_the_first_release(empty):
-    empty.manage("migrate", "durable", "0006")
-    with empty.connect() as connection:
+def test_migrate_warns_about_a_live_worker_of_the_first_release(unsquashed):
+    unsquashed.manage("migrate", "durable", "0006")
+    with unsquashed.connect() as connection:
         connection.execute(
             "INSERT INTO durable_executor (id, hostname, pid, queues, started_at, heartbeat_at, lease_expires_at)"
             " VALUES (gen_random_uuid(), 'web-1', 7, '[]', now(), now(), now() + interval '1 hour')"
         )
-    output = empty.manage("migrate", "durable")
+    output = unsquashed.manage("migrate", "durable")
     assert "web-1:7" in output
     assert "0.1.0" in output

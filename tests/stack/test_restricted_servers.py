@@ -41,6 +41,7 @@ def test_a_worker_counts_the_connections_of_other_roles(postgres, shop, cleanup)
 
 def test_a_migration_that_timed_out_while_building_an_index_can_be_repeated(postgres, project):
     invalid = "SELECT count(*) FROM pg_index WHERE NOT indisvalid"
+    project.manage("migrate", "durable")  # Django reaches a replaced migration only by going back.
     project.manage("migrate", "durable", "0008")
     postgres.set("lock_timeout", "200ms")
     with psycopg.connect(postgres.url()) as report:
