@@ -367,7 +367,7 @@ class Claimer:
             using=self.using,
             oldest=oldest,
             counts=counts,
-            rivals=rivals,
+            rivals=rivals if limits.has_other_queues else None,
         )
         commits = not (hints.has_met_peers or connections[self.using].in_atomic_block)
         planned = LimitedClaim(reader, counter, yields=not hints.has_yielded, served=hints.served)

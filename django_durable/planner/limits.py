@@ -48,6 +48,7 @@ class QueueLimits(NamedTuple):
     fair: bool = False
     paused: bool = False
     any_keys: bool = True  # whether any limit key, in any queue, has a limit
+    has_other_queues: bool = False  # whether other queues could compete for its limit keys
 
     @property
     def of_queue(self) -> ScopeLimits:

@@ -107,6 +107,9 @@ def test_rivals_cost_no_round_trip(work):
             assert work("bulk") == 1
         return len(queries)
 
+    Queue.objects.filter(name="other").delete()
+    Queue.objects.filter(name="default").delete()
     alone = count_round_trips()
+    Queue.objects.set("other")
     enqueue("other", priority=-1)
     assert count_round_trips() == alone

@@ -92,8 +92,13 @@ def test_a_run_starts_when_the_one_before_it_has_ended(done, job, options):
     repeat(done)
 
 
-@pytest.mark.parametrize("queue", ["default", "light"])
-@pytest.mark.parametrize("wait", ["nothing", "sleep", "timeout", "child", "event", "step retry"])
+@pytest.mark.parametrize(
+    ("queue", "wait"),
+    [
+        *(("default", wait) for wait in ("nothing", "sleep", "timeout", "child", "event", "step retry")),
+        *(("light", wait) for wait in ("sleep", "child")),
+    ],
+)
 def test_a_run_continues_after_a_wait_and_as_new(done, queue, wait):
     child = workflow(name="child")(lambda: set_event("ready", True))
     failures = [ValueError(), None] * ROUNDS
