@@ -255,7 +255,7 @@ class Poller:
         self._cooldown.record(found_work=bool(result.runs))
         if result.runs:
             self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
-            self._follow_up.record_claim(len(result.runs))
+            self._follow_up.record_claim(len(result.runs), began)
             self._plan_follow_up()
             if claimer.wake_cursors.is_used_for(queue):
                 state.poll_by(state.polled_at + COMMIT_MARGIN)  # Only a poll advances that cursor.

@@ -67,9 +67,9 @@ class FollowUp:
         self._first_pause = SOON
         self._pause_after_end: float | None = None
 
-    def record_claim(self, runs: int) -> None:
+    def record_claim(self, runs: int, began: float) -> None:
         now = time.monotonic()
-        pause = min(max((now - self._since) / 2, SHORTEST_PAUSE), SOON)
+        pause = min(max((began - self._since) / 2, SHORTEST_PAUSE), SOON)
         self._since, self._first_pause, self._pause_after_end = now, SOON, pause if runs == 1 else None
 
     def record_end(self) -> bool:
