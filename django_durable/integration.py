@@ -16,7 +16,7 @@ from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.run import Deferred
-from django_durable.database.connections import close_all, discard_connection
+from django_durable.database.connections import discard_connection
 from django_durable.database.errors import is_own_timeout, is_unavailable
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict, remember_outage, transaction
@@ -69,7 +69,6 @@ __all__ = [
     "call_package_code",
     "call_self_recording",
     "can_fork",
-    "close_all",
     "decode_call",
     "default_locale",
     "discard_connection",

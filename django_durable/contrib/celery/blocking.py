@@ -4,28 +4,15 @@ from __future__ import annotations
 
 import asyncio
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
-from contextvars import copy_context
 from functools import partial, wraps
 from typing import ParamSpec, TypeVar
 
-from django_durable import integration
+from django_durable.integration import call_on_thread, call_package_code
+
+__all__ = ["allow_on_event_loop", "call_on_thread"]
 
 P = ParamSpec("P")
 R = TypeVar("R")
-
-
-def call_on_thread(function: Callable[[], R]) -> R:
-    """Call the function with a new connection, and wait for it."""
-
-    def call_and_disconnect() -> R:
-        try:
-            return function()
-        finally:
-            integration.close_all()
-
-    with ThreadPoolExecutor(1) as thread:
-        return thread.submit(copy_context().run, call_and_disconnect).result()
 
 
 def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
@@ -33,10 +20,13 @@ def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
 
     @wraps(function)
     def wrapper(*args: P.args, **kwargs: P.kwargs) -> R:
-        call = partial(function, *args, **kwargs)
-        return call_on_thread(call) if _is_on_event_loop() else call()
+        return call_package_code(_call_off_event_loop, partial(function, *args, **kwargs))
 
     return wrapper
+
+
+def _call_off_event_loop(function: Callable[[], R]) -> R:
+    return call_on_thread(function) if _is_on_event_loop() else function()
 
 
 def _is_on_event_loop() -> bool:

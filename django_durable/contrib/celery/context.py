@@ -97,6 +97,10 @@ def keep_trying(action: Callable[[], R]) -> R:
 
     Inside a transaction the error is raised, because only the whole transaction can be repeated.
     """
+    return integration.call_package_code(_keep_trying, action)
+
+
+def _keep_trying(action: Callable[[], R]) -> R:
     attempt = current_attempt.get()
     for failures in count():
         try:

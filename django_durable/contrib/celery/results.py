@@ -176,6 +176,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         }
         keep_trying(lambda: get_rows(Chord).bulk_create([Chord(id=group_id, size=chord_size)], **options))
 
+    @allow_on_event_loop
     def add_to_chord(self, chord_id: str, result: Any) -> None:
         keep_trying(lambda: get_rows(Chord).get_or_create(id=chord_id))
         get_rows(Chord).filter(id=chord_id).update(added=F("added") + 1)
