@@ -126,7 +126,8 @@ def _parts(seconds: int) -> list[str]:
 
 def short(key: str) -> str:
     """Shorten a long id to its last characters, because ids generated at the same time differ at the end."""
-    return f"…{key[-8:]}" if len(key) >= 32 else key
+    kept = 20 if key.endswith("Z") else 8  # The id of a scheduled run ends with its date and time.
+    return f"…{key[-kept:]}" if len(key) >= 32 else key
 
 
 WORDS = {

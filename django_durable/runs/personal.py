@@ -73,9 +73,7 @@ class PersonalRuns:
             successors, copies = set[str](), set[str]()
             for run in new.values():
                 copies.update(run.headers.get(FOLLOW_UPS_HEADER, ()))
-                copies.update(
-                    each["run"] for each in run.activity or () if each.get("event") in ("fork", "again")
-                )
+                copies.update(each["run"] for each in run.activity or () if each.get("event") == "fork")
                 for adapter in adapters:
                     dependents = adapter.find_dependents(run)
                     successors.update(dependents.successors)

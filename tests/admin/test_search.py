@@ -11,6 +11,7 @@ from django.contrib.auth.models import Permission, User
 from django_durable import Status, workflow
 from tests.admin.runs import altered, back_off, call_step, run_in
 from tests.factories import QueueFactory
+from tests.testapp.models import Customer, Order
 
 pytestmark = pytest.mark.django_db
 
@@ -103,6 +104,8 @@ def test_a_search_reveals_no_payload_to_a_user_who_may_not_see_it(client):
         Permission.objects.filter(codename__in=["view_workflowstatus", "retry_workflow"])
     )
     client.force_login(user)
+    run_in(attributes={"order": 77})
+    assert find(client, q="attribute:order=77") == []
     for term in ("Zürich", "text:Zürich", "order=77", "argument:order=77", "no answer"):
         assert find(client, q=term) == [], term
     assert "Retry 0 runs" in client.get(f"{LIST}ask/retry/", {"q": "text:no answer"}).text
@@ -149,3 +152,13 @@ def test_a_waiting_run_is_found_by_its_topic(admin_client):
     for topic in ("payment", "signature"):
         run_in(Status.WAITING, id=f"run-{topic[0]}", topic=topic)
     assert find(admin_client, q="payment") == find(admin_client, q="contains:payment") == ["run-p"]
+
+
+def test_an_instance_is_found_by_its_parameter_and_by_its_key(admin_client):
+    fulfil = workflow(name="fulfil", about="order")(lambda items, customer, order: None)
+    customer, items = Customer.objects.create(), [{"price": Decimal(1), "name": 'a "b"], 4711'}]
+    order, other = (Order.objects.create(pk=pk, customer=customer) for pk in (4711, 47110))
+    runs = [fulfil.enqueue(items, customer, order), fulfil.enqueue(items, customer, order=order)]
+    fulfil.enqueue(4711, 4711, other)
+    for term in ("order=4711", "testapp.order:4711", "testapp.Order:4711", f"customer={customer.pk}"):
+        assert sorted(find(admin_client, q=term)) == sorted(run.id for run in runs), term

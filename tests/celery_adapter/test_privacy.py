@@ -310,3 +310,14 @@ def test_erasure_lets_a_chord_finish():
     assert body.result == "done"
     assert erasure.result(timeout=0)["kept"] == {body.id: "reader"}
     assert find_tables() == set()
+
+
+def test_erasure_reads_encrypted_runs(shop, follow_guide):
+    follow_guide("encryption")
+    shop.buy.enqueue(shop.person, MARKER)
+    result = register.delay("careless", MARKER)
+    drain()
+    erasure = erase(shop.person, runs=result.id)
+    drain()
+    assert [run.id for run in control.list_workflows(limit=None)] == [erasure.id]
+    assert find_tables() == set()

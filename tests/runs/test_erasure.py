@@ -210,3 +210,19 @@ def test_a_rollback_takes_the_erasure_back(ada, buy):
 def test_anything_but_one_row_is_refused(person):
     with pytest.raises(InvalidOption, match="person"):
         erase(person)
+
+
+def test_erasure_waits_in_eager_mode_too(ada, buy, settings):
+    buy.using(about=ada).enqueue("expired")
+    drain()
+    settings.DURABLE = {"EAGER": True}
+    assert "undo failed" in control.events(erase(ada))["report"]["kept"].values()
+
+
+def test_a_failed_parent_keeps_its_child_until_it_is_deleted(ada, bill):
+    parent = workflow(name="parent")(lambda: int(bill.using(id="own").enqueue(ada).result())).enqueue()
+    drain()
+    erasure = erase(ada)
+    assert read_report(erasure)["kept"] == {"own": "needed"}
+    control.delete(parent)
+    assert finish(erasure) == {"erased": 1, "kept": {}, "row_deleted": True}

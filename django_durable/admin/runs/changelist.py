@@ -2,23 +2,26 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
-from datetime import UTC, datetime
-from functools import cache
+from datetime import UTC, datetime, timedelta
+from functools import cache, lru_cache
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
 
 from django.contrib import admin
+from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import F, OuterRef, QuerySet, Subquery
+from django.db.models import DateTimeField, F, QuerySet
+from django.db.models.fields.json import KeyTransform
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
 from django.utils.functional import cached_property
-from django.utils.html import format_html
+from django.utils.html import conditional_escape, escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.text import Truncator
 from django.utils.timezone import localtime
@@ -37,6 +40,7 @@ from django_durable.admin.display import (
     get_label,
     length,
     moment,
+    short,
     status_chip,
     undo_chip,
     with_query,
@@ -53,6 +57,10 @@ from django_durable.admin.runs.filters import (
     is_sorted_by_end,
     may_search_payloads,
 )
+from django_durable.admin.runs.panel import RowPages
+from django_durable.admin.runs.search import list_workflow_names
+from django_durable.core.header_keys import ABOUT_HEADER, RESTARTS_HEADER
+from django_durable.core.record_names import WAITS
 from django_durable.core.states import (
     ADMIN_STATUSES,
     PARKED,
@@ -72,13 +80,13 @@ from django_durable.diagnostics.reasons import (
 )
 from django_durable.diagnostics.stats import Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
-from django_durable.inspection.history import REPORTED_PROGRESS, read_percent
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.inspection.history import REPORTED_PROGRESS, describe_call, read_percent
+from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
+from django_durable.models.subqueries import CurrentExecution, FirstStep
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
-from django_durable.registry import workflows
 from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
@@ -86,20 +94,24 @@ LONGEST_INPUT = 4000  # Longer arguments are not listed.
 SHOWN_CHARACTERS = 120  # of a message, or of the arguments
 # The fields that a row shows, and the parts that it shows of those that are too large to load whole.
 ROW_FIELDS = (
-    *("name", "status", "queue", "claims", "wait_topic", "serialization"),
-    *("created_at", "started_at", "completed_at", "deadline", "timeout"),
+    *("name", "status", "queue", "priority", "claims", "attempt", "wait_topic", "serialization", "parent"),
+    *("created_at", "due_at", "started_at", "completed_at", "deadline", "timeout"),
 )
 ROW_EXCERPTS: dict[str, Any] = {
     "input_start": Left("input", LONGEST_INPUT),
     "error_start": Left("error", LONGEST_ERROR),
-    "shown_attributes": F("attributes"),
     "cause": ErrorCause("error"),
-    "first_step_at": Subquery(
-        StepOutput.objects.filter(workflow_id=OuterRef("pk"), step=1).values("started_at")
-    ),
+    "shown_attributes": F("attributes"),
+    "row_keys": KeyTransform(ABOUT_HEADER, "headers"),
+    "restarts": KeyTransform(RESTARTS_HEADER, "headers"),
+    "first_step_at": FirstStep("pk", column="started_at", output_field=DateTimeField()),
+    "first_step": FirstStep("pk", column="name"),
+    "execution": CurrentExecution("pk", "executor"),
     "last_event": F("activity__-1__event"),
     "progress": REPORTED_PROGRESS,
 }
+MAX_LINKED = 2  # of the rows that a run is about
+INTERNAL = ("celery.", "django_durable.", "durable.")  # how the names of built-in workflows begin
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
     *(Status.SUCCESS, Status.ERROR, TIMED_OUT, Status.CANCELLED, PARKED),
@@ -284,10 +296,24 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     return ((name, name) for (name,) in rows)
 
 
+def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
+    names = sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
+    return ((name, _render_name(name)) for name in names)
+
+
+@lru_cache(maxsize=1024)
+def _render_name(name: str) -> SafeString:
+    """Let a name wrap after its dots, and within a part that is still too long, between its words."""
+    parts = (
+        re.sub("(?<=_)|(?<=[a-z])(?=[A-Z])", "<wbr>", escape(part)) for part in re.split(r"(?<=\.)", name)
+    )
+    return SafeString("".join(f'<span class="durable-word">{part}</span>' for part in parts))
+
+
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     is_failed = request.GET.get("status") == Status.ERROR
     names = list_failure_causes(routing.current(), MAX_CHOICES) if is_failed else []
-    return ((name, name) for name in names)
+    return ((name, _render_name(name)) for name in names)
 
 
 def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:
@@ -297,12 +323,11 @@ def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]
 
 RUN_FILTERS: list[Any] = [
     _build_filter("error", _("error"), _list_errors),
+    _build_filter("level", _("level"), lambda request: [("top", gettext("top-level runs"))]),
+    _build_filter("queue", _("queue"), _list_queues),
+    _build_filter("name", _("workflow"), _list_workflows),
     _build_filter("ended", _("time finished"), _list_spans),
     _build_filter("created", _("time created"), _list_spans),
-    _build_filter("queue", _("queue"), _list_queues),
-    _build_filter(
-        "name", _("workflow"), lambda request: sorted((each.name, each.name) for each in workflows)
-    ),
     _build_filter("version", _("version")),
     _build_filter("schedule", _("schedule")),
     _build_filter("parent", _("parent")),
@@ -327,23 +352,25 @@ def _shorten(text: str) -> str:
 class ListRows:
     """Loads the extra data for all rows of a page at once."""
 
-    def __init__(self, request: HttpRequest, links: Links, using: str) -> None:
-        self.request, self.links, self.using = request, links, using
+    def __init__(self, request: HttpRequest, site: AdminSite, using: str) -> None:
+        self.request, self.links, self.using = request, Links(site.name), using
+        self.row_pages = RowPages(site, request)
         self.query = request.GET.urlencode()
         self.commands = {name: each for name, each in COMMANDS.items() if may(request, each.permission)}
+        self.name_command = cache(lambda name: str(COMMANDS[name].label))
         self.shows_payloads = may(request, "view_payload")
-        self.times, self.render_chip, self.gettext = TimeFormat(), cache(status_chip), cache(gettext)
+        self.times, self.gettext = TimeFormat(), cache(gettext)
 
     def complete(self, runs: Sequence[Any]) -> None:
-        """Set `reasons`, `state`, `summary`, `arguments`, `time` and `button` on each run."""
+        """Set `reasons`, `state`, `summary`, `context`, `time` and `button` on each run."""
         explain(runs, self.using)
         facts = {each.id: each for each in read_facts([run.pk for run in runs], self.using)}
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
-        state, title = '{}<span class="durable-below" title="{}">{}</span>', gettext("Queue")
+        render_state = cache(self._render_state)
         for run in runs:
-            run.state = format_html(state, self.render_chip(get_label(run)), title, run.queue)
+            run.state = render_state(get_label(run), run.queue)
             run.summary = self._summarize(run, run.error_start if self.shows_payloads else None, run.cause)
-            run.arguments = self._format_arguments(run)
+            run.context = self._render_context(run)
             run.time = self._render_time(run, getattr(run, column))
             known = facts.get(run.pk)  # It is missing if the run has just been deleted.
             run.button = self._render_button(run, known) if known else ""
@@ -351,6 +378,27 @@ class ListRows:
                 run.summary = format_html(
                     '<span class="durable-notes">{}</span>{}', SafeString(" ".join(notes)), run.summary
                 )
+
+    def _render_state(self, label: str, queue: str) -> SafeString:
+        state = '{}<span class="durable-below" title="{}">{}</span>'
+        return format_html(state, status_chip(label), self.gettext("Queue"), queue)
+
+    def _render_context(self, run: Any) -> SafeString:
+        """Render the arguments, the priority, and links to the parent and to the run's rows."""
+        parts = []
+        if arguments := self._format_arguments(run):
+            parts.append(format_html('<code title="{0}">{0}</code>', arguments))
+        if run.priority:
+            parts.append(
+                format_html("<span>{}</span>", gettext("priority %(priority)s") % {"priority": run.priority})
+            )
+        if run.parent_id:
+            text = self.gettext("child of %(run)s") % {"run": short(run.parent_id)}
+            parts.append(format_html('<a href="{}">{}</a>', self.links.run(run.parent_id), text))
+        for key in (run.row_keys or ())[:MAX_LINKED]:
+            address = self.row_pages.find_url(key) or self.links.runs(about=key)
+            parts.append(format_html('<a href="{}">{}</a>', address, key))
+        return SafeString(f'<span class="durable-below durable-context">{" ".join(parts)}</span>')
 
     def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
         """Render the state of the run's undo, the run that it follows, and its progress."""
@@ -361,15 +409,21 @@ class ListRows:
         return list(filter(None, notes))
 
     def _render_time(self, run: Any, time: datetime) -> SafeString:
-        """Render how long ago `time` was, and how long the run took or has been running."""
-        duration = ""
-        if run.started_at is not None and run.completed_at is not None:
+        """Render how long ago `time` was, how long the run was queued, and how long it has executed."""
+        parts = []
+        if run.started_at is not None:
             first_start = min(run.first_step_at or run.started_at, run.started_at)
-            duration = self.gettext("took %(time)s") % {"time": length(run.completed_at - first_start)}
-        elif run.started_at is not None and run.status == Status.PENDING:
-            duration = self.gettext("running for %(time)s") % {"time": format_age(run.clock - run.started_at)}
+            if (wait := _measure_wait(run, first_start)) is not None:
+                parts.append(self.gettext("waited %(time)s") % {"time": length(wait)})
+            if run.completed_at is not None:
+                parts.append(self.gettext("took %(time)s") % {"time": length(run.completed_at - first_start)})
+            elif run.status == Status.PENDING:
+                parts.append(
+                    self.gettext("running for %(time)s") % {"time": format_age(run.clock - run.started_at)}
+                )
+        below = SafeString(", ".join(f"<span>{escape(part)}</span>" for part in parts))
         return format_html(
-            '{}<span class="durable-below">{}</span>', self.times.render_age(time, run.clock), duration
+            '{}<span class="durable-below">{}</span>', self.times.render_age(time, run.clock), below
         )
 
     def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
@@ -381,7 +435,9 @@ class ListRows:
             return format_html('<span class="durable-alarm">{}</span>', text) if reason.needs_you else text
         match run.status:
             case Status.ENQUEUED:
-                return gettext("Waiting for a free worker slot.")
+                return self.gettext("Waiting for a free worker slot.")
+            case Status.PENDING if run.execution:
+                return self._describe_execution(*run.execution)
             case Status.ERROR:
                 message = format_message(error, run.name)
                 return format_html("<strong>{}</strong> {}", format_error_type(cause), message)
@@ -394,6 +450,20 @@ class ListRows:
             case Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED:
                 return describe_crashes(run.claims, run.last_event)
         return ""
+
+    def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
+        """Name the worker and the step. `running` dates from the last heartbeat, so it may have ended."""
+        if running and (last is None or running[0] > last[0]):
+            return gettext("Step %(step)s on %(worker)s") % {
+                "step": describe_call(running[1])[0],
+                "worker": worker,
+            }
+        if last:
+            return gettext("After %(step)s on %(worker)s") % {
+                "step": describe_call(last[1])[0],
+                "worker": worker,
+            }
+        return gettext("On %(worker)s") % {"worker": worker}
 
     def _format_arguments(self, run: Any) -> str:
         """Format the arguments and the attributes as `name=value`, which is what the search accepts."""
@@ -416,11 +486,19 @@ class ListRows:
             return ""
         address = self.links.to("workflowstatus", run.pk, command.name, page="do", list=self.query)
         if command.asks:
-            return _render_link(address, f"{command.label}…", run)
+            return _render_link(address, f"{self.name_command(command.name)}…", run)
         button = (
             '<button class="durable-button durable-small" formaction="{0}" aria-label="{1} {2}">{1}</button>'
         )
-        return format_html(button, address, command.label, run.pk)
+        return format_html(button, address, self.name_command(command.name), run.pk)
+
+
+def _measure_wait(run: Any, first_start: datetime) -> timedelta | None:
+    """Return how long the run was queued before its first start, or None if its row no longer shows that."""
+    # A wait is recorded when it is over, and a restart overwrites the time of the first start.
+    has_restarted = run.attempt > (run.status == Status.ERROR) or run.last_event or run.restarts
+    due: datetime = run.due_at or run.created_at
+    return None if has_restarted or run.first_step in WAITS or due > first_start else first_start - due
 
 
 def _render_link(address: str, label: str, run: Any) -> SafeString:
@@ -506,11 +584,16 @@ class RunListAdmin(ReadOnlyAdmin):
         return with_query(address, filters.urlencode())
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        ListRows(request, Links(self.admin_site.name), self.using).complete(rows)
+        ListRows(request, self.admin_site, self.using).complete(rows)
 
     @admin.display(description=_("run"))
     def run(self, run: WorkflowStatus) -> SafeString:
-        return format_html('{}<code class="durable-below">{}</code>', run.name, run.id)
+        return format_html(
+            '{}<code class="durable-below" title="{}">{}</code>',
+            _render_name(run.name),
+            run.id,
+            short(run.id),
+        )
 
     @admin.display(description=_("status"))
     def status_label(self, run: Any) -> Any:
@@ -518,7 +601,7 @@ class RunListAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("details"))
     def summary(self, run: Any) -> SafeString:
-        return format_html('{}<code class="durable-below">{}</code>', run.summary, run.arguments)
+        return SafeString(conditional_escape(run.summary) + run.context)
 
     @admin.display(description=_("created"), ordering="created_at")
     def created(self, run: Any) -> Any:

@@ -21,7 +21,8 @@ from django.utils.translation import gettext_lazy
 
 from django_durable.admin.base import may
 from django_durable.admin.display import LABELS, WORDS
-from django_durable.admin.runs.search import has_argument, has_text
+from django_durable.admin.runs.search import has_argument, has_text, list_workflow_names
+from django_durable.core.header_keys import FOLLOWS_HEADER
 from django_durable.core.options import EARLIEST, LATEST, Options
 from django_durable.core.states import (
     ACTIVE,
@@ -47,13 +48,12 @@ from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
 from django_durable.payloads.errors import RETRIES_EXHAUSTED
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.row_keys import build_row_keys
-from django_durable.registry import workflows
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
 IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
 SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
-CHEAP = frozenset({"queue", "name", "version"})  # These filters only compare a column.
+CHEAP = frozenset({"queue", "name", "version", "level"})  # These filters only compare a column.
 KINDS = (*INDEXED, "attribute", "about", *SCANNED)
 UPPERCASE_UUID = re.compile(r"[0-9A-F][0-9A-F-]{7,35}")
 
@@ -90,6 +90,7 @@ NOT_ENDED = (
     | Q(status=Status.WAITING, claim_seq__isnull=True)
     | Q(status=Status.DELAYED)
 )
+TOP_LEVEL = Q(parent=None) & ~Q(headers__has_key=FOLLOWS_HEADER)
 # The maximum number of ended runs to scan for a rare queue or workflow name. The scan takes 10 ms.
 MAX_SCANNED = 50_000
 MAX_SEARCHED = 5_000  # the same for text, which costs more per row
@@ -102,19 +103,21 @@ class SearchResult(NamedTuple):
     runs: Q
 
 
-def with_kind(term: str, using: str, *, payloads: bool = False) -> str:
+def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
     """Return the search term as `kind:text`, so that its meaning does not change when the runs do.
 
     If the term does not name a kind, use the first kind that currently matches. `id:` stands for either a
-    whole id or a prefix. Arguments and error messages are searched only if `payloads` is set.
+    whole id or a prefix. Arguments and error messages are searched only if `payloads` is set, and
+    attributes only if `attributes` is.
     """
     term = term.strip()
     named, colon, rest = term.partition(":")
     if colon and named in KINDS:
-        return term if payloads or named not in IN_PAYLOADS else f"contains:{rest}"
+        is_allowed = attributes if named == "attribute" else payloads or named not in IN_PAYLOADS
+        return term if is_allowed else f"contains:{rest}"
     if colon and named == "id":
         return _first_match(rest, ("exact",), using) or f"prefix:{rest}"
-    if term.find("=") > 0:
+    if attributes and term.find("=") > 0:
         found = _first_match(term, ("exact", "attribute"), using)
         return found or f"{'argument' if payloads else 'attribute'}:{term}"
     term = term.removeprefix("…")  # Links to other runs show only the end of an id.
@@ -136,7 +139,7 @@ def _guess_filter(text: str, using: str) -> str | None:
     """Recognize the name of a workflow, of a queue or of an error, or the key of a row."""
     with contextlib.suppress(InvalidOption):
         return f"about:{build_row_keys(text)[0]}"
-    if any(text == each.name for each in workflows):
+    if text in list_workflow_names():
         return f"name:{text}"
     if Queue.objects.using(using).filter(pk=text).exists():
         return f"queue:{text}"
@@ -293,7 +296,12 @@ class ChosenRuns:
         """
         filters = {name: request.GET[name] for name in FILTERS if request.GET.get(name)}
         if "q" in filters and statements.is_storable(filters["q"]):
-            filters["q"] = with_kind(filters["q"], using, payloads=may_search_payloads(request))
+            filters["q"] = with_kind(
+                filters["q"],
+                using,
+                payloads=may_search_payloads(request),
+                attributes=may(request, "view_payload"),
+            )
         for name in filters.keys() & RANGE_FILTERS:
             if moment := instant(filters[name], assume_local=True):
                 filters[name] = moment.isoformat()
@@ -344,7 +352,7 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
     """Return a lower bound for `created_at` if these filters would otherwise scan too many ended runs."""
     status, (kind, _colon, text) = filters.get("status"), filters.get("q", "").partition(":")
     error = text if kind == "error" else filters.get("error")
-    slow = (filters.keys() | {kind}) & {*SCANNED, "version"}
+    slow = (filters.keys() | {kind}) & {*SCANNED, *CHEAP}
     if error and ":" not in error and slow <= {"error", *CHEAP}:
         return None  # The cause has an index, so a retry of all runs with one error leaves none out.
     is_indexed = filters.keys() & FOUND_BY_INDEX or kind in (*INDEXED, "attribute", "about")
@@ -447,6 +455,10 @@ FILTERS = {
     ),
     "schedule": _column("schedule_name", gettext_lazy("schedule")),
     "parent": _column("parent", gettext_lazy("started by")),
+    "level": Filter(
+        lambda value, at, using: TOP_LEVEL if value == "top" else None,
+        lambda value, using: _("top-level runs"),
+    ),
     "about": Filter(
         lambda value, at, using: is_about([value]),
         lambda value, using: _("about '%(row)s'") % {"row": value},

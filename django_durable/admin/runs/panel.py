@@ -3,10 +3,13 @@
 from __future__ import annotations
 
 from collections.abc import Sequence
+from functools import cache
 from typing import Any
 
 from django.contrib.admin import AdminSite
 from django.contrib.admin.utils import quote
+from django.db import router
+from django.db.models import Model
 from django.http import HttpRequest, HttpResponse
 from django.urls import reverse
 from django.utils.html import format_html
@@ -16,7 +19,7 @@ from django_durable.admin.display import Links, explain, moment, run_chip, short
 from django_durable.database import routing
 from django_durable.models.about import is_about
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, parse_row_key
+from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, list_prefixes, parse_row_key
 
 MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
 
@@ -90,5 +93,30 @@ def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
         or not model_admin.has_view_or_change_permission(request, row)
     ):
         return key
+    return format_html('<a href="{}">{}</a>', _reverse_page(site, model, pk), row)
+
+
+class RowPages:
+    """Finds the pages of many rows without loading them, so a page may say that its row doesn't exist."""
+
+    def __init__(self, site: AdminSite, request: HttpRequest) -> None:
+        self.site, self.request = site, request
+        self._list_prefixes = cache(self._list_visible_prefixes)
+
+    def find_url(self, key: str) -> str | None:
+        model, pk = parse_row_key(key) or (None, "")
+        if model is None or not pk or key.removesuffix(pk) not in self._list_prefixes(model):
+            return None
+        return _reverse_page(self.site, model, pk)
+
+    def _list_visible_prefixes(self, model: type[Model]) -> list[str]:
+        """Return how the keys of the rows in this site begin. Other tenants and databases have their own."""
+        is_visible = self.site.is_registered(model) and self.site.get_model_admin(
+            model
+        ).has_view_or_change_permission(self.request)
+        return list_prefixes(model, router.db_for_read(model)) if is_visible else []
+
+
+def _reverse_page(site: AdminSite, model: type[Model], pk: str) -> str:
     page = f"admin:{model._meta.app_label}_{model._meta.model_name}_change"
-    return format_html('<a href="{}">{}</a>', reverse(page, args=[quote(pk)], current_app=site.name), row)
+    return reverse(page, args=[quote(pk)], current_app=site.name)

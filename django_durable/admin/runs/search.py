@@ -87,7 +87,7 @@ def _escape(text: str) -> str:
 
 def _find_positions(name: str) -> dict[int, list[str]]:
     """Return the workflows that have a positional parameter with this name, by its position."""
-    positions = defaultdict(list)
+    positions: dict[int, list[str]] = defaultdict(list)
     for workflow in list_workflow_names():
         names = name_positions(workflow, len(list_parameters(workflow) or ()))
         if name in names:

@@ -5,6 +5,7 @@ from __future__ import annotations
 import ast
 import json
 from collections.abc import Iterator, Sequence
+from functools import cache
 from inspect import Parameter, signature
 from typing import Any
 
@@ -35,7 +36,7 @@ class CeleryAdapter:
 
     def list_parameters(self, workflow: str) -> list[Parameter] | None:
         task = get_app().tasks.get(workflow)
-        return None if task is None else list(signature(task.run).parameters.values())
+        return None if task is None else _list_parameters(task.run)
 
     def unwrap(self, kwargs: Any) -> PlainCall | None:
         if (message := _parse_message(kwargs)) is None:
@@ -97,6 +98,11 @@ class CeleryAdapter:
 
 
 adapter = CeleryAdapter()
+
+
+@cache
+def _list_parameters(function: Any) -> list[Parameter]:
+    return list(signature(function).parameters.values())
 
 
 def _parse_message(kwargs: Any) -> Message | None:

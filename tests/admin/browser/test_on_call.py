@@ -228,3 +228,10 @@ def test_no_page_is_wider_than_the_screen(hands, width):
     for address in ("", *(f"workflowstatus/{page}" for page in of_runs), *pages):
         hands.open(f"/admin/durable/{address}")
         assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address
+
+
+def test_twelve_runs_fit_on_the_screen_of_a_laptop(hands):
+    hands.page.set_viewport_size({"width": 1366, "height": 900})
+    hands.open("/admin/durable/workflowstatus/?name=mail.send&status=SUCCESS")
+    box = hands.page.locator("#result_list tbody tr").nth(11).bounding_box()
+    assert box["y"] + box["height"] <= 900

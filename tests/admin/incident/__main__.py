@@ -19,7 +19,7 @@ DATABASE = "durable_incident"
 IMAGES = Path(__file__).resolve().parents[3] / "docs" / "images"
 SCREENSHOTS = {  # each file's page, and the last element that it shows
     "admin-front": ("", "#durable-failures"),
-    "admin-list": ("workflowstatus/?status=ERROR", "#result_list tbody tr:nth-child(7)"),
+    "admin-list": ("workflowstatus/", "#result_list tbody tr:nth-child(12)"),
     "admin-run": ("workflowstatus/order-4711/change/", "#durable-steps"),
     "admin-retry": ("workflowstatus/booking-4713/change/", "#durable-steps"),
     "admin-undo": ("workflowstatus/sale-13/change/", "#durable-steps"),
@@ -41,7 +41,7 @@ def main():
     if options.pages and options.output == IMAGES:
         parser.error("other pages need an --output folder")
 
-    os.environ["DJANGO_SETTINGS_MODULE"] = "tests.admin.incident.settings"
+    os.environ["DJANGO_SETTINGS_MODULE"] = "tests.admin.incident.celery_settings"
     settings.DATABASES["default"]["NAME"] = DATABASE
     django.setup()
     if not options.reuse:
@@ -62,14 +62,15 @@ def main():
 def create_database():
     from django.contrib.auth.models import User
 
-    from tests.admin.incident.scene import fill
+    from tests.admin.incident import latest, scene
 
     with psycopg.connect(os.environ["DATABASE_URL"], autocommit=True) as server:
         server.execute(f"DROP DATABASE IF EXISTS {DATABASE} WITH (FORCE)")
         server.execute(f"CREATE DATABASE {DATABASE}")
     call_command("migrate", verbosity=0)
     User.objects.create_superuser("ann", password="ann")
-    fill()
+    scene.fill()
+    latest.fill()
 
 
 def take_screenshots(url, options):

@@ -194,7 +194,7 @@ def freeze_workers():
 
 
 @contextmanager
-def worker(name, *queues, **environ):
+def worker(name, *queues, settings=settings, **environ):
     """Run a worker process for the duration of the block, and then kill it."""
     url = urlsplit(os.environ["DATABASE_URL"])
     url = f"{url.scheme}://{url.netloc}/{connection.settings_dict['NAME']}?{url.query}".rstrip("?")
