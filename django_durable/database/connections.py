@@ -336,11 +336,6 @@ def _is_shortage(error: Exception, using: str) -> bool:
     return is_connection_shortage(error)
 
 
-def was_refused_elsewhere(error: BaseException) -> bool:
-    """Return whether a thread of the project has found no free connection. This one would have waited."""
-    return _here.guard is not None and is_connection_shortage(error.__cause__)
-
-
 # Keeping connections between runs
 
 

@@ -29,7 +29,6 @@ from django_durable.database.connections import (
     is_disrupted_since,
     is_stale,
     requesting_connection,
-    was_refused_elsewhere,
 )
 from django_durable.database.errors import (
     ErrorKind,
@@ -242,7 +241,7 @@ def is_outage(error: BaseException, using: str) -> bool:
             return True
         case ErrorKind.READ_ONLY:
             return _is_read_only(using)
-        case ErrorKind.CONNECTION_LOST if not was_refused_elsewhere(error):  # Load must not repeat code.
+        case ErrorKind.CONNECTION_LOST:
             return not _is_from_another_server(error, connections[using]) and has_lost_connection(using)
     return False
 

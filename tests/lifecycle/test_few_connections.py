@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from urllib.parse import urlsplit, urlunsplit
 
 import pytest
-from django.db import OperationalError, connection
+from django.db import connection
 
 from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
@@ -125,8 +125,9 @@ def test_code_waits_at_its_query_until_it_gets_a_connection_or_must_stop(start, 
     for mode in modes:
         with pytest.raises(StepTimeout):
             call.enqueue("count", str(tmp_path / "late"), isolated=mode, timeout=0.3).result(timeout=MINUTE)
-    with pytest.raises(OperationalError):  # This thread can't wait, and its step must not be repeated.
-        enqueue(call, "count_on_own_thread").result(timeout=MINUTE)
+    # A thread of the project can't wait. Its step is repeated, because a failure would start undos.
+    waiting.append(call.enqueue("count_on_own_thread", str(tmp_path / "repeated")))
+    until(lambda: read_marks(tmp_path / "repeated"))
 
     allow_connections(5)
 
