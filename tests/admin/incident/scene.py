@@ -167,11 +167,13 @@ def leave_runs_waiting():
         exports.using(id="export-large").enqueue("large"),
         exports.using(id="export-next").enqueue("R-2042"),
     )
-    bookings = [workflows.book.using(id=f"booking-{order}").enqueue(order).id for order in range(4713, 4721)]
     question = workflows.answer_customer.using(id="question-1").enqueue("My print arrived torn.")
+    # The agent's imports and the bookings' tracebacks both use ast, which isn't thread-safe in Python 3.11.
+    wait_for(Status.WAITING, question.id)
+    bookings = [workflows.book.using(id=f"booking-{order}").enqueue(order).id for order in range(4713, 4721)]
     late = workflows.confirm_order.using(id="confirm-late", timeout=timedelta(minutes=30)).enqueue(4730)
     waiting = workflows.confirm_order.using(id="confirm-4731").enqueue(4731)
-    wait_for(Status.WAITING, *bookings, question.id, late.id, waiting.id)
+    wait_for(Status.WAITING, *bookings, late.id, waiting.id)
     wait_until(StepOutput.objects.filter(workflow_id=running.id).exists)
     wait_until(lambda: WorkflowStatus.objects.filter(queue="crm", status=Status.SUCCESS).count() == 10)
 
