@@ -47,7 +47,6 @@ from django_durable.registry import (
 )
 from django_durable.workflows.runtime.context import current
 from django_durable.workflows.runtime.driver import call_hooks, perform, twin
-from django_durable.workflows.steps.attempts import call_unrecorded
 
 if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
@@ -382,6 +381,8 @@ class Step(Generic[P, R]):
         context = current()
         result: R
         if context is None:
+            from django_durable.workflows.steps.attempts import call_unrecorded
+
             result = call_unrecorded(self.declaration, args, kwargs)
         else:
             result = context.call_step(context, self.declaration, args, kwargs)

@@ -30,8 +30,13 @@ from django_durable.payloads.model_references import SELECTION, Selection
 from django_durable.runs.ids import uuid7
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.context import check_outside_workflow
-from django_durable.workflows.steps.batches import BATCH_HEADERS
-from django_durable.workflows.steps.rows import KEYS_PER_ENTRY, find_class, get_class_name, select_keys
+from django_durable.workflows.steps.rows import (
+    BATCH_HEADERS,
+    KEYS_PER_ENTRY,
+    find_class,
+    get_class_name,
+    select_keys,
+)
 
 P = ParamSpec("P")
 R = TypeVar("R")

@@ -8,7 +8,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from functools import cache, partial
-from typing import Any, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 from uuid import uuid4
 
 from django.db import Error, connections, transaction
@@ -38,16 +38,17 @@ from django_durable.runs.headers import read_row_keys, restored
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Receipt
-from django_durable.workflows.body import Body
 from django_durable.workflows.calls.base import depth
 from django_durable.workflows.calls.handle import Handle, decode_arguments
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.faults import is_deploy_error, is_row_missing
-from django_durable.workflows.follow_ups import load_undo
 from django_durable.workflows.replay.history import read_history
 from django_durable.workflows.replay.records import EndOfHistory
 from django_durable.workflows.runtime.context import WorkflowContext
-from django_durable.workflows.steps.call import call_step
+
+# The admin imports this module at startup, so the code that executes runs is imported on first use.
+if TYPE_CHECKING:
+    from django_durable.workflows.body import Body
 
 PAGE_SIZE = 100  # how many runs are read at a time, with their arguments
 
@@ -197,6 +198,9 @@ def replay(workflow_id: str, using: str) -> Replay:
     Raise WorkflowNotFound or UnknownWorkflow if the run or its workflow doesn't exist. An error from decoding
     the arguments is raised too.
     """
+    from django_durable.workflows.body import Body
+    from django_durable.workflows.steps.call import call_step
+
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id)
     row = runs.first() if statements.is_storable(workflow_id) else None
     if row is None:
@@ -296,6 +300,8 @@ def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
 
 def _check_undos(row: WorkflowStatus, using: str) -> str:
     """Check the stored undos of a run or, if it is an undo itself, those that it has to call."""
+    from django_durable.workflows.follow_ups import load_undo
+
     if row.name != UNDO_WORKFLOW and UNDO_HEADER not in row.headers:
         return ""
     owner = row.headers.get(FOLLOWS_HEADER) if row.name == UNDO_WORKFLOW else row.id

@@ -1,4 +1,4 @@
-"""What must be importable before Django has settings, or without the admin."""
+"""The package can be imported without settings or the admin, and starts without the worker."""
 
 from __future__ import annotations
 
@@ -44,3 +44,33 @@ print(engines["django"].from_string("{% load durable %}rendered").render())
 """
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
     assert done.stdout == "rendered\n", done.stderr
+
+
+@pytest.mark.slow
+def test_starting_django_imports_neither_the_worker_nor_the_code_that_executes_runs():
+    program = """
+import sys
+import django
+from django.conf import settings
+from django.core.checks import run_checks
+
+admin = ["django.contrib.admin", "django.contrib.auth", "django.contrib.contenttypes"]
+settings.configure(
+    INSTALLED_APPS=[*admin, "django_durable"],
+    TEMPLATES=[{"BACKEND": "django.template.backends.django.DjangoTemplates"}],
+)
+django.setup()
+run_checks()
+print(*sys.modules)
+"""
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    imported = set(done.stdout.split())
+    assert "django_durable.admin" in imported, done.stderr
+    for name in (
+        "worker",
+        "maintenance",
+        "workflows.body",
+        "workflows.steps.attempts",
+        "workflows.steps.process",
+    ):
+        assert f"django_durable.{name}" not in imported

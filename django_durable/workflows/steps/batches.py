@@ -22,7 +22,6 @@ from typing import Any, NamedTuple, TypeVar
 from asgiref.sync import iscoroutinefunction, sync_to_async
 from django.db.models import QuerySet
 
-from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.record_names import CURSOR
 from django_durable.core.run import Wait, from_microseconds
 from django_durable.core.validators import check_integer
@@ -44,11 +43,10 @@ from django_durable.workflows.replay.records import Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
 from django_durable.workflows.steps.attempts import Result
 from django_durable.workflows.steps.call import RecordedStepCall
-from django_durable.workflows.steps.rows import MatchingRows, SelectedRows
+from django_durable.workflows.steps.rows import BATCH_HEADERS, MatchingRows, SelectedRows
 
 R = TypeVar("R")
 
-BATCH_HEADERS = {FORMAT_HEADER: 3}  # Older workers can't read a cursor or a selection.
 MAX_TIME_IN_SLOT = 30.0  # seconds after which the run gives its slot back
 BREAK = 1.0  # seconds for which it then stays away, because a run that is due goes ahead of queued runs
 RECHECK_AFTER = 10.0  # seconds between calls of `pause_while`, as long as it returns True
