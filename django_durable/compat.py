@@ -27,6 +27,7 @@ from typing import Any, NamedTuple
 from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.models.deletion import Collector
 from django.dispatch import Signal
 from django.utils.autoreload import StatReloader
 
@@ -360,3 +361,13 @@ def watch_code(directories: Iterable[str]) -> Callable[[], dict[Path, float]]:
     for directory in directories:
         reloader.watch_dir(directory, "**/*.py")
     return lambda: dict(reloader.snapshot_files())
+
+
+def iter_cascade(row: models.Model, using: str) -> Iterator[tuple[type[models.Model], Any]]:
+    """Yield the model and the primary key of each row that deleting this one would delete."""
+    collector = Collector(using, origin=row)
+    collector.collect([row])
+    for model, instances in collector.data.items():
+        yield from ((model, each.pk) for each in instances)
+    for rows in collector.fast_deletes:
+        yield from ((rows.model, pk) for pk in rows.values_list("pk", flat=True))

@@ -2,29 +2,26 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from datetime import timedelta
 from functools import partial
-from typing import Any, TypedDict
+from typing import TypedDict
 
-from django.core.exceptions import ObjectDoesNotExist
 from django.db import models, router, transaction
 
-from django_durable import api
+from django_durable import api, compat
 from django_durable.core.states import ACTIVE
 from django_durable.core.validators import invalid
 from django_durable.database import routing
 from django_durable.database.retry import run_in_transaction
 from django_durable.decorators import step, workflow
-from django_durable.exceptions import MalformedPayload, UnknownModel, WorkflowNotFound
-from django_durable.models import Undo, WorkflowStatus
-from django_durable.payloads import serializer
-from django_durable.payloads.model_references import collect_references
-from django_durable.payloads.row_keys import build_row_keys, expand_row_keys, parse_row_key
+from django_durable.exceptions import UnknownModel, WorkflowNotFound
+from django_durable.models import WorkflowStatus
+from django_durable.models.about import is_about
+from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import deleted_rows
-from django_durable.runs.conversion import iter_payload_rows
-from django_durable.runs.personal import ERASE_WORKFLOW, Kept, PersonalRuns
+from django_durable.runs.personal import ERASE_WORKFLOW, Kept, PersonalRuns, find_holders, find_row
 from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses
 from django_durable.workflows.runtime.context import check_outside_workflow, workflow_id
 
@@ -61,19 +58,18 @@ def erase(
     with transaction.atomic(routing.for_enqueue(queue)), transaction.atomic(using):
         if using in routing.aliases():
             _cancel(keys, ids, caller, using)
-        is_deleted = row is None or _delete_unless_used(row, keys, ids)
-        report = Report(erased=0, kept=dict.fromkeys(ids, Kept.UNFINISHED.value), row_deleted=is_deleted)
+        holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
+        kept = holders | dict.fromkeys(ids, Kept.UNFINISHED.value)
+        report = Report(erased=0, kept=kept, row_deleted=not holders)
         job = erase_runs.using(queue=queue) if queue else erase_runs
-        return job.enqueue(keys, using, caller, report)
+        return job.enqueue(keys, caller, report)
 
 
 @workflow(name=ERASE_WORKFLOW)
-def erase_runs(
-    keys: list[str], database: str, caller: str | None, report: Report, pause: float = FIRST_PAUSE
-) -> Report:
-    report, unfinished = _sweep(keys, database, caller, report)
+def erase_runs(keys: list[str], caller: str | None, report: Report, pause: float = FIRST_PAUSE) -> Report:
+    report, unfinished = _sweep(keys, caller, report)
     api.set_event("report", report)
-    if report["row_deleted"] and not _list_pending(report):
+    if report["row_deleted"] and not _list_pending(report["kept"]):
         return report
     has_ended = False
     if unfinished:
@@ -81,25 +77,28 @@ def erase_runs(
             has_ended = api.wait_first(*unfinished, timeout=pause) is not None
     else:
         api.sleep(pause)
-    api.continue_as_new(keys, database, caller, report, pause if has_ended else min(2 * pause, LONGEST_PAUSE))
+    api.continue_as_new(keys, caller, report, pause if has_ended else min(2 * pause, LONGEST_PAUSE))
 
 
 @step(name="erase")
-def _sweep(keys: list[str], database: str, caller: str | None, report: Report) -> tuple[Report, list[str]]:
+def _sweep(keys: list[str], caller: str | None, report: Report) -> tuple[Report, list[str]]:
     """Erase what can be erased now. Return the new report, and the unfinished runs to wait for."""
-    ids, erased, unfinished = _list_pending(report), report["erased"], []
-    kept = {run: reason for run, reason in report["kept"].items() if run not in ids}
-    is_deleted = report["row_deleted"] or all(
-        _delete_unless_used(row, keys, ids) for row in _find_row(keys[0], database)
-    )
+    if parse_row_key(keys[0]) is None:
+        raise UnknownModel(keys[0].partition(":")[0])
+    ids, erased, unfinished = _list_pending(report["kept"]), report["erased"], []
+    row = None if report["row_deleted"] else find_row(keys[0])
+    holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
+    ids += _list_pending(holders)
+    kept = {run: reason for run, reason in holders.items() if reason == Kept.HOLDER}
+    kept |= {run: reason for run, reason in report["kept"].items() if reason in (Kept.SHARED, Kept.READER)}
     for using in routing.aliases():
         _cancel(keys, ids, caller, using)
         found, count = run_in_transaction(partial(_erase_in, keys, ids, using), using)
         erased += count
         kept |= {run: reason.value for run, reason in found.kept.items()}
         if using == routing.current():  # A run can wait only for runs in its own database.
-            unfinished = _find_unfinished([*found.kept, *found.others], using)
-    return Report(erased=erased, kept=kept, row_deleted=is_deleted), unfinished
+            unfinished = _find_unfinished([*found.kept, *found.others, *holders], using)
+    return Report(erased=erased, kept=kept, row_deleted=not holders), unfinished
 
 
 def _erase_in(keys: Sequence[str], ids: Collection[str], using: str) -> tuple[PersonalRuns, int]:
@@ -107,8 +106,9 @@ def _erase_in(keys: Sequence[str], ids: Collection[str], using: str) -> tuple[Pe
     return found, found.erase()
 
 
-def _list_pending(report: Report) -> list[str]:
-    return [run for run, reason in report["kept"].items() if reason not in (Kept.SHARED, Kept.READER)]
+def _list_pending(kept: dict[str, str]) -> list[str]:
+    """Return the kept runs that are the person's own."""
+    return [run for run, reason in kept.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
 
 
 def _find_unfinished(ids: Collection[str], using: str) -> list[str]:
@@ -122,61 +122,23 @@ def _cancel(keys: Sequence[str], ids: Collection[str], caller: str | None, using
     deleted_rows.cancel_runs(models.Q(pk__in=found.runs.keys() - found.spared), REASON, using, caller)
 
 
-def _find_row(key: str, using: str) -> Iterable[models.Model]:
-    if (parsed := parse_row_key(key)) is None:
-        raise UnknownModel(key.partition(":")[0])
-    model, pk = parsed
-    parts = len(model._meta.pk_fields)
-    rows = model._base_manager.using(using).filter(pk=pk if parts == 1 else pk.split(",", parts - 1))
-    return [row for row in rows if key in expand_row_keys(build_row_keys(row))]  # and not another tenant's
-
-
-def _delete_unless_used(row: models.Model, keys: Sequence[str], ids: Collection[str]) -> bool:
-    """Delete the row, unless an undo or someone else's run would fail without it."""
+def _delete_unless_held(
+    row: models.Model, keys: Sequence[str], ids: Collection[str], caller: str | None
+) -> dict[str, str]:
+    """Delete the row. If undos or other people's runs would fail without it, report those instead."""
+    database = router.db_for_write(row._meta.model, instance=row)
+    cascade = [build_key(model, pk, database) for model, pk in compat.iter_cascade(row, database)]
+    kept: dict[str, str] = {}
     for using in routing.aliases():
-        found = PersonalRuns(keys, ids, using)
-        if any(_is_deleted_with(each, found.keys, set()) for each in _list_used_rows(found)):
-            return False
-    # The delete may cascade to other rows, whose runs are cancelled by the same rules.
-    with deleted_rows.sparing(lambda runs, using: PersonalRuns(keys, [*ids, *runs], using).spared):
-        row.delete()
-    return True
-
-
-def _list_used_rows(found: PersonalRuns) -> list[Any]:
-    """Return the instances in the payloads of the runs that continue, and of the undos that are still due."""
-    continuing = _find_unfinished(found.spared | found.others, found.using)
-    due = found.kept.keys() - found.spared
-    payloads = [
-        *(
-            (getattr(row, columns[0]), row.serialization)
-            for row, columns in iter_payload_rows(continuing, found.using)
-        ),
-        *Undo.objects.using(found.using).filter(workflow_id__in=due).values_list("input", "serialization"),
-    ]
-    with collect_references() as references:
-        for text, tag in payloads:
-            if text is not None and serializer.may_query(text, tag):
-                with suppress(MalformedPayload):  # No run can use it.
-                    serializer.decode(text, tag)
-    return references
-
-
-def _is_deleted_with(row: Any, keys: set[str], seen: set[str]) -> bool:
-    """Return whether the row has one of these keys, or a delete would cascade to it from one that has."""
-    own = set(build_row_keys(row))
-    if own & keys or own <= seen:
-        return bool(own & keys)
-    seen |= own
-    return any(_is_deleted_with(each, keys, seen) for each in _iter_owners(row))
-
-
-def _iter_owners(row: Any) -> Iterator[models.Model]:
-    with suppress(ObjectDoesNotExist):  # The row has been deleted already.
-        for field in row._meta.concrete_fields:
-            if (
-                field.is_relation
-                and field.remote_field.on_delete is models.CASCADE
-                and (owner := getattr(row, field.name))
-            ):
-                yield owner
+        holders, for_undo = find_holders(set(expand_row_keys(cascade)), using)
+        about = WorkflowStatus.objects.using(using).filter(is_about(cascade), pk__in=holders)
+        found = PersonalRuns(keys, [*ids, *about.values_list("pk", flat=True)], using)
+        own = found.runs.keys() - found.spared
+        # The caller has asked for the delete, and may be waiting for it.
+        kept |= dict.fromkeys(holders - own - {caller}, Kept.HOLDER.value)
+        kept |= dict.fromkeys(for_undo & own, Kept.UNFINISHED.value)
+    if not kept:
+        # The delete may cascade to other rows, whose runs are cancelled by the same rules.
+        with deleted_rows.sparing(lambda runs, using: PersonalRuns(keys, [*ids, *runs], using).spared):
+            row.delete()
+    return kept

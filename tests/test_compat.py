@@ -24,7 +24,7 @@ from django.dispatch import Signal
 from django.test.utils import CaptureQueriesContext
 
 from django_durable import compat
-from tests.testapp.models import Ledger
+from tests.testapp.models import Customer, Ledger, Order
 
 get_thread_name = sync_to_async(lambda: threading.current_thread().name)
 
@@ -345,3 +345,11 @@ def test_new_python_files_are_watched(tmp_path):
     snapshot = compat.watch_code([str(tmp_path)])
     (path := tmp_path.resolve() / "new.py").touch()
     assert snapshot()[path] == path.stat().st_mtime
+
+
+@pytest.mark.django_db
+def test_a_cascade_is_listed_without_deleting_anything():
+    order = Order.objects.create(customer=Customer.objects.create())
+    cascade = set(compat.iter_cascade(order.customer, "default"))
+    assert cascade == {(Customer, order.customer_id), (Order, order.pk)}
+    assert Order.objects.exists()

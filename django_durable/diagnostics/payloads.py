@@ -17,9 +17,9 @@ from django.utils.translation import gettext as _
 
 from django_durable.core.adapters import adapters
 from django_durable.core.record_names import RETRIES
-from django_durable.diagnostics.arguments import holds_message, redact_arguments
+from django_durable.diagnostics.arguments import HIDDEN, holds_message, redact_arguments
 from django_durable.exceptions.messages import excerpt, legible, quoted
-from django_durable.payloads.errors import Failure, root_cause
+from django_durable.payloads.errors import Failure, root_cause, summary
 from django_durable.payloads.redaction import redacted, redacted_failure, redacts
 from django_durable.payloads.serializer import NATIVE, convert_to_json
 from django_durable.payloads.supported_types import PLAIN_TAGS
@@ -187,6 +187,8 @@ def format_value(value: Any, depth: int = 0) -> str:
             return _enclose(
                 f"{path.rpartition(':')[2]}(", [f"{k}={inner(v)}" for k, v in fields.items()], ")"
             )
+        case {"$": "error", "v": str(record)} if redacts():  # Its message and attributes are one string.
+            return f"{summary(record).type}({HIDDEN})"
         case {"$": "tuple", "v": list(items)}:
             return _enclose("(", [*map(inner, items)], ")")
         case {"$": "dict", "v": list(pairs)} if all(isinstance(each, list) for each in pairs):

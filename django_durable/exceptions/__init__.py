@@ -11,7 +11,7 @@ from datetime import timedelta
 from typing import Any
 from uuid import UUID
 
-from django_durable.exceptions.messages import did_you_mean, excerpt, shown
+from django_durable.exceptions.messages import did_you_mean, excerpt, is_written_call, shown
 
 LONGEST_REASON = 10_000  # in characters; the middle of a longer reason is cut out
 
@@ -173,10 +173,12 @@ class Deduplicated(DurableError):
     """An active run in the queue already has this deduplication id. `workflow_id` is that run's id."""
 
     def __init__(self, queue: str, deduplication_id: str, workflow_id: str) -> None:
-        super().__init__(
-            f"queue {queue!r} already has an unfinished run with deduplication_id "
-            f"{shown(deduplication_id)}: {shown(workflow_id)}"
+        same = (
+            "these arguments"
+            if is_written_call(deduplication_id)
+            else f"deduplication_id {shown(deduplication_id)}"
         )
+        super().__init__(f"queue {queue!r} already has an unfinished run with {same}: {shown(workflow_id)}")
         self.queue = queue
         self.deduplication_id = deduplication_id
         self.workflow_id = workflow_id

@@ -70,6 +70,11 @@ def escape_controls_in_json(text: str) -> str:
     return CONTROLS.sub(lambda found: f"\\u{ord(found[0]):04x}", text)
 
 
+def is_written_call(deduplication_id: str) -> bool:
+    """Return whether this is the id of a task with `unique=True`, which spells out the task's arguments."""
+    return re.match(r'\["[^"]*", \[', deduplication_id) is not None
+
+
 def shown(name: str) -> str:
     """Quote an id or name for an error message, shortening it only if it is too long to be valid."""
     return quoted(name, 260)

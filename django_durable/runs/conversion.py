@@ -6,7 +6,7 @@ import json
 from collections.abc import Iterator, Sequence
 from typing import Any
 
-from django.db.models import Q
+from django.db.models import Q, QuerySet
 
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, SLEEP, TIMERS
@@ -35,12 +35,13 @@ ALWAYS_JSON: dict[Any, Q] = {
 
 
 def iter_payload_rows(
-    ids: Sequence[str], using: str, **filters: Any
+    ids: Sequence[str] | QuerySet[Any], using: str, **filters: Any
 ) -> Iterator[tuple[Any, tuple[str, ...]]]:
     """Yield each row that holds payloads of these runs, with the names of those columns."""
     for model, columns in PAYLOAD_COLUMNS.items():
         of_runs = Q(pk__in=ids) if model is WorkflowStatus else Q(workflow_id__in=ids)
-        for row in model.objects.using(using).filter(of_runs, **filters).exclude(ALWAYS_JSON.get(model, Q())):
+        rows = model.objects.using(using).filter(of_runs, **filters).exclude(ALWAYS_JSON.get(model, Q()))
+        for row in rows.iterator():
             yield row, columns
 
 

@@ -5,10 +5,16 @@ from __future__ import annotations
 import json
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence
+from contextlib import suppress
 from datetime import datetime
 from enum import StrEnum
+from itertools import chain
+from typing import Any
 
-from django.db.models import Q
+from django.core.exceptions import ObjectDoesNotExist
+from django.db import DEFAULT_DB_ALIAS, connections, transaction
+from django.db.models import CASCADE, PROTECT, RESTRICT, Model, Q
+from django.db.models.fields.json import KT
 
 from django_durable.core.adapters import adapters
 from django_durable.core.header_keys import (
@@ -20,12 +26,13 @@ from django_durable.core.header_keys import (
 from django_durable.core.record_names import RESULT
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database.statements import aware
-from django_durable.exceptions import WorkflowNotFound
-from django_durable.models import StepOutput, WorkflowStatus
+from django_durable.exceptions import MalformedPayload, WorkflowNotFound
+from django_durable.models import StepOutput, Undo, WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.models.workflow import UNDO_WORKFLOW
 from django_durable.payloads import serializer
-from django_durable.payloads.row_keys import expand_row_keys
+from django_durable.payloads.model_references import collect_references
+from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import commands
 from django_durable.runs.conversion import iter_payload_rows
 from django_durable.runs.headers import read_row_keys
@@ -36,7 +43,8 @@ ERASE_WORKFLOW = "django_durable.erase"
 class Kept(StrEnum):
     """Why a run has not been erased."""
 
-    SHARED = "shared"  # It is also about another person.
+    SHARED = "shared"  # It is also about another person, or about a row of theirs.
+    HOLDER = "holder"  # It is someone else's, and would fail if the person's row were deleted now.
     READER = "reader"  # It is someone else's, and may have passed on a result of the person's.
     NEEDED = "needed"  # Another run can't finish without it.
     UNFINISHED = "unfinished"
@@ -55,6 +63,8 @@ class PersonalRuns:
         self.readers: defaultdict[str, set[str]] = defaultdict(set)  # by the run whose result they have read
         self.needs: defaultdict[str, set[str]] = defaultdict(set)  # by the run that needs them
         self.kept: dict[str, Kept] = {}
+        self._labels = set(map(_get_label, self.keys))
+        self._owners: dict[str, set[str]] = {}
         self._collect([*self.rows.filter(is_about(keys)), *self.rows.filter(pk__in=ids)])
         self.others = self._find_users()  # the runs outside the snapshot that need some of it
 
@@ -95,8 +105,18 @@ class PersonalRuns:
         return not self.keys.isdisjoint(read_row_keys(run.headers))
 
     def _is_shared(self, run: WorkflowStatus) -> bool:
-        labels = set(map(_get_label, self.keys))
-        return any(key not in self.keys and _get_label(key) in labels for key in read_row_keys(run.headers))
+        owners = map(self._find_owners, read_row_keys(run.headers))
+        return any(each and each.isdisjoint(self.keys) for each in owners)
+
+    def _find_owners(self, key: str) -> set[str]:
+        """Return the keys of the people whom a row belongs to, as an order belongs to its customer."""
+        if _get_label(key) in self._labels:
+            return {key}
+        if key not in self._owners:
+            owners = self._owners[key] = set()  # Store it first, because foreign keys may form a cycle.
+            if (row := find_row(key)) is not None:
+                owners.update(*map(self._find_owners, build_row_keys(_iter_required_rows(row))))
+        return self._owners[key]
 
     def _find_users(self) -> set[str]:
         """Fill in `needs` and `readers`. Return the ids of the other runs that need one of the snapshot."""
@@ -123,12 +143,16 @@ class PersonalRuns:
         return users - self.runs.keys()
 
     def _iter_waits(self) -> Iterator[tuple[str, str]]:
-        topics = {f"run {run.pk}": run.pk for run in self.runs.values() if run.awaited}
-        waiters = self.rows.filter(Q(wait_topic__in=[*topics, "any"]), status=Status.WAITING)
-        for waiter, topic, several in (
-            waiters.values_list("pk", "wait_topic", "wait_topics") if topics else ()
-        ):
-            yield from ((waiter, topics[each]) for each in (topic, *(several or ())) if each in topics)
+        """Yield each run that waits for the end or for an event of one in the snapshot, and that one."""
+        is_for_run = Q(wait_topic__in=["any", *(f"run {run}" for run in self.runs)])
+        waiters = self.rows.filter(is_for_run | Q(wait_topic__startswith="event "), status=Status.WAITING)
+        for waiter, topic, several in waiters.values_list("pk", "wait_topic", "wait_topics"):
+            for each in several or [topic]:
+                kind, _, name = each.partition(" ")
+                if kind == "run" and name in self.runs:
+                    yield waiter, name
+                elif kind == "event":
+                    yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
 
     def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
         """Return whether the parent still knows the child. After continue_as_new(), only a payload can."""
@@ -172,6 +196,63 @@ class PersonalRuns:
                 )
                 self._keep(readers - self.runs.keys(), Kept.READER)
         return len(ids)
+
+
+def find_row(key: str) -> Model | None:
+    """Return the row with this key, unless it is gone or belongs to a tenant that isn't active."""
+    using = key[1:].partition("/")[0] if key.startswith("@") else DEFAULT_DB_ALIAS
+    if using not in connections or (parsed := parse_row_key(key)) is None:
+        return None
+    model, pk = parsed
+    if key not in expand_row_keys([build_key(model, pk, using)]):
+        return None
+    parts = len(model._meta.pk_fields)
+    return model._base_manager.using(using).filter(pk=pk if parts == 1 else pk.split(",", parts - 1)).first()
+
+
+def _iter_required_rows(row: Any) -> Iterator[Model]:
+    """Yield the rows that this one can't outlive."""
+    for field in row._meta.concrete_fields:
+        if field.is_relation and field.remote_field.on_delete in (CASCADE, PROTECT, RESTRICT):
+            with suppress(ObjectDoesNotExist):  # It has just been deleted.
+                if (required := getattr(row, field.name)) is not None:
+                    yield required
+
+
+def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
+    """Return the runs that may still load one of these rows, and those of them whose undo may.
+
+    A run can hold an instance without being about it, so this reads the payloads of all unfinished runs.
+    """
+    runs = WorkflowStatus.objects.using(using)
+    unfinished = runs.filter(status__in=[*ACTIVE, PARKED]).values("pk")
+    undoing = runs.filter(name=UNDO_WORKFLOW).exclude(status=Status.SUCCESS)
+    due = Undo.objects.using(using).filter(
+        workflow_id__in=undoing.values(run=KT(f"headers__{FOLLOWS_HEADER}"))
+    )
+    holders, for_undo = set(), set()
+    with transaction.atomic(using):  # Behind a pooler, a server-side cursor needs a transaction.
+        for row, columns in chain(iter_payload_rows(unfinished, using), ((row, ("input",)) for row in due)):
+            if _may_hold(getattr(row, columns[0]), row.serialization, keys):
+                holders.add(row.pk if isinstance(row, WorkflowStatus) else row.workflow_id)
+                if isinstance(row, Undo):
+                    for_undo.add(row.workflow_id)
+    return holders, for_undo
+
+
+def _may_hold(text: str | None, tag: str, keys: set[str]) -> bool:
+    if text is None or not serializer.may_query(text, tag):
+        return False
+    try:
+        with collect_references() as references:
+            serializer.decode(text, tag)
+        return not keys.isdisjoint(build_row_keys(references))
+    except (MalformedPayload, ObjectDoesNotExist):  # No run can use it.
+        return False
+    except Exception as error:
+        if serializer.is_unreadable(error):
+            return True
+        raise
 
 
 def _get_label(key: str) -> str:

@@ -19,7 +19,7 @@ from cryptography.fernet import Fernet
 from django.contrib import admin
 from django.contrib.admin.utils import quote
 from django.core.management import CommandError, call_command
-from django.db import connection
+from django.db import connection, transaction
 
 import django_durable as durable
 from django_durable import control, discovery, schedules, step, workflow
@@ -321,3 +321,38 @@ def test_erasure_reads_encrypted_runs(shop, follow_guide):
     drain()
     assert [run.id for run in control.list_workflows(limit=None)] == [erasure.id]
     assert find_tables() == set()
+
+
+def test_redaction_covers_returned_errors_and_dictionaries_with_other_keys(admin_client, follow_guide):
+    follow_guide("privacy")
+    run = workflow(name="collect")(lambda: [ValueError(MARKER), {1: "harmless", "token": MARKER}]).enqueue()
+    drain()
+    for shown in (
+        run_command("durable_runs", "show", run.id),
+        admin_client.get(f"{RUNS}{run.id}/change/").text,
+    ):
+        assert MARKER not in shown
+        assert "ValueError" in shown
+        assert "harmless" in shown
+
+
+def invite(password):
+    pass
+
+
+def test_the_id_of_a_unique_task_does_not_show_its_arguments(shop, admin_client, follow_guide, monkeypatch):
+    follow_guide("privacy")
+    monkeypatch.setitem(globals(), "invite", task(unique=True)(invite))
+    page = admin_client.get(f"{RUNS}{invite.enqueue(MARKER).id}/change/").text
+    assert "password" in page
+    assert MARKER not in page
+
+
+@pytest.mark.django_db(transaction=True)
+def test_redaction_covers_an_error_after_a_commit(follow_guide, caplog):
+    follow_guide("privacy")
+    save = step(name="save", atomic=True)(lambda: transaction.on_commit(lambda: int(MARKER)))
+    workflow(name="saves")(lambda: save()).enqueue()
+    drain()
+    assert "ValueError" in caplog.text
+    assert MARKER not in caplog.text

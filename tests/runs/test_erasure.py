@@ -5,7 +5,19 @@ from __future__ import annotations
 import pytest
 from django.db import transaction
 
-from django_durable import Status, continue_as_new, control, gather, recv, retrieve, send, step, workflow
+from django_durable import (
+    Status,
+    continue_as_new,
+    control,
+    gather,
+    get_event,
+    recv,
+    retrieve,
+    send,
+    set_event,
+    step,
+    workflow,
+)
 from django_durable.erasure import erase
 from django_durable.exceptions import InvalidOption, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
@@ -90,7 +102,8 @@ def test_a_parent_finishes_with_the_result_before_it_is_erased(ada, bob, bill, w
     drain()
     erasure = erase(ada)
     reason = "unfinished" if waits else "needed"
-    assert read_report(erasure) == {"erased": 0, "kept": {"bill-0": reason}, "row_deleted": False}
+    kept = {"bill-0": reason, parent.id: "holder"}
+    assert read_report(erasure) == {"erased": 0, "kept": kept, "row_deleted": False}
     for run in ("bill-0", parent):
         send(run, True, "go")
     drain()
@@ -226,3 +239,55 @@ def test_a_failed_parent_keeps_its_child_until_it_is_deleted(ada, bill):
     assert read_report(erasure)["kept"] == {"own": "needed"}
     control.delete(parent)
     assert finish(erasure) == {"erased": 1, "kept": {}, "row_deleted": True}
+
+
+def test_a_run_about_someone_elses_order_is_shared(ada, bob, buy, refunds):
+    @workflow(about="customer")
+    def refer(customer, own, gift):
+        buy.using(about=own).enqueue("Ada's")
+        buy.using(id="gift", about=gift).enqueue("Bob's")
+
+    refer.enqueue(ada, Order.objects.create(customer=ada), Order.objects.create(customer=bob))
+    drain()
+    assert finish(erase(ada))["kept"] == {"gift": "shared"}
+    assert refunds == ["Ada's"]
+
+
+@pytest.mark.parametrize("holds_order", [False, True])
+def test_the_row_stays_for_a_run_that_holds_it_without_being_about_it(ada, bob, holds_order):
+    @workflow(about="sender")
+    def transfer(sender, target):
+        recv("go")
+        return str(target)
+
+    run = transfer.enqueue(bob, Order.objects.create(customer=ada) if holds_order else ada)
+    drain()
+    erasure = erase(ada)
+    assert read_report(erasure) == {"erased": 0, "kept": {run.id: "holder"}, "row_deleted": False}
+    send(run, True, "go")
+    assert finish(erasure) == {"erased": 0, "kept": {}, "row_deleted": True}
+    assert run.status == Status.SUCCESS
+
+
+def test_an_undo_can_still_load_the_persons_order(ada, buy, refunds):
+    order = Order.objects.create(customer=ada)
+    buy.using(about=order).enqueue(order)
+    drain()
+    assert finish(erase(ada)) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert refunds == [str(order)]
+
+
+def test_a_run_that_waits_for_an_event_of_the_persons_run_gets_it(ada):
+    own = workflow(name="sign")(lambda: set_event("signed", recv("go"))).using(about=ada).enqueue()
+    waiter = workflow(name="waiter")(lambda: get_event(own.id, "signed", timeout=600)).enqueue()
+    drain()
+    erasure = erase(ada)
+    send(own, True, "go")
+    assert finish(erasure)["erased"] == 1
+    assert waiter.result(timeout=0) is True
+
+
+def test_a_run_that_holds_the_person_can_wait_for_its_own_erasure(ada):
+    forget = step(name="forget", atomic=True)(lambda customer: erase(customer).id)
+    run = workflow(name="close")(lambda customer: retrieve(forget(customer)).result()).enqueue(ada)
+    assert finish(run)["row_deleted"]

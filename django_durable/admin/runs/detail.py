@@ -61,6 +61,7 @@ from django_durable.diagnostics.reasons import (
     has_timed_out,
 )
 from django_durable.diagnostics.waiting import is_held, why_waiting
+from django_durable.exceptions.messages import is_written_call
 from django_durable.inspection.history import (
     LAST_STEP,
     History,
@@ -567,7 +568,8 @@ class RunPage:
             yield _("Limit key"), _link(address, run.limit_key)
         if run.partition_key:
             yield _("Partition key"), _link(links.runs(q=f"partition:{run.partition_key}"), run.partition_key)
-        yield _("Deduplication id"), run.deduplication_id
+        if not is_written_call(run.deduplication_id or ""):
+            yield _("Deduplication id"), run.deduplication_id
         yield _("App version"), run.app_version
         if run.attempt and run.max_attempts > 1:
             yield (

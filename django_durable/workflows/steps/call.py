@@ -24,6 +24,7 @@ from django_durable.database.retry import UserCodeRetryState
 from django_durable.payloads import serializer
 from django_durable.payloads.errors import describe, restore
 from django_durable.payloads.model_references import restore_keys
+from django_durable.payloads.redaction import redacts
 from django_durable.registry import KEY, StepDeclaration
 from django_durable.runs.checkpoints import Checkpoint, StepNumber
 from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receipt, Write
@@ -214,7 +215,8 @@ class RecordedStepCall(StepCall):
             retry.remember_outage(error, context.using)  # The lookup may replace the connection.
             if not self.has_committed(output):
                 raise
-            logger.exception(FAILED_AFTER_COMMIT, self.step.title, context.run.id, error)
+            shown = type(error) if redacts() else error
+            logger.error(FAILED_AFTER_COMMIT, self.step.title, context.run.id, shown, exc_info=not redacts())
             if blame(error, context.run, context.using).fault is Fault.INFRASTRUCTURE:
                 retry.wait_for_database(context.using)
         return value, output
