@@ -59,5 +59,7 @@ def test_the_execute_wrapper_of_a_hook_sees_only_the_queries_of_the_job(settings
     run = welcome.enqueue(User.objects.create(username="ada"))
     drain()
     assert run.status == "SUCCESS"
-    assert [re.findall(r'FROM "(\w+)"', sql) for sql in WatchQueries.seen] == [["auth_user"], ["auth_group"]]
+    # The first query checks that the user exists. A wrapper may have to direct it to the right tenant.
+    tables = [re.findall(r'FROM "(\w+)"', sql) for sql in WatchQueries.seen]
+    assert tables == [["auth_user"], ["auth_user"], ["auth_group"]]
     assert "outside of a step" not in caplog.text
