@@ -1,4 +1,4 @@
-"""A PostgreSQL of the benchmarks' own, with the durability and memory of a small production server."""
+"""Starts PostgreSQL for the benchmarks, configured like a small production server."""
 
 from __future__ import annotations
 

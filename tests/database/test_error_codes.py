@@ -1,4 +1,4 @@
-"""Every error code of PostgreSQL is sorted once: an outage, a conflict, a time limit, or the user's own."""
+"""Each PostgreSQL error code is classified as an outage, a conflict, a timeout or a user error."""
 
 from __future__ import annotations
 

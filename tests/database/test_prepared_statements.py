@@ -1,4 +1,4 @@
-"""A statement that a connection sends again is planned once for a while, and nothing depends on it."""
+"""Repeated statements are prepared, and still work when their plans are lost or expire."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The host project as the tests' worker processes see it: with a short lease, so that a takeover is quick."""
+"""Settings for worker processes. The lease is short, so that recovery is quick."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Workers whose role may open fewer connections than they have slots: runs take turns, and all end."""
+"""Workers finish all runs even if they may open fewer connections than they have slots."""
 
 from __future__ import annotations
 

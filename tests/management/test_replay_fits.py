@@ -1,4 +1,4 @@
-"""`durable_replay` accepts unchanged code however the run ended, and never writes."""
+"""A dry run accepts unchanged code however the run ended, and never writes."""
 
 from __future__ import annotations
 

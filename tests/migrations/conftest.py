@@ -1,4 +1,4 @@
-"""Databases of their own, and the commands run on them in processes of their own."""
+"""Fixtures that create empty databases and run management commands on them."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""The migrations alone make the tables, take them away, and make them again."""
+"""The migrations can be applied, reversed and applied again."""
 
 from __future__ import annotations
 
