@@ -1,4 +1,4 @@
-"""The page of a run: why it does not run, with links; its steps in time; what can be done, and why not."""
+"""A run's page shows why it is waiting, a timeline of its steps and the available actions."""
 
 from __future__ import annotations
 

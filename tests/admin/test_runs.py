@@ -1,4 +1,4 @@
-"""The pages of runs: what they show, to whom, and what they let people do."""
+"""The list and detail pages of runs, and their actions."""
 
 from __future__ import annotations
 

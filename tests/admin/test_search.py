@@ -1,4 +1,4 @@
-"""The search of the list finds a run by whatever the list shows, by its keys, and by its time."""
+"""Searching the run list by id, name, key, attribute, error or time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""`manage.py durable_runs`: finds runs, tells what they did, and lets them end, go on and come back."""
+"""Listing, inspecting, changing, exporting and importing runs with `durable_runs`."""
 
 from __future__ import annotations
 

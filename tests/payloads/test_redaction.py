@@ -1,4 +1,4 @@
-"""DURABLE['REDACT']: what people are shown passes the project's function; what is stored stays whole."""
+"""`DURABLE["REDACT"]` changes how payloads are displayed, but not how they are stored."""
 
 from __future__ import annotations
 

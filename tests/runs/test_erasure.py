@@ -1,4 +1,4 @@
-"""Erasure beside the work of other people, which has to survive it."""
+"""Erasing one person's data doesn't damage other people's runs."""
 
 from __future__ import annotations
 
