@@ -17,11 +17,11 @@ from django.db import connection
 
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
-from tests.crashes import DieOnce
-from tests.plans import BIG
-from tests.shares import Shares, is_short
-from tests.sizes import IS_THOROUGH
 from tests.stages import is_left_out, select_stage
+from tests.support.crashes import DieOnce
+from tests.support.plans import BIG
+from tests.support.scheduling import Shares, is_short
+from tests.support.sizes import IS_THOROUGH
 
 MAX_PROCESSES = 4
 

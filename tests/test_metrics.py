@@ -17,7 +17,7 @@ from django_durable.models import Limit, Queue, Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.factories import ExecutorFactory
 from tests.meta.tree import ROOT
-from tests.worker_jobs import claim_ready
+from tests.support.worker_jobs import claim_ready
 
 prometheus_client = pytest.importorskip("prometheus_client")
 metrics = pytest.importorskip("django_durable.metrics")

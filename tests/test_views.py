@@ -24,8 +24,8 @@ from django_durable.health import problems
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.testing import adrain, drain, shift
 from django_durable.views import HealthView, MetricsView, RunView
-from tests.declarations import undeclare
 from tests.factories import ExecutorFactory
+from tests.support.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
 ACCEPTS_EVENTS = {"headers": {"Accept": "text/event-stream"}}

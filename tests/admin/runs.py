@@ -13,7 +13,7 @@ from django_durable.database import statements
 from django_durable.maintenance.recovery import requeue_runs
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
-from tests.worker_jobs import execute_claimed
+from tests.support.worker_jobs import execute_claimed
 
 PARKED = Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED
 _scripts = {}

@@ -22,7 +22,7 @@ from django_durable.models import Limit, Queue, RateStart
 from django_durable.planner.limits import limit_bucket
 from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
-from tests.sent import texts
+from tests.support.sent_statements import texts
 
 pytestmark = pytest.mark.django_db
 

@@ -42,8 +42,8 @@ from django_durable.models import Executor, Limit, Message, Queue, WorkflowStatu
 from django_durable.testing import drain, shift
 from tests.admin.runs import altered, back_off, call_step, claim, run_in, three_steps
 from tests.factories import ExecutorFactory, LimitFactory, QueueFactory
+from tests.support.worker_jobs import recover_all
 from tests.testapp.workflows import echo
-from tests.worker_jobs import recover_all
 
 pytestmark = pytest.mark.django_db
 BEGIN = datetime(2026, 1, 1, tzinfo=UTC)

@@ -12,7 +12,7 @@ from pydantic_ai.models.function import DeltaToolCall, FunctionModel
 from django_durable import read_stream, workflow
 from django_durable.agents import DjangoDurability, live_events, write_to
 from django_durable.testing import crash_at, drain
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 
 LOOKED_UP = [
     {"request": 1},

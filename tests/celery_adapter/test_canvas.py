@@ -18,7 +18,7 @@ from tests.celery_adapter.project import (
     replace_with,
     total,
 )
-from tests.crashes import die
+from tests.support.crashes import die
 
 CANVASES = {
     "chain": (lambda: add.s(1, 1) | add.s(1) | echo.s(), [3]),

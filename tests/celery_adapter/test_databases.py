@@ -8,9 +8,9 @@ from celery import chord, signals
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
 from tests.celery_adapter.project import add, calls, echo, replace_with, total
-from tests.crashes import die
 from tests.several_databases.conftest import _second_alias  # noqa: F401 (a fixture)
 from tests.several_databases.project import ROUTERS, SETTING
+from tests.support.crashes import die
 
 pytestmark = pytest.mark.django_db(databases=["default", "second"])
 

@@ -17,7 +17,7 @@ from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.testing import drain, fail_step
 from tests.celery_adapter.project import Hooked, add, calls, echo, fail, total
-from tests.crashes import die
+from tests.support.crashes import die
 
 commits = pytest.mark.django_db(transaction=True)
 DEATH, TIMEOUT = StepProcessDied("attempt", -9), StepTimeout("attempt", 1)

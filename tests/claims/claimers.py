@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 from django_durable.claims.claimer import Claimer
-from tests.queue_world import QueueWorld
+from tests.support.queue_world import QueueWorld
 
 
 def claimer_of(world: QueueWorld) -> Claimer:

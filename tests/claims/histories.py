@@ -21,7 +21,7 @@ from django_durable.models.workflow import NO_KEYS
 from django_durable.planner import cursors as cursors_module
 from django_durable.planner import plan
 from django_durable.planner.capacity import Candidate, FreeCapacity
-from tests import oracle
+from tests.support import oracle
 
 ALWAYS = {"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 3600}
 KEYS = [None, "a", "b", "c"]

@@ -28,7 +28,7 @@ from django_durable.models.workflow import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, end, hold_snapshot
 from tests.claims.histories import ALWAYS, History, closing_peers, differences
-from tests.sizes import size
+from tests.support.sizes import size
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -18,8 +18,8 @@ from django_durable.claims.claimer import Claimer
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
-from tests.mutants import in_sql
-from tests.sent import texts
+from tests.support.mutants import in_sql
+from tests.support.sent_statements import texts
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

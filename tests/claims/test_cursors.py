@@ -13,7 +13,7 @@ from tests.claims.histories import (
     History,
     differences,
 )
-from tests.sizes import size
+from tests.support.sizes import size
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

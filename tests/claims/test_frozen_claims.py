@@ -15,7 +15,7 @@ from django_durable.models import Limit, Queue
 from django_durable.models.workflow import NO_KEYS
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
-from tests.planned import IDS, MINE, QUEUE, READY
+from tests.support.plan_budgets import IDS, MINE, QUEUE, READY
 from tests.testapp.workflows import echo
 
 ASKED = {

@@ -15,8 +15,8 @@ from django_durable.claims.usage import OldestInFlight, build_count_params
 from django_durable.models import Limit, WorkflowStatus
 from django_durable.planner.limits import QueueLimits, limit_bucket
 from tests.claims.claimers import claimer_of
-from tests.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWorld, Row, load_rows
-from tests.sent import texts
+from tests.support.queue_world import ELSEWHERE, HERE, ME, PEER, PERIOD, QueueWorld, Row, load_rows
+from tests.support.sent_statements import texts
 
 pytestmark = pytest.mark.django_db
 

@@ -21,9 +21,9 @@ from django_durable.planner.limits import QueueLimits
 from django_durable.testing import drain, shift
 from tests.claims.claimers import claimer_of
 from tests.management.test_durable_limits import durable_limits
-from tests.queue_world import HERE, PEER, QueueWorld, Row, load_rows
+from tests.support.queue_world import HERE, PEER, QueueWorld, Row, load_rows
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 

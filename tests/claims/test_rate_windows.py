@@ -11,8 +11,8 @@ from django.db import connection
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Limit, Queue
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -12,7 +12,7 @@ from django_durable.claims.rivals import PATIENCE, PERIOD
 from django_durable.models import Executor, Limit, Queue
 from tests.benchmarks.pinned import end
 from tests.factories import ExecutorFactory
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

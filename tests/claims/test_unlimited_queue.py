@@ -16,7 +16,7 @@ from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import ExecutorFactory
-from tests.sent import texts
+from tests.support.sent_statements import texts
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -14,7 +14,7 @@ from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from tests.benchmarks.crew import until
 from tests.benchmarks.pinned import hold_snapshot
-from tests.mutants import in_sql
+from tests.support.mutants import in_sql
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

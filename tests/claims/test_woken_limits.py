@@ -13,7 +13,7 @@ from django_durable import Status, sleep, sql, workflow
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.models import Queue, RateStart, WorkflowStatus
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.worker_jobs import queue_woken
+from tests.support.worker_jobs import queue_woken
 
 pytestmark = pytest.mark.django_db
 

@@ -9,7 +9,7 @@ import pytest
 from django_durable import sleep, workflow
 from django_durable.database import clock, statements
 from django_durable.testing import drain, shift
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 
 
 @pytest.fixture(autouse=True)

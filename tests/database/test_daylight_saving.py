@@ -17,8 +17,8 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.testing import shift
 from tests.factories import ExecutorFactory, WorkflowFactory
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -26,8 +26,8 @@ from django_durable import (
 )
 from django_durable.models import Limit, Queue
 from django_durable.testing import drain
-from tests.plans import LOAD_ENDED, LOAD_PASSING, LOAD_WHAT_HANGS, analyze_without_work
 from tests.races.stage import statement_names
+from tests.support.plans import LOAD_ENDED, LOAD_PASSING, LOAD_WHAT_HANGS, analyze_without_work
 from tests.testapp.models import Customer, Order
 from tests.testapp.workflows import echo
 

@@ -15,7 +15,7 @@ from django_durable.database import retry
 from django_durable.database.connections import forget_losses
 from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.models import Queue
-from tests.faults import fault
+from tests.support.faults import fault
 
 
 def caused_by_the_driver(kind, cause):

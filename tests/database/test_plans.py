@@ -19,9 +19,9 @@ from typing import Any
 import pytest
 
 from django_durable import sql
-from tests.planned import EXPECTED, NOT_EXPLAINED
-from tests.plans import BIG, DEAD, EMPTY, HOW, IDLE, STATES, UNANALYZED, WITHOUT_DEAD_ROWS
-from tests.sizes import size
+from tests.support.plan_budgets import EXPECTED, NOT_EXPLAINED
+from tests.support.plans import BIG, DEAD, EMPTY, HOW, IDLE, STATES, UNANALYZED, WITHOUT_DEAD_ROWS
+from tests.support.sizes import size
 
 ROOT = Path(__file__).resolve().parents[2]
 KEYS = ("durable_workflow_status_pkey", "durable_limit_pkey", "durable_step_output_pkey")
@@ -43,7 +43,7 @@ def plans_of(server: str) -> dict[str, dict[str, dict[str, Any]]]:
     if server == "system":
         environ["DEVDB_BIN"] = "system"
     done = subprocess.run(
-        [sys.executable, "-m", "tests.plans"],
+        [sys.executable, "-m", "tests.support.plans"],
         cwd=ROOT,
         env=environ,
         capture_output=True,

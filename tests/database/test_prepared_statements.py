@@ -25,10 +25,10 @@ from django_durable.database.prepared import (
 )
 from django_durable.models import Limit, Queue
 from tests.benchmarks.data_sets import LOAD_READY
-from tests.mutants import in_sql
-from tests.planned import EXPECTED
-from tests.plans import BIG
-from tests.sent import SETTINGS, texts
+from tests.support.mutants import in_sql
+from tests.support.plan_budgets import EXPECTED
+from tests.support.plans import BIG
+from tests.support.sent_statements import SETTINGS, texts
 from tests.testapp.workflows import echo
 
 PLANNING = ("plan_cache_mode", "enable_seqscan", "jit")

@@ -9,8 +9,8 @@ import pytest
 from django.db import connection
 
 from django_durable.models import Limit, Queue
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 STYLES = ("postgres", "iso_8601", "sql_standard", "postgres_verbose")

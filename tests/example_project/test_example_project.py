@@ -17,7 +17,7 @@ import psycopg
 import pytest
 from psycopg import sql
 
-from tests.sizes import IS_THOROUGH, size
+from tests.support.sizes import IS_THOROUGH, size
 
 MANAGE = Path(__file__).parents[2] / "example_project" / "manage.py"
 PROCESS = re.compile(r"\(process (\d+)\)")

@@ -16,7 +16,7 @@ from django_durable.exceptions import PayloadUnreadable
 from django_durable.management.export import run_document
 from django_durable.payloads.serializer import decode
 from tests.lifecycle.workers import database_url
-from tests.sizes import size
+from tests.support.sizes import size
 
 INPUTS = {"payloads": 2000, "errors": 1000, "durations": 1000, "cron": 300, "exports": 20}
 

@@ -11,7 +11,7 @@ from django.db import connection
 from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
 from tests.lifecycle.workers import are_all, database_url, until
-from tests.sizes import size
+from tests.support.sizes import size
 from tests.testapp.hosted_workflows import acall, call, read_marks
 from tests.testapp.lifecycle_workflows import (
     books,

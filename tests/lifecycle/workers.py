@@ -17,9 +17,9 @@ from urllib.parse import urlsplit, urlunsplit
 from django.db import connection
 
 from django_durable.models import Executor, WorkflowStatus
-from tests.sizes import IS_THOROUGH
+from tests.support.sizes import IS_THOROUGH
+from tests.support.warm_start import WarmProcess
 from tests.testapp.models import Probe
-from tests.warm_start import WarmProcess
 
 LONGEST = 30.0
 GLANCE = 0.02

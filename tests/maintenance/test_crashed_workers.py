@@ -15,9 +15,9 @@ from django_durable.models import Executor, LostWorker, WorkflowStatus
 from django_durable.payloads.errors import summary
 from django_durable.signals import executor_lost
 from tests.factories import ExecutorFactory
-from tests.mutants import in_sql
+from tests.support.mutants import in_sql
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 LEASE = 30.0
 HEARTBEAT = 10.0
@@ -167,7 +167,7 @@ def test_an_executor_that_registers_again_keeps_its_runs(db):
 
 
 def test_a_run_that_another_transaction_holds_is_left_to_the_next_pass(transactional_db, django_db_blocker):
-    from tests.race import Side
+    from tests.support.race import Side
 
     executor = ExecutorFactory.create(lost=True)
     held, _ = running(2, executor)

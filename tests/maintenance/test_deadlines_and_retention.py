@@ -30,8 +30,8 @@ from django_durable.models import (
 from django_durable.payloads.serializer import decode_error
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
 from tests.factories import LimitFactory, QueueFactory, StepFactory, WorkflowFactory
+from tests.support.worker_jobs import claim_ready, release
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, release
 
 DAY = 86_400.0
 
@@ -168,7 +168,7 @@ class TestPruner:
         assert retention_module.run_once().total == 1
 
     def test_a_locked_run_is_left_for_the_next_pass(self, transactional_db):
-        from tests.race import Side
+        from tests.support.race import Side
 
         run = WorkflowFactory.create(completed_at=ago(2 * DAY))
         other = Side()

@@ -13,8 +13,8 @@ from django_durable.models import WorkflowStatus
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.worker.services.timing import REREAD_INTERVAL
 from tests.factories import WorkflowFactory
-from tests.mutants import in_sql
-from tests.still_clock import StillClock
+from tests.support.mutants import in_sql
+from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 
@@ -73,7 +73,7 @@ def test_a_batch_takes_the_earliest_and_leaves_the_rest_to_the_next(db):
 
 
 def test_a_due_run_that_a_peer_has_locked_is_skipped(transactional_db):
-    from tests.race import Side
+    from tests.support.race import Side
 
     held, free = delayed(-2), delayed(-1)
     peer = Side()

@@ -11,9 +11,9 @@ from django_durable import Snooze, Status, enqueue_by_name, sleep, step, workflo
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
-from tests.crashes import die
+from tests.support.crashes import die
+from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all, release
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, end_delays, execute_claimed, recover_all, release
 
 pytestmark = pytest.mark.django_db
 

@@ -8,8 +8,8 @@ import pytest
 
 from django_durable import Options, enqueue_by_name
 from django_durable.testing import drain
+from tests.support.worker_jobs import claim_ready, release
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, release
 
 pytestmark = pytest.mark.django_db
 

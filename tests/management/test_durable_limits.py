@@ -17,9 +17,9 @@ from django.db import connections
 from django_durable.management.output import table
 from django_durable.models import Limit
 from tests.factories import QueueFactory
-from tests.sizes import size
+from tests.support.sizes import size
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 

@@ -12,7 +12,7 @@ from django.db import connection
 from django_durable import recv, send, set_event, sleep, step, workflow
 from django_durable.models import Message, StepOutput, WorkflowStatus
 from django_durable.testing import drain
-from tests.declarations import undeclare
+from tests.support.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
 ran: list[str] = []

@@ -14,8 +14,8 @@ from django_durable.inspection import dry_run
 from django_durable.models import StepOutput, Undo, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import drain
-from tests.declarations import undeclare
 from tests.factories import ExecutorFactory
+from tests.support.declarations import undeclare
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 

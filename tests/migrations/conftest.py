@@ -16,7 +16,7 @@ import pytest
 from psycopg import sql
 
 from tests.migrations.schema_dump import read_definitions
-from tests.warm_start import WarmProcess
+from tests.support.warm_start import WarmProcess
 
 SERVER = os.environ["DATABASE_URL"]
 OVERRIDING = """

@@ -12,8 +12,8 @@ from django_durable.exceptions import InvalidIdentifier, InvalidLimit
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.sync import declared_queues, sync_queues
 from tests.factories import QueueFactory
+from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
 

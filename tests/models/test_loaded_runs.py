@@ -14,8 +14,8 @@ from django_durable.claims.claimer import Claimer
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain, shift
 from tests.factories import ExecutorFactory
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

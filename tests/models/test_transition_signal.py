@@ -22,9 +22,7 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.testapp.workflows import echo
-from tests.worker.results import claimed, desk
-from tests.worker_jobs import (
+from tests.support.worker_jobs import (
     claim_ready,
     end_delays,
     enforce_deadlines,
@@ -32,6 +30,8 @@ from tests.worker_jobs import (
     queue_woken,
     recover_lost,
 )
+from tests.testapp.workflows import echo
+from tests.worker.results import claimed, desk
 
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -36,7 +36,7 @@ from django_durable.payloads.errors import (
 from django_durable.payloads.serializer import decode, encode
 from tests.payloads import broken, stored
 from tests.payloads.stored import Quiet
-from tests.sizes import size
+from tests.support.sizes import size
 
 
 def caught(error):

@@ -13,7 +13,7 @@ from django_durable import logs, step, workflow
 from django_durable.diagnostics import payloads
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import drain
-from tests.declarations import undeclare
+from tests.support.declarations import undeclare
 
 pytestmark = pytest.mark.django_db
 SECRET = "4929-7226-5379-7141"

@@ -24,7 +24,7 @@ from django_durable.payloads.serializer import decode, decode_call, encode, enco
 from django_durable.payloads.values import MAX_DEPTH
 from tests.payloads import stored
 from tests.payloads.stored import same
-from tests.sizes import size
+from tests.support.sizes import size
 
 slow = settings(max_examples=size(150, thorough=400))
 

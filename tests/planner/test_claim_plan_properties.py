@@ -11,9 +11,9 @@ import pytest
 from django_durable.planner.capacity import Candidate, FreeCapacity
 from django_durable.planner.ordering import RankedLine, Ranking
 from django_durable.planner.plan import MAX_PASSES, Planner
-from tests import oracle
 from tests.planner.worlds import Claim, Reader, World, random_world
-from tests.sizes import size
+from tests.support import oracle
+from tests.support.sizes import size
 
 WORLDS = size(3_000, thorough=12_000)
 BLOCK = 600

@@ -8,7 +8,7 @@ from collections import Counter
 import pytest
 
 from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity
-from tests import oracle
+from tests.support import oracle
 
 
 def line(*rows: tuple[str, int]) -> list[Candidate]:

@@ -13,7 +13,7 @@ from itertools import islice
 from django_durable.planner.bounds import Exclusions
 from django_durable.planner.capacity import Candidate, FreeCapacity, PartitionCapacity, Position
 from django_durable.planner.plan import MAX_PASSES, Planner
-from tests import oracle
+from tests.support import oracle
 
 
 @dataclass

@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 import pytest
 
-from tests.race import Race
+from tests.support.race import Race
 
 
 @pytest.fixture

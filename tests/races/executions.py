@@ -12,8 +12,8 @@ from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending, Write
+from tests.support.worker_jobs import claim_ready, submit
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, submit
 
 USING = "default"
 ANYBODY = {"version": None, "newest": True, "skipped": None}

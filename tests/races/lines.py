@@ -5,7 +5,7 @@ from __future__ import annotations
 from uuid import uuid4
 
 from django_durable.claims.claimer import Claimer, ClaimResult
-from tests.queue_world import HERE, Row, load_rows
+from tests.support.queue_world import HERE, Row, load_rows
 
 LOCK_ROWS = "SELECT id FROM durable_workflow_status WHERE id = ANY(%s) FOR UPDATE"
 LOCK_LIMIT = "SELECT key FROM durable_limit WHERE key = %s FOR UPDATE"

@@ -13,7 +13,7 @@ from typing import Any
 from django.db import connection, connections
 
 from django_durable import sql
-from tests.sent import SETTINGS, plan_of
+from tests.support.sent_statements import SETTINGS, plan_of
 
 POSITION = re.compile(r"%\(\d+_")  # prefixes the parameters of statements that are sent together
 NAMES = {sql.load(name): name for name in sql.statements()}  # read now: a test may break one later

@@ -32,13 +32,13 @@ from django_durable.signals import transition
 from django_durable.worker.services.poller import WriteAndClaim
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
-from tests.race import GLANCE, LONGEST
 from tests.races.executions import claim, running, status
 from tests.races.test_recorder import lock
+from tests.support.race import GLANCE, LONGEST
+from tests.support.worker_jobs import execute_claimed
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker.test_poller import Watch
-from tests.worker_jobs import execute_claimed
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

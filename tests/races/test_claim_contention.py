@@ -14,11 +14,11 @@ from django_durable.claims import claimer as claimer_module
 from django_durable.claims.claimer import Claimer
 from django_durable.database import statements
 from tests.factories import LimitFactory, QueueFactory, WorkflowFactory
-from tests.queue_world import HERE
-from tests.race import Side
 from tests.races.lines import LOCK_LIMIT, LOCK_ROWS, ids, line
 from tests.races.stage import empty_tables, held
-from tests.still_clock import StillClock
+from tests.support.queue_world import HERE
+from tests.support.race import Side
+from tests.support.still_clock import StillClock
 
 MEETINGS = {"a limit": (LOCK_LIMIT, "k"), "rows": (LOCK_ROWS, ["w1"])}
 

@@ -17,8 +17,8 @@ from django_durable.core.run import Run
 from django_durable.models import Limit, Queue, RateStart, WorkflowStatus
 from django_durable.signals import transition
 from tests.factories import LimitFactory, QueueFactory
-from tests.queue_world import HERE, Row, load_rows
 from tests.races.stage import empty_tables
+from tests.support.queue_world import HERE, Row, load_rows
 
 
 @pytest.fixture(autouse=True)

@@ -30,10 +30,10 @@ from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.limited import LimitedClaim
 from django_durable.models import RateStart, WorkflowStatus
 from django_durable.planner import plan as plan_module
-from tests import oracle
-from tests.queue_world import HERE, QueueWorld, random_world
 from tests.races.stage import PATIENCE, Stage, empty_tables
-from tests.sizes import size
+from tests.support import oracle
+from tests.support.queue_world import HERE, QueueWorld, random_world
+from tests.support.sizes import size
 
 WORLDS = int(os.environ.get("CLAIM_WORLDS", size(200, thorough=600)))
 WORLDS_A_TEST = 50

@@ -10,8 +10,8 @@ from django.db import DataError, transaction
 from django_durable.database.statements import ROWS_PER_STATEMENT
 from django_durable.exceptions import ConflictingWorkflow, Deduplicated
 from django_durable.models import WorkflowStatus
-from tests.faults import fault
 from tests.races.executions import claim, end
+from tests.support.faults import fault
 from tests.testapp.workflows import echo, two_steps
 
 mine = echo.using(id="same")

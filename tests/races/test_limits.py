@@ -8,7 +8,7 @@ import pytest
 
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue
-from tests.race import Race
+from tests.support.race import Race
 from tests.testapp.workflows import echo
 
 

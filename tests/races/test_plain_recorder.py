@@ -15,8 +15,8 @@ from django_durable.core.run import Run
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.writer import Writer
 from django_durable.workflows.runner import Runner
-from tests.faults import fault
 from tests.races.executions import claim, status
+from tests.support.faults import fault
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

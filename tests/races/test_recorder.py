@@ -20,9 +20,9 @@ from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
-from tests.race import LONGEST
 from tests.races.executions import running, status
-from tests.worker_jobs import submit
+from tests.support.race import LONGEST
+from tests.support.worker_jobs import submit
 
 SLEEP = Waiting(Wait(until=datetime.now(UTC) + timedelta(hours=1)))
 OUTCOMES: list[Outcome] = [Completed("1"), Failed("{}"), Deferred(60.0, failures=1), SLEEP]

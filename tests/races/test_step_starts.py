@@ -12,9 +12,9 @@ from django_durable.models import Limit, RateStart
 from django_durable.testing import drain
 from django_durable.workflows.steps import limits
 from tests.factories import QueueFactory
-from tests.queue_world import HERE
-from tests.race import LONGEST, Side
 from tests.races.lines import claim, ids, line
+from tests.support.queue_world import HERE
+from tests.support.race import LONGEST, Side
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

@@ -10,8 +10,8 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Change, Ending, Evidence
 from tests.races.executions import ENDINGS, USING, cancel, claim, end, owner, recover, running, status, write
+from tests.support.worker_jobs import submit
 from tests.testapp.workflows import echo
-from tests.worker_jobs import submit
 
 EVENT = {"key": "key", "value": "1"}
 WAITS = {

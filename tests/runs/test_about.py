@@ -32,7 +32,7 @@ from django_durable.exceptions import InvalidOption, TransitionRefused
 from django_durable.models import WorkflowStatus
 from django_durable.runs.headers import read_keep
 from django_durable.tasks import task
-from tests.sent import texts
+from tests.support.sent_statements import texts
 from tests.testapp.models import Customer, Order, Place, Restaurant, RushOrder
 
 pytestmark = pytest.mark.django_db

@@ -34,7 +34,7 @@ from django_durable.models import Event, EventHistory, Message, StepOutput, Stre
 from django_durable.testing import shift
 from django_durable.workflows.runtime import context
 from tests.factories import WorkflowFactory
-from tests.worker_jobs import claim_ready, end_delays, enforce_deadlines
+from tests.support.worker_jobs import claim_ready, end_delays, enforce_deadlines
 
 pytestmark = pytest.mark.django_db
 

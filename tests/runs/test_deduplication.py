@@ -13,8 +13,8 @@ from django_durable.exceptions import Deduplicated
 from django_durable.models import WorkflowStatus
 from django_durable.runs.enqueue import find_existing
 from tests.factories import QueueFactory
+from tests.support.worker_jobs import claim_ready, end_delays, recover_all
 from tests.testapp.workflows import echo, two_steps
-from tests.worker_jobs import claim_ready, end_delays, recover_all
 
 pytestmark = pytest.mark.django_db
 

@@ -17,8 +17,8 @@ from django_durable.database.statements import CHARACTERS_PER_STATEMENT
 from django_durable.models import WorkflowStatus
 from django_durable.signals import workflow_enqueued
 from tests.factories import QueueFactory
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db
 

@@ -10,7 +10,7 @@ from django_durable import schedules, workflow
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.testing import drain
-from tests.worker_jobs import fire_schedules
+from tests.support.worker_jobs import fire_schedules
 
 pytestmark = pytest.mark.django_db
 

@@ -8,8 +8,8 @@ from django.db import connection
 from django_durable import Status, step, workflow
 from django_durable.models import StepOutput, WorkflowStatus
 from tests.factories import LimitFactory, QueueFactory
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 NAMES = [
     "x'; DROP TABLE django_migrations;--",

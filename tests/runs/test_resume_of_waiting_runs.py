@@ -20,7 +20,7 @@ from django_durable import (
 )
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.testing import shift
-from tests.worker_jobs import end_delays, enforce_deadlines
+from tests.support.worker_jobs import end_delays, enforce_deadlines
 
 pytestmark = pytest.mark.django_db
 

@@ -25,7 +25,7 @@ from django_durable import (
 from django_durable.exceptions import ChildCancelled, WorkflowFailed
 from django_durable.models import Message, StepOutput, StreamEntry, WorkflowStatus
 from tests.factories import StepFactory, WorkflowFactory
-from tests.worker_jobs import claim_ready, end_delays, execute_claimed
+from tests.support.worker_jobs import claim_ready, end_delays, execute_claimed
 
 WHOLE = ["by itself", "by order"]
 

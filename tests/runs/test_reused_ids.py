@@ -18,9 +18,9 @@ from django_durable import (
 )
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.runs import commands, enqueue
+from tests.support.worker_jobs import claim_ready, execute_claimed
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, execute_claimed
 
 pytestmark = pytest.mark.django_db
 

@@ -12,8 +12,8 @@ from django.db.utils import DataError, Error, IntegrityError
 
 from django_durable import Status, control, recv, workflow
 from django_durable.models import Message, WorkflowStatus
+from tests.support.worker_jobs import end_delays
 from tests.testapp.workflows import echo
-from tests.worker_jobs import end_delays
 
 pytestmark = pytest.mark.django_db
 

@@ -11,7 +11,7 @@ from django_durable.exceptions import TransitionRefused, WorkflowNotFound
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs import commands
 from tests.factories import StepFactory, WorkflowFactory
-from tests.worker_jobs import free_slot
+from tests.support.worker_jobs import free_slot
 
 pytestmark = pytest.mark.django_db
 

@@ -20,8 +20,8 @@ from django_durable.testing.assertions import UNFINISHED
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.workflows.runtime.context import step_number
 from tests.races.executions import end, owner, recover
+from tests.support.worker_jobs import claim_ready, free_slot
 from tests.testapp.workflows import echo, two_steps
-from tests.worker_jobs import claim_ready, free_slot
 
 pytestmark = pytest.mark.django_db
 

@@ -19,7 +19,7 @@ from django_durable.schedules.declare import declared
 from django_durable.schedules.firing import Scheduler
 from django_durable.schedules.sync import sync, sync_after_migrate
 from django_durable.worker.services.maintenance import MaintenanceTimer
-from tests.sent import texts
+from tests.support.sent_statements import texts
 
 pytestmark = pytest.mark.django_db
 

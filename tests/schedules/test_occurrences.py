@@ -11,7 +11,7 @@ import pytest
 
 from django_durable.core.cron import Cron, Every, between, build_times, latest, time_zone
 from django_durable.exceptions import InvalidOption
-from tests.sizes import size
+from tests.support.sizes import size
 
 ZONES = (
     "Europe/Berlin",

@@ -20,7 +20,7 @@ from django_durable.views import MetricsView
 from django_durable.worker import inline
 from tests.factories import ExecutorFactory
 from tests.several_databases.project import SETTING, async_parent, double, parent
-from tests.worker_jobs import fire_schedules
+from tests.support.worker_jobs import fire_schedules
 
 BOTH = ["default", "second"]
 pytestmark = pytest.mark.django_db(databases=BOTH)

@@ -17,8 +17,8 @@ from django_durable.models import Limit, Message, Queue, WorkflowStatus
 from django_durable.tasks import task
 from django_durable.testing import assert_survives, drain, enqueued, shift
 from django_durable.views import RunView
-from tests.declarations import undeclare
 from tests.several_databases.project import double, listener
+from tests.support.declarations import undeclare
 
 pytestmark = pytest.mark.django_db(databases=["default", "second"])
 in_main = double.using(queue="mail")

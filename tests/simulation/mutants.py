@@ -27,7 +27,7 @@ from django_durable.workflows.runtime.context import current
 from django_durable.workflows.steps import batches, call, limits
 from django_durable.workflows.steps.attempts import StepCall
 from tests.meta.tree import PACKAGE, ROOT
-from tests.mutants import Break, in_every_statement, in_python, in_sql
+from tests.support.mutants import Break, in_every_statement, in_python, in_sql
 
 EXTRA_RECORD = """
     INSERT INTO durable_step_output (

@@ -13,8 +13,8 @@ from typing import NamedTuple
 
 import pytest
 
-from tests.sizes import IS_THOROUGH, size
 from tests.stack.production.deployment import TENANTS, Deployment
+from tests.support.sizes import IS_THOROUGH, size
 
 ROUNDS = size(1, thorough=5)
 CHECKOUTS = size(3, thorough=20)  # of each kind and tenant in a batch

@@ -18,9 +18,9 @@ from django.db import connection, transaction
 
 from django_durable.models import Limit
 from tests.factories import QueueFactory
-from tests.queue_world import Row, load_rows
-from tests.sizes import size
 from tests.stress.claimers import Crew, Ran, most_at_once, most_starts, prepare_record, read_record
+from tests.support.queue_world import Row, load_rows
+from tests.support.sizes import size
 
 SECONDS = float(os.environ.get("CLAIM_SECONDS", size(5, thorough=8)))
 CLAIMERS = size(6, thorough=10)

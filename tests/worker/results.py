@@ -13,8 +13,8 @@ from django_durable.models import WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.writer import ResultWriter
+from tests.support.worker_jobs import claim_ready, submit
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, submit
 
 
 class Desk:

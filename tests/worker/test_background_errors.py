@@ -17,7 +17,7 @@ from django_durable.worker.services.base import (
     OutageLog,
 )
 from tests.lifecycle.workers import until
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30

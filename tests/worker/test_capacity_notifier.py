@@ -10,8 +10,8 @@ from django_durable.database.notifications import RUNS
 from django_durable.models import Limit
 from django_durable.worker.services.listener import CapacityNotifier
 from tests.factories import ExecutorFactory
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

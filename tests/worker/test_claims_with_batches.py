@@ -18,9 +18,9 @@ from django_durable.runs.writes import Ending
 from django_durable.worker.services.poller import WriteAndClaim
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.faults import CLAIMS, fault
 from tests.races.stage import held
-from tests.still_clock import StillClock
+from tests.support.faults import CLAIMS, fault
+from tests.support.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)

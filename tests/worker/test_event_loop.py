@@ -22,7 +22,7 @@ from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.monitors import CheckOwnership, ReportBlockedLoop
 from django_durable.worker.services.writer import ResultWriter
-from tests.worker_jobs import claim_ready
+from tests.support.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30

@@ -13,8 +13,8 @@ from django.db.models.functions import Now
 from django_durable.models import AppVersion, Executor, WorkflowStatus
 from django_durable.signals import executor_lost
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
+from tests.support.worker_jobs import claim_ready, recover_lost
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready, recover_lost
 
 pytestmark = pytest.mark.django_db
 

@@ -12,8 +12,8 @@ from django_durable.models import WorkflowStatus
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from django_durable.worker.services.timing import MAX_PAUSE, REREAD_INTERVAL, SOON
 from tests.factories import QueueFactory, WorkflowFactory
-from tests.mutants import in_sql
-from tests.still_clock import StillClock
+from tests.support.mutants import in_sql
+from tests.support.still_clock import StillClock
 from tests.worker.test_poller import StillListener
 
 

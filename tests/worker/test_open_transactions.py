@@ -34,8 +34,8 @@ from django_durable.schedules.firing import Scheduler
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.lifecycle.workers import until
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 

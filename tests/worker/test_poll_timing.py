@@ -11,7 +11,7 @@ from django_durable.models import Queue
 from django_durable.worker.services.timing import LISTENING_INTERVAL, MAX_PAUSE, SOON
 from tests.factories import QueueFactory
 from tests.races.stage import held, statement_names
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 from tests.worker.test_poller import POLLING, Watch, ready
 
 pytestmark = pytest.mark.django_db

@@ -23,9 +23,9 @@ from django_durable.worker.services.timing import LISTENING_INTERVAL, MAX_PAUSE,
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution
 from tests.factories import ExecutorFactory, QueueFactory, WorkflowFactory
-from tests.faults import CLAIMS, fault
 from tests.races.stage import statement_names
-from tests.still_clock import StillClock
+from tests.support.faults import CLAIMS, fault
+from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db

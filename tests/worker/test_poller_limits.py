@@ -15,7 +15,7 @@ from django_durable.models import Limit, Queue, RateStart
 from django_durable.planner.limits import limit_bucket, partition_bucket, queue_bucket
 from django_durable.worker.signals import Wakeup
 from tests.factories import QueueFactory
-from tests.sent import texts
+from tests.support.sent_statements import texts
 from tests.worker.test_poller import LONGEST, Watch, ready
 
 pytestmark = pytest.mark.django_db

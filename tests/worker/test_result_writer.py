@@ -19,9 +19,9 @@ from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
-from tests.faults import ENDS, fault
+from tests.support.faults import ENDS, fault
+from tests.support.worker_jobs import submit
 from tests.worker.results import checkpoint, claimed, desk, statuses, write
-from tests.worker_jobs import submit
 
 pytestmark = pytest.mark.django_db(transaction=True)
 __all__ = ["desk"]

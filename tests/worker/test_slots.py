@@ -25,9 +25,9 @@ from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.lifecycle.workers import until
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
-from tests.worker_jobs import claim_ready
 
 pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30

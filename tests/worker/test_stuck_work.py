@@ -10,7 +10,7 @@ from django_durable import control
 from django_durable.models import Executor, Queue
 from django_durable.worker.services.monitors import SLOT_STUCK_AFTER, CheckOwnership, ReportUnservedQueues
 from tests.factories import ExecutorFactory, QueueFactory
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 from tests.worker.test_poller import Watch, ready
 
 pytestmark = pytest.mark.django_db(transaction=True)

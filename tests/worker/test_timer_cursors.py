@@ -16,10 +16,10 @@ from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.claims.test_when_to_use_cursors import old_horizon
 from tests.database.test_misleading_statistics import record_reads
 from tests.factories import ExecutorFactory, WorkflowFactory
-from tests.mutants import in_sql
-from tests.plans import DELETE_PASSING, LOAD_PASSING
 from tests.races.stage import held
-from tests.still_clock import StillClock
+from tests.support.mutants import in_sql
+from tests.support.plans import DELETE_PASSING, LOAD_PASSING
+from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -15,10 +15,10 @@ from django_durable.core.run import Completed, Deferred, Failed, Run
 from django_durable.exceptions import Refused
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.signals import transition
+from tests.support.worker_jobs import claim_ready
 from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 from tests.worker.results import claimed, desk, statuses
-from tests.worker_jobs import claim_ready
 
 __all__ = ["desk"]
 pytestmark = pytest.mark.django_db(transaction=True)

@@ -13,7 +13,7 @@ from django_durable import Status, control
 from django_durable.admin.runs import detail
 from django_durable.models import Executor, Message, WorkflowStatus
 from django_durable.testing import drain
-from tests.sizes import size
+from tests.support.sizes import size
 
 
 def count(status, **filters):

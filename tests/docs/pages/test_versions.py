@@ -7,8 +7,8 @@ from django.core.management import CommandError, call_command
 
 from django_durable import send
 from django_durable.testing import drain
-from tests.declarations import undeclare
 from tests.docs.blocks import blocks
+from tests.support.declarations import undeclare
 
 
 @pytest.fixture

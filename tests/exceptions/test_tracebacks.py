@@ -1,0 +1,87 @@
+"""Tracebacks show the failing line in `result()`, in the log and in test output."""
+
+from __future__ import annotations
+
+import logging
+import traceback
+
+import pytest
+
+from django_durable import gather, step, workflow
+from django_durable.exceptions import StepRetriesExhausted
+from django_durable.testing import drain, fail_step
+
+pytestmark = pytest.mark.django_db
+
+
+@step
+def divide():
+    return 1 / 0  # the line to find
+
+
+@step(max_attempts=3, interval=0)
+def divide_again():
+    return 1 / 0  # the line to find after all attempts
+
+
+@workflow(name="shown.once")
+def once():
+    divide()
+
+
+@workflow(name="shown.often")
+def often():
+    divide_again()
+
+
+def shown(call, *args):
+    try:
+        call(*args)
+    except Exception:
+        return traceback.format_exc()
+
+
+def test_the_error_that_result_raises_shows_the_line_that_failed():
+    run = once.enqueue()
+    drain()
+    with pytest.raises(ZeroDivisionError):
+        run.result()
+    assert "# the line to find" in shown(run.result)
+    assert "# the line to find" in shown(gather, run)
+
+
+def test_a_step_with_retries_shows_the_line_of_its_last_error():
+    run = often.enqueue()
+    drain()
+    with pytest.raises(StepRetriesExhausted):
+        run.result()
+    assert "# the line to find after all attempts" in shown(run.result)
+
+
+def test_a_run_that_fails_is_logged_as_an_error_with_its_traceback(caplog):
+    run = once.enqueue()
+    drain()
+    (record,) = [record for record in caplog.records if record.levelno == logging.ERROR]
+    assert record.exc_info[0] is ZeroDivisionError
+    assert (record.workflow, record.workflow_id) == ("shown.once", run.id)
+    assert "# the line to find" in caplog.text
+    assert "django_durable/engine" not in caplog.text
+
+
+def test_each_failed_try_is_a_warning_with_reason_and_place(caplog):
+    often.enqueue()
+    drain()
+    tries = [record for record in caplog.records if record.levelno == logging.WARNING]
+    assert [record.attempt for record in tries] == [1, 2, 3]
+    for record in tries:
+        assert (
+            "ZeroDivisionError: division by zero, at tests/exceptions/test_tracebacks.py:" in record.message
+        )
+
+
+def test_an_error_that_a_test_puts_in_the_way_of_a_step_shows_the_line_that_called_it(caplog):
+    with fail_step(divide, OSError("down")):
+        once.enqueue()
+        drain()
+    assert "    divide()" in caplog.text
+    assert "strike" not in caplog.text

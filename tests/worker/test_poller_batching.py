@@ -1,0 +1,189 @@
+"""A busy worker batches the outcomes of finished runs with its next claim."""
+
+from __future__ import annotations
+
+import math
+
+import pytest
+
+from django_durable import Status
+from django_durable.models import Queue, WorkflowStatus
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.runs.writes import Ending
+from django_durable.signals import transition
+from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
+from django_durable.worker.services.poller import ENOUGH, GATHER, WriteAndClaim
+from tests.support.still_clock import StillClock
+from tests.support.worker_jobs import claim_ready, submit
+from tests.worker.test_poller import POLLING, Watch, ready
+
+pytestmark = pytest.mark.django_db(transaction=True)
+SLOTS = 2 * ENOUGH
+
+
+@pytest.fixture(autouse=True)
+def clock(monkeypatch) -> StillClock:
+    return StillClock(monkeypatch, *POLLING)
+
+
+class Full(Watch):
+    """Every slot taken, and more in line."""
+
+    def __init__(self) -> None:
+        ready(3 * SLOTS)
+        super().__init__(slots=SLOTS)
+        self.writer = self.pool.runner.writer
+        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.pool)
+        self.write_and_claim.wake = self._wake
+        self.writer.wake = self.poller.wake = self.write_and_claim.request_tick
+        assert self.tick() == math.inf
+
+    def tick(self) -> float:
+        return self.write_and_claim.tick()
+
+    def end(self, count: int) -> None:
+        for execution in self.pool.threads.executions[:count]:
+            self.pool.end_body(execution)
+            self.writer.end(Ending(execution.fence, execution.outcome), execution.written)
+
+
+@pytest.fixture
+def full() -> Full:
+    return Full()
+
+
+def test_a_single_outcome_waits_briefly_for_others_without_a_query(full, django_assert_num_queries):
+    full.end(1)
+    with django_assert_num_queries(0):
+        assert full.tick() == GATHER
+
+
+def test_after_the_wait_one_query_writes_the_outcome_and_claims_the_next_run(full, django_assert_num_queries):
+    full.end(1)
+    full.tick()
+    with django_assert_num_queries(1):
+        assert full.tick() == pytest.approx(1.0, rel=0.05)  # the time of the next poll
+    assert len(full.taken) == SLOTS
+    assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 1
+    assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == SLOTS
+
+
+def test_enough_outcomes_end_the_wait_early(full):
+    full.end(1)
+    full.tick()
+    full.wakes = 0
+    full.end(1)
+    assert full.wakes == 1
+
+
+def test_a_checkpoint_ends_the_wait_early(full):
+    full.end(1)
+    full.tick()
+    full.wakes = 0
+    run = full.pool.owned[-1]
+    submit(full.writer, Checkpoint(run.id, run.token, 1, "step", "1", None, "json"))
+    assert full.wakes == 1
+
+
+def ahead(full: Full, monkeypatch, clock) -> None:
+    """Let runs end fast enough, twice in a row, for more to be claimed than there are slots."""
+    monkeypatch.setattr("django_durable.worker.pool.slots.BATCH", 100.0)
+    for _ in range(3):
+        full.end(ENOUGH)
+        clock.now += 0.15
+        full.tick()
+
+
+def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full, monkeypatch, clock):
+    ahead(full, monkeypatch, clock)
+    assert len(full.taken) > SLOTS
+
+
+def test_a_fair_queue_is_claimed_ahead_until_it_gets_a_limit(monkeypatch, clock, settings):
+    settings.DURABLE = {"CURSORS": "never"}
+    Queue.objects.set("default", fair=True)
+    full = Full()
+    ahead(full, monkeypatch, clock)
+    assert len(full.taken) > SLOTS
+
+    ready(3 * SLOTS)
+    Queue.objects.set("default", concurrency=1000)
+    full.poller.expect_work("default")
+    while full.pool.unstarted:
+        full.end(1)
+    for _ in range(3):
+        full.end(ENOUGH)
+        full.tick()
+        full.tick()
+    assert len(full.taken) == SLOTS
+
+
+@pytest.mark.parametrize("sender", [WorkflowStatus, None])
+def test_a_receiver_does_not_keep_the_worker_from_claiming_ahead(full, monkeypatch, clock, sender):
+    def receiver(**_):
+        pass
+
+    transition.connect(receiver, sender=sender)
+    try:
+        ahead(full, monkeypatch, clock)
+    finally:
+        transition.disconnect(receiver, sender=sender)
+    assert len(full.taken) > SLOTS
+
+
+@pytest.fixture
+def given_back(full, monkeypatch, clock):
+    """Runs are claimed ahead and wait for a slot; those that are released come here."""
+    given_back = []
+    monkeypatch.setattr(full.pool.writer, "release", given_back.extend)
+    ahead(full, monkeypatch, clock)
+    assert full.pool.unstarted
+    return given_back
+
+
+def test_runs_that_were_claimed_ahead_are_released_if_no_run_ends(full, given_back, clock):
+    unstarted = full.pool.owned[SLOTS:]
+    assert 0 < full.tick() < 2 * STALLED
+    assert not given_back
+    clock.now += 2 * STALLED
+    full.tick()
+    assert given_back == unstarted
+    assert len(full.taken) == SLOTS
+
+
+def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, given_back, clock):
+    """Or the worker would claim and release for ever, each time before a slot could begin the run."""
+    clock.now += 2 * STALLED
+    full.tick()
+    given_back.clear()
+    ready(1)
+    full.pool.submit(*claim_ready(1))
+    full.tick()
+    assert (given_back, full.pool.unstarted) == ([], 1)
+
+
+def test_runs_that_were_claimed_ahead_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
+    monkeypatch.setattr("django_durable.worker.pool.slots.STALLED", 30.0)
+    clock.now += 2 * MAX_WAIT_FOR_SLOT
+    full.tick()
+    assert given_back
+
+
+def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_back):
+    Queue.objects.set("other")
+    ready(1, "other")
+    full.poller.served_queues.tick()
+    full.poller.notify()
+    full.tick()
+    assert full.poller.choose_claim(SLOTS).state.queue.name == "other"
+
+
+def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
+    watch = Watch(slots=SLOTS)
+    write_and_claim = WriteAndClaim(watch.pool.runner.writer, watch.poller, watch.pool)
+    ready(SLOTS - 1)
+    assert write_and_claim.tick() != GATHER
+    ready(1)
+    watch.poller.notify()
+    write_and_claim.tick()
+    assert len(watch.taken) == SLOTS

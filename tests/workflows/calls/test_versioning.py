@@ -1,0 +1,151 @@
+"""A worker with old code leaves runs that have recorded a new patch() to newer workers."""
+
+from __future__ import annotations
+
+import logging
+
+import pytest
+
+from django_durable import Status, control, deprecate_patch, patch, recv, send, step, workflow
+from django_durable.exceptions import UnexpectedStep
+from tests.support.worker_jobs import end_delays
+
+pytestmark = pytest.mark.django_db
+hits: list[str] = []
+
+
+@step
+def do(what: str) -> str:
+    hits.append(what)
+    return what
+
+
+def old():
+    do("first")
+    recv("go")
+    return "old"
+
+
+def new():
+    do("first")
+    if patch("check"):
+        do("check")
+    recv("go")
+    return "new"
+
+
+def longer():
+    do("first")
+    recv("go")
+    if patch("thank"):
+        do("thanks")
+        recv("more")
+    return "longer"
+
+
+@pytest.fixture
+def deploy(drain):
+    """A run begun by the first code, and the code that runs it from then on, changed at will."""
+    hits.clear()
+    code = []
+
+    @workflow(name="deploys.rolling")
+    def body():
+        return code[-1]()
+
+    def begin(first):
+        code.append(first)
+        run = body.enqueue()
+        drain()
+        return run, code.append
+
+    return begin
+
+
+@pytest.mark.parametrize("newer", [new, longer], ids=["in the middle", "at the end"])
+def test_an_old_worker_leaves_a_marked_run_to_newer_ones(deploy, drain, newer, caplog):
+    run, change = deploy(newer)
+    send(run, 1, "go")
+    if newer is longer:
+        drain()
+        send(run, 1, "more")
+    change(old)
+    drain()
+    assert run.status == Status.DELAYED
+    assert "patch(" in caplog.text
+    change(newer)
+    end_delays()
+    drain()
+    assert run.result() == newer.__name__
+    assert len(hits) == len(set(hits))
+
+
+def test_deferring_a_run_to_newer_workers_spends_no_attempt_or_claim(deploy, drain):
+    run, change = deploy(new)
+    claims = run.record.claims
+    send(run, 1, "go")
+    change(old)
+    for _ in range(3):
+        drain()
+        end_delays()
+    assert (run.record.attempt, run.record.claims) == (0, claims)
+
+
+def test_a_run_with_an_unknown_patch_is_deferred_even_if_its_body_swallows_the_error(deploy, drain):
+    def stubborn():
+        do("first")
+        try:
+            do("second")
+        except BaseException:
+            return "swallowed"
+
+    run, change = deploy(new)
+    send(run, 1, "go")
+    change(stubborn)
+    drain()
+    assert run.status == Status.DELAYED
+
+
+def test_code_that_deprecates_a_patch_continues_a_run_that_recorded_it(deploy, drain):
+    def later():
+        do("first")
+        deprecate_patch("check")
+        do("check")
+        recv("go")
+        return "later"
+
+    run, change = deploy(new)
+    send(run, 1, "go")
+    change(later)
+    drain()
+    assert run.result() == "later"
+
+
+def test_a_changed_step_after_a_known_patch_still_raises_unexpected_step(deploy, drain):
+    def other():
+        do("first")
+        patch("check")
+        recv("go")
+
+    run, change = deploy(new)
+    send(run, 1, "go")
+    change(other)
+    drain()
+    with pytest.raises(UnexpectedStep, match=r"patch\(\)"):
+        run.result()
+
+
+def test_control_replay_names_the_unknown_patch(deploy):
+    run, change = deploy(new)
+    change(old)
+    assert "patch('check')" in control.replay(run).divergence
+
+
+def test_a_body_that_makes_fewer_calls_than_before_is_reported(deploy, drain, caplog):
+    run, change = deploy(old)
+    send(run, 1, "go")
+    change(lambda: "short")
+    with caplog.at_level(logging.WARNING, "django_durable"):
+        drain()
+    assert run.result() == "short"
+    assert f"{run.id} ended without a call of" in caplog.text
