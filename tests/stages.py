@@ -164,7 +164,6 @@ SLOW = (
     "claims/test_frozen_claims.py",
     "claims/test_rate_windows.py",
     "claims/test_released_runs.py",
-    "claims/test_rivals.py",
     "claims/test_unlimited_queue.py",
     "database/test_daylight_saving.py",
     "database/test_prepared_statements.py",
