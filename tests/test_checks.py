@@ -15,6 +15,7 @@ from django_durable import checks, workflow
 from django_durable.conf import LARGEST_PAYLOAD
 from django_durable.models import Queue
 from django_durable.models.sync import sync_queues
+from django_durable.registry import workflows
 
 
 def told():
@@ -157,6 +158,12 @@ def test_the_deployment_checks_warn_if_successful_runs_are_kept_forever(settings
 
 @pytest.mark.django_db
 class TestTheServer:
+    @pytest.fixture(autouse=True)
+    def _queues(self):
+        """Create the queues of the workflows that other test modules declare on import."""
+        for name in {each.options.queue for each in workflows} - {None}:
+            Queue.objects.get_or_create(name=name)
+
     def test_a_supported_server_version_gets_no_message(self):
         assert self.told(["default"]) == []
 
