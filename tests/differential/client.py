@@ -73,6 +73,8 @@ def compare():
         terminate("TERM", "run")
         worker.send(signal.SIGTERM)
         worker.says("Warm shutdown" if IS_CELERY else "Stopping")
+        if IS_CELERY:  # Its last read from Redis could still take one of the next tasks.
+            until(lambda: not app.backend.client.info("clients")["blocked_clients"])
         (get_folder() / "stopping").touch()
         assert worker.wait() == 0
     with start_worker(12):

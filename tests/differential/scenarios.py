@@ -6,6 +6,7 @@ from celery import Signature, chord, group
 
 DISTURBANCES = ("undisturbed", "lost connection", "killed", "killed with acks_late", "TERM")
 LIMIT = 6  # seconds. A task has to start within them, even on a busy machine.
+LOSS_DELAY = 6  # seconds that Celery may take to report a killed process, while its time limit keeps running
 
 
 class Case:
@@ -14,6 +15,7 @@ class Case:
     def __init__(self, scenario, disturbance):
         self.name = f"{scenario}/{disturbance}"
         self.disturbance = disturbance
+        self.limit = LIMIT + (LOSS_DELAY if disturbance in ("killed", "killed with acks_late") else 0)
         self.ids = {}
 
     def sign(self, name, label, **kwargs):
@@ -49,9 +51,9 @@ SCENARIOS = {
     "retry": lambda c: c.guard(c.subject("retry") | c.task("next")),
     "last retry": lambda c: c.guard(c.subject("keep failing")),
     "retry if lost": lambda c: c.subject(kind="retried"),
-    "soft limit": lambda c: c.guard(c.subject("hang").set(soft_time_limit=LIMIT)),
-    "hard limit": lambda c: c.guard(c.subject("hang").set(time_limit=LIMIT) | c.task("next")),
-    "redelivery after a limit": lambda c: c.subject("hang", "once", "patient").set(time_limit=LIMIT),
+    "soft limit": lambda c: c.guard(c.subject("hang").set(soft_time_limit=c.limit)),
+    "hard limit": lambda c: c.guard(c.subject("hang").set(time_limit=c.limit) | c.task("next")),
+    "redelivery after a limit": lambda c: c.subject("hang", "once", "patient").set(time_limit=c.limit),
     "revoke": lambda c: c.subject() | c.task("revoked"),
     "expiry": lambda c: c.subject() | c.task("next").set(expires=0.000001),
     "terminate": lambda c: c.guard(c.subject("hang") | c.task("next")),

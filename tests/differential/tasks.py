@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import fcntl
 import json
 import os
 import signal
@@ -61,7 +62,13 @@ class Noted(Task):
 def note_signal(signal, sender, **facts):
     task_id = facts.get("task_id") or facts.get("request", sender.request).id
     details = [facts[name] for name in ("state", "exception", "terminated", "expired") if name in facts]
+    # Celery sends a retry before it calls the hooks, so the notes of two attempts could be interleaved.
+    if "REDIS" in os.environ and signal is signals.task_prerun:
+        sender.request.lock = (get_folder() / f"{task_id.replace('/', ' ')}.lock").open("w")
+        fcntl.flock(sender.request.lock, fcntl.LOCK_EX)
     note(task_id, signal.name, *details)
+    if "REDIS" in os.environ and signal is signals.task_postrun:
+        sender.request.lock.close()
 
 
 for name in ("prerun", "postrun", "success", "retry", "failure", "revoked", "internal_error"):

@@ -124,7 +124,7 @@ def test_terminating_kills_one_process_and_a_task_can_wait_for_another(shop):
     first, second = shop.wait_for("first"), shop.wait_for("second")
     shop.send("app.control.revoke('first', terminate=True); outer.delay()")
     shop.wait_for("outer")
-    assert is_gone(first)
+    until(lambda: is_gone(first))
     shop.write("go", "")
     assert shop.wait_for("finished") == second
 

@@ -26,7 +26,7 @@ def test_each_canvas_ends_with_its_body_or_its_errback(server, project):
     project.python(SEND)
     worker = project.worker("--slots=4", "--preload", NOTES=str(project.folder))
     for restart in range(1, RESTARTS + 1):
-        least = restart * CANVASES // 2
+        least = restart * 2 * CANVASES // RESTARTS  # Each canvas has three runs.
         worker.until(lambda least=least: server.query(ENDED)[0][0] >= least)
         server.crash()
         server.start()
