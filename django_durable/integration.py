@@ -51,7 +51,7 @@ from django_durable.workflows.runtime.driver import is_draining, perform
 from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
 from django_durable.workflows.steps.call import RecordedStepCall
 from django_durable.workflows.steps.fork_server import is_supported as can_fork
-from django_durable.workflows.steps.process import is_task_process
+from django_durable.workflows.steps.process import is_task_process, pausing_timeouts
 from django_durable.workflows.steps.process_pool import pool as process_pool
 
 __all__ = [
@@ -82,6 +82,7 @@ __all__ = [
     "is_task_process",
     "is_transient",
     "omitting_locale",
+    "pausing_timeouts",
     "prefork_sources",
     "process_pool",
     "read_error",
@@ -273,7 +274,8 @@ def retry_later(step: str, due: float, error: str) -> None:
         report(Span("step.failed", facts | {"id": run.id, "workflow": run.name}, 0.0, cause))
     elif not (run.crashes and seconds) or context.is_dry_run or context.numbering.next in context.history:
         return
-    if not context.in_worker and seconds <= settings().suspend_after:  # drain() waits for a short sleep.
+    is_short = seconds <= settings().suspend_after
+    if is_short and not context.in_worker:  # drain() waits for a short sleep.
         time.sleep(seconds)
         seconds = 0.0
-    raise Deferral(Deferred(seconds, failures=1, forgiven=run.claims, error=error))
+    raise Deferral(Deferred(seconds, failures=1, forgiven=run.claims, error=error, is_short_sleep=is_short))

@@ -185,6 +185,7 @@ class Deferred:
     keeps_position: bool = False
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
+    is_short_sleep: bool = False  # A burst waits for the run, as if it had kept its slot.
 
     @property
     def is_unstarted(self) -> bool:

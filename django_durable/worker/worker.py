@@ -151,6 +151,7 @@ class WorkerThreads:
             on_cut=self.failover.record_cut,
             on_heartbeat_waiting=self.heartbeat.touch_file,
         )
+        self.short_sleeps_end_at = 0.0
         self._opens_at = 0.0
         self._is_closing = False
 
@@ -256,6 +257,8 @@ class WorkerThreads:
             self._expect_timer(min(timeouts) / 1_000_000)
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
+        if isinstance(outcome, Deferred) and outcome.is_short_sleep:
+            self.short_sleeps_end_at = max(self.short_sleeps_end_at, time.monotonic() + outcome.seconds)
         self.poller.run_ended(run.queue, run.limit_key)
         until = outcome.wait.until if isinstance(outcome, Waiting) else None
         has_timer = until is not None
@@ -387,7 +390,8 @@ class Worker:
         """
         last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
         timer = self.threads.maintenance_timer
-        if not self.threads.is_drained or taken != self._taken:
+        is_busy = not self.threads.is_drained or time.monotonic() < self.threads.short_sleeps_end_at
+        if is_busy or taken != self._taken:
             self._awaited_timer, self._awaited_poll, self._taken = None, None, taken
         elif self._awaited_poll is None:
             if self._awaited_timer is None:

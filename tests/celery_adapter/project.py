@@ -10,7 +10,7 @@ from pathlib import Path
 
 from celery import Celery, Task, signals
 from celery.exceptions import Reject, SoftTimeLimitExceeded
-from django.db import transaction
+from django.db import connection, transaction
 
 ADAPTER = "django_durable.contrib.celery"
 CONFIG = {
@@ -133,6 +133,20 @@ def nap(seconds):
     except SoftTimeLimitExceeded:
         return "interrupted"
     return os.getpid() in initialized
+
+
+@app.task(name="return_in_outage", bind=True)
+def return_in_outage(self):
+    """Lose the connection at each query until well after the hard limit."""
+    ends_at = time.monotonic() + self.request.timelimit[0] + 0.5
+
+    def interrupt(execute, sql, params, *rest):
+        if time.monotonic() < ends_at:
+            sql, params = "SELECT pg_terminate_backend(pg_backend_pid())", None
+        return execute(sql, params, *rest)
+
+    connection.execute_wrappers.append(interrupt)
+    return "returned"
 
 
 @app.task(name="die_once")

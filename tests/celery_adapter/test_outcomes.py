@@ -8,7 +8,7 @@ from itertools import count
 
 import pytest
 from celery import chord, signals
-from celery.exceptions import SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
+from celery.exceptions import Ignore, SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
 from django.db import DataError, OperationalError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
@@ -292,8 +292,46 @@ def test_a_task_that_exits_can_ask_to_be_delivered_again(task):
     assert calls == ["ship"]
 
 
-def test_an_expected_error_is_logged_as_information(task, caplog):
-    @task(throws=(KeyError,))
+def test_a_call_that_asks_for_its_result_gets_the_error_of_a_time_limit(task, attempt_step):
+    @task(ignore_result=True, **LIMITED)
+    def charge():
+        pass
+
+    result = charge.apply_async(ignore_result=False)
+    with fail_step(attempt_step, TIMEOUT):
+        drain()
+    assert isinstance(result.result, TimeLimitExceeded)
+
+
+@commits
+def test_a_task_can_store_a_state_after_a_failed_query_in_its_transaction(task):
+    @task(bind=True)
+    def load(self):
+        with transaction.atomic():
+            with pytest.raises(DataError):
+                connection.cursor().execute("SELECT 1 / 0")
+            self.update_state(state="INVALID")
+            raise Ignore
+
+    result = load.delay()
+    drain()
+    assert result.state == "INVALID"
+
+
+def test_a_retry_can_change_its_priority(task):
+    @task(bind=True)
+    def urgent(self):
+        if not self.request.retries:
+            raise self.retry(countdown=600, priority=9)
+
+    result = urgent.delay()
+    drain()
+    assert retrieve(result.id).record.priority == 9
+
+
+@pytest.mark.parametrize("throws", [(KeyError,), KeyError], ids=["tuple", "class"])
+def test_an_expected_error_is_logged_as_information(task, caplog, throws):
+    @task(throws=throws)
     def look_up():
         raise KeyError("sku")
 

@@ -13,7 +13,7 @@ from django.core.management import CommandError, call_command
 
 from django_durable import retrieve
 from django_durable.models import Executor
-from tests.celery_adapter.project import add, die_once, echo, nap, total
+from tests.celery_adapter.project import add, die_once, echo, flaky, nap, return_in_outage, total
 from tests.lifecycle.workers import LONGEST, until
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -45,6 +45,20 @@ def test_time_limits_and_terminating(start):
         terminated.get(LONGEST)
     assert add.AsyncResult("errback").get(LONGEST) == 3
     assert worker.stop() == 0
+
+
+def test_a_task_that_has_returned_outlasts_its_time_limits_in_an_outage(start):
+    start()
+    result = (return_in_outage.s().set(soft_time_limit=2.9, time_limit=3) | echo.s()).delay()
+    assert result.get(LONGEST) == "returned"
+
+
+@pytest.mark.parametrize(("countdown", "state"), [(1, "SUCCESS"), (600, "RETRY")])
+def test_a_burst_waits_only_for_a_retry_with_a_short_countdown(monkeypatch, countdown, state):
+    monkeypatch.setattr(flaky, "default_retry_delay", countdown)
+    result = flaky.delay(1)
+    call_command("run_queues", "--burst")
+    assert result.state == state
 
 
 def test_preloaded_processes_are_replaced_and_end_with_their_parent(start, tmp_path):

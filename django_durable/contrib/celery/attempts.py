@@ -16,10 +16,10 @@ from celery.app import trace
 from celery.app.task import Context
 from celery.exceptions import Reject, Retry, TimeLimitExceeded, WorkerLostError
 
-from django_durable import Cancel, step
+from django_durable import Cancel, control, integration, step
 from django_durable.contrib.celery import limits, outcomes, redelivery, revocations
 from django_durable.contrib.celery.context import Attempt, Ending, describe_retry, executing, keep_trying
-from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.messages import Message, clamp_priority
 from django_durable.contrib.celery.models import Result
 from django_durable.contrib.celery.project import get_app
 from django_durable.contrib.celery.results import Backend
@@ -50,6 +50,9 @@ def make_attempt(message: Message, idempotency_key: str = "") -> Ending:
         attempt.successors = {options.get("task_id") for options in _walk_options(following)}
         with _counting_threads():
             state, value = _trace(attempt.task, request)
+        if attempt.retry is not None and attempt.retry.priority != message.priority:
+            run = integration.get_run_context().run
+            keep_trying(partial(control.set_priority, run.id, clamp_priority(attempt.retry.priority)))
         return _conclude(attempt, request, state, value)
 
 

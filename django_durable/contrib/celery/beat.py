@@ -14,6 +14,7 @@ from celery.beat import ScheduleEntry, Scheduler, SchedulingError
 
 from django_durable import retrieve, schedule, step, workflow, workflow_id
 from django_durable.contrib.celery import runs
+from django_durable.contrib.celery.messages import clamp_priority
 from django_durable.contrib.celery.project import get_app, has_transport
 from django_durable.schedules import occurrence
 
@@ -90,7 +91,7 @@ def declare_schedules(app: Any) -> None:
         expires = options.get("expires")
         sender = send_entry.using(
             queue=getattr(route.get("queue"), "name", app.conf.task_default_queue),
-            priority=runs.clamp_priority(route.get("priority") or 0),
+            priority=clamp_priority(route.get("priority") or 0),
             expires_in=expires if isinstance(expires, int | float) else None,
         )
         schedule(name=_shorten(name), args=(name,), **times)(sender)

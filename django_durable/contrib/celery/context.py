@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 import time
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
+from contextlib import ExitStack, contextmanager
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from itertools import count
@@ -95,27 +95,27 @@ def is_interruption(error: BaseException) -> bool:
 def keep_trying(action: Callable[[], R]) -> R:
     """Call `action`. During an attempt, repeat it after an outage, so that the task doesn't fail of that.
 
-    Inside a transaction the error is raised, because only the whole transaction can be repeated.
+    The task's time limits are paused meanwhile. Inside a transaction the error is raised, because only the
+    whole transaction can be repeated.
     """
     return integration.call_package_code(_keep_trying, action)
 
 
 def _keep_trying(action: Callable[[], R]) -> R:
     attempt = current_attempt.get()
-    for failures in count():
-        try:
-            return action()
-        except Exception as error:
-            if attempt is None or not is_interruption(error) or is_in_transaction():
-                raise
-            logger.warning(INTERRUPTED, attempt.message.id, error, extra={"event": "celery_interrupted"})
-        for alias in get_aliases():
-            integration.discard_connection(alias)
-        try:
+    with ExitStack() as outage:
+        for failures in count():
+            try:
+                return action()
+            except Exception as error:
+                if attempt is None or not is_interruption(error) or is_in_transaction():
+                    raise
+                if not failures:
+                    outage.enter_context(integration.pausing_timeouts())
+                logger.warning(INTERRUPTED, attempt.message.id, error, extra={"event": "celery_interrupted"})
+            for alias in get_aliases():
+                integration.discard_connection(alias)
             time.sleep(integration.OUTAGE_BACKOFF.delay(failures))
-        except SoftTimeLimitExceeded as error:
-            if not is_interruption(error):
-                raise
     raise AssertionError("unreachable")
 
 

@@ -20,6 +20,7 @@ from kombu.utils.encoding import ensure_bytes
 
 from django_durable.contrib.celery.project import get_app
 
+HIGHEST_PRIORITY = 100
 DESCRIPTIONS = {"args": "argsrepr", "kwargs": "kwargsrepr"}
 PUNCTUATION = re.compile(r"[][(),'\"]")  # JSON turns tuples into lists, and keys into strings.
 
@@ -124,6 +125,10 @@ class Message:
             "hostname": default_nodename(gethostname()),
             "delivery_info": properties["delivery_info"] | delivery,
         }
+
+
+def clamp_priority(priority: int) -> int:
+    return max(-HIGHEST_PRIORITY, min(priority, HIGHEST_PRIORITY))
 
 
 def _is_default(description: Any, arguments: Any, header: str) -> bool:

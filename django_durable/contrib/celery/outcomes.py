@@ -23,7 +23,7 @@ from celery.local import Proxy
 from celery.utils.saferepr import saferepr
 
 from django_durable import integration
-from django_durable.contrib.celery.blocking import allow_on_event_loop
+from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.context import (
     Attempt,
     Ending,
@@ -165,7 +165,11 @@ class TaskBackend(Proxy):  # type: ignore[misc]
         return _store_if_owned(partial(self._get_current_object().mark_as_retry, *args, **kwargs))
 
     def store_result(self, *args: Any, **kwargs: Any) -> Any:
-        return _store_if_owned(partial(self._get_current_object().store_result, *args, **kwargs))
+        backend, attempt = self._get_current_object(), current_attempt.get()
+        store = partial(_store_if_owned, partial(backend.store_result, *args, **kwargs))
+        if isinstance(backend, Backend) and attempt is not None and attempt.has_opened_transaction:
+            return call_on_thread(store)  # It also reads, and the task's transaction may have failed.
+        return store()
 
 
 def _find_attempt(request: Any) -> Attempt | None:
@@ -185,7 +189,8 @@ def _store_if_owned(store: Callable[[], Any]) -> Any:
 
 
 def stores_errors(task: Any, request: Any) -> bool:
-    return not (request.ignore_result or task.ignore_result) or bool(task.store_errors_even_if_ignored)
+    is_ignored = task.ignore_result if request.ignore_result is None else request.ignore_result
+    return not is_ignored or bool(task.store_errors_even_if_ignored)
 
 
 def report_failure(task: Any, request: Context, error: BaseException) -> None:

@@ -212,7 +212,8 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
             if is_interruption(error):
                 raise
             if reports_failure or not isinstance(error, ChordError):
-                logger.exception("Chord %s has failed", chord_id, extra={"event": "chord_failed"})
+                extra = {"event": "chord_failed"}
+                logger.error("Chord %s has failed", chord_id, exc_info=not integration.redacts(), extra=extra)
                 self.chord_error_from_stack(body, error)
             return False
         return True

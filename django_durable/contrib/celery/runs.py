@@ -13,6 +13,7 @@ from uuid import NAMESPACE_OID, uuid4, uuid5
 from celery import signals
 from celery.app.task import Context
 from celery.exceptions import SoftTimeLimitExceeded, WorkerLostError
+from celery.utils.functional import maybe_list
 from celery.utils.time import maybe_timedelta
 from django.db import connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
@@ -20,7 +21,7 @@ from kombu.exceptions import SerializationError, SerializerNotInstalled
 from django_durable import continue_as_new, control, integration, sleep, step, workflow
 from django_durable.contrib.celery import attempts, limits, outcomes, pool, revocations
 from django_durable.contrib.celery.context import Attempt, Ending, current_attempt, executing, keep_trying
-from django_durable.contrib.celery.messages import Message
+from django_durable.contrib.celery.messages import HIGHEST_PRIORITY, Message, clamp_priority
 from django_durable.contrib.celery.project import get_app
 from django_durable.decorators import Enqueuer, Step, Workflow
 from django_durable.exceptions import (
@@ -34,7 +35,6 @@ from django_durable.exceptions import (
 from django_durable.models import Queue
 from django_durable.workflows.calls.handle import Handle
 
-HIGHEST_PRIORITY = 100
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
 KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its end
 NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
@@ -97,10 +97,6 @@ def get_database(queue: str) -> str:
     return Queue.objects.for_queue(queue).db
 
 
-def clamp_priority(priority: int) -> int:
-    return max(-HIGHEST_PRIORITY, min(priority, HIGHEST_PRIORITY))
-
-
 def create_queue(name: str) -> None:
     """Create the queue on its first use, as Celery does."""
     if name not in _known_queues:
@@ -132,9 +128,10 @@ def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
     message = Message(args, kwargs, envelope)
     if (task := get_app().tasks.get(message.name)) is None:
         raise UnknownWorkflow(message.name)  # The run waits for a worker that has the task.
+    expected = tuple(maybe_list(task.throws) or ())
     for _ in range(RECORDED_ATTEMPTS):
         ending = integration.call_self_recording(
-            _get_step(task, message), message, on_error=attempts.handle_error, expected=tuple(task.throws)
+            _get_step(task, message), message, on_error=attempts.handle_error, expected=expected
         )
         if "next" not in ending:
             return ending["result"]
@@ -220,7 +217,7 @@ def read_last_message(run: Handle) -> Message:
 
 def _report_revoked(message: Message, reason: str, key: str) -> None:
     task, request = get_app().tasks.get(message.name), _build_context(message, message.build_request)
-    is_stored = task is None or not message.headers.get("ignore_result") or task.store_errors_even_if_ignored
+    is_stored = task is None or outcomes.stores_errors(task, request)
     expired, terminated = reason == attempts.EXPIRED, reason == revocations.TERMINATED
     reason = reason if expired or terminated else revocations.REASON
     with executing(Attempt(task, message, key)):

@@ -36,6 +36,8 @@ class Kind(IntEnum):
     STOPS_WAITING = auto()  # for a connection
     LEAVES_SLOT = auto()  # It is waiting for a lock.
     WANTS_SLOT = auto()
+    PAUSES_TIMEOUT = auto()
+    RESUMES_TIMEOUT = auto()
     RESULT = auto()  # an IsolatedResult
     READY = auto()  # It takes another call. The payload isn't empty if this call has logged anything.
     RETIRING = auto()

@@ -258,6 +258,7 @@ class ProcessCall:
         self._process = pool.borrow(target.limits)
         self._replies: dict[int, bytes] = {}  # the last payload of each kind
         self._due = math.inf
+        self._seconds_left: list[float] = []  # at each pause of the timeout that hasn't ended
         self._connection_waits: list[ExitStack] = []
         self._aside: ExitStack | None = None  # None unless the call has ever left its slot
 
@@ -320,6 +321,11 @@ class ProcessCall:
                 self._aside.close()
                 self._due += time.monotonic() - asked  # The code isn't to blame for that wait.
                 self._process.send(Message(Kind.HAS_SLOT))
+            case Kind.PAUSES_TIMEOUT:
+                self._seconds_left.append(self._due - time.monotonic())
+                self._due = math.inf
+            case Kind.RESUMES_TIMEOUT if self._seconds_left:
+                self._due = time.monotonic() + self._seconds_left.pop()
 
     def _waiting_for(self, obstacle: Obstacle) -> AbstractContextManager[None]:
         return nullcontext() if self._context is None else self._context.waiting_for(obstacle)

@@ -13,7 +13,7 @@ import threading
 import time
 from collections.abc import Awaitable, Callable, Iterator
 from contextlib import ExitStack, contextmanager, nullcontext, suppress
-from contextvars import copy_context
+from contextvars import ContextVar, copy_context
 from functools import cache, partial
 from importlib import import_module
 from inspect import iscoroutinefunction
@@ -77,12 +77,29 @@ NOT_IN_MODULE = (
     "is isolated, but its process can't find it in module {!r}. If the code has changed, restart the worker."
 )
 
+_worker_link: ContextVar[WorkerLink | None] = ContextVar("durable_worker_link", default=None)
 _is_task_process = threading.Event()
 _was_interrupted = threading.Event()  # whether a soft timeout has raised its error, perhaps inside a library
 
 
 def is_task_process() -> bool:
     return _is_task_process.is_set()
+
+
+@contextmanager
+def pausing_timeouts() -> Iterator[None]:
+    """In a task process, don't count the block's time against the timeouts of the current sync call."""
+    if (worker := _worker_link.get()) is None:
+        yield
+        return
+    alarm = signal.setitimer(signal.ITIMER_REAL, 0)
+    worker.send(Kind.PAUSES_TIMEOUT)
+    try:
+        yield
+    finally:
+        worker.send(Kind.RESUMES_TIMEOUT)
+        if any(alarm):
+            signal.setitimer(signal.ITIMER_REAL, *alarm)
 
 
 def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
@@ -260,6 +277,7 @@ class CallServer:
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:
         """Make the call, and encode its result. A value that can't be pickled counts as an error."""
+        _worker_link.set(self._worker)
         try:
             value = _call_in_context(call, references, started, self._worker.guard_connection_wait)
             return _encode(IsolatedResult(value))
