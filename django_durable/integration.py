@@ -16,10 +16,16 @@ from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.run import Deferred
-from django_durable.database.connections import discard_connection
+from django_durable.database.connections import discard_connection, reset_connections
 from django_durable.database.errors import is_own_timeout, is_unavailable
 from django_durable.database.locks import retry_while_locked
-from django_durable.database.retry import OUTAGE_BACKOFF, is_conflict, remember_outage, transaction
+from django_durable.database.retry import (
+    OUTAGE_BACKOFF,
+    is_conflict,
+    is_in_transaction,
+    remember_outage,
+    transaction,
+)
 from django_durable.database.statements import fetch, text_array
 from django_durable.decorators import Enqueuer, Step
 from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
@@ -77,6 +83,7 @@ __all__ = [
     "get_run_context",
     "insert_run",
     "is_draining",
+    "is_in_transaction",
     "is_owned",
     "is_repeated",
     "is_task_process",
@@ -89,6 +96,7 @@ __all__ = [
     "redact_arguments",
     "redacted",
     "redacts",
+    "reset_connections",
     "retry_later",
     "retry_while_locked",
     "settings",

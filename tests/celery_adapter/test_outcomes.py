@@ -9,6 +9,7 @@ from itertools import count
 import pytest
 from celery import chord, signals
 from celery.exceptions import Ignore, SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
+from django.core.management import call_command
 from django.db import DataError, OperationalError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
@@ -209,6 +210,36 @@ def test_a_terminated_task_stays_revoked_although_its_code_runs_on(app, task, en
     result = place_order(charge)
     drain()
     assert (calls, get_states(result)) == (["REVOKED"], ("REVOKED", "CANCELLED"))
+
+
+@pytest.mark.parametrize(("signal", "warns"), [("SIGUSR1", True), ("SIGTERM", False), (9, False)])
+def test_terminating_with_a_signal_for_the_task_causes_a_warning(app, task, caplog, signal, warns):
+    @task(bind=True)
+    def export(self):
+        app.control.revoke(self.request.id, terminate=True, signal=signal)
+
+    export.delay()
+    drain()
+    assert ("ignores signal" in caplog.text) == warns
+
+
+@commits
+@pytest.mark.slow
+@pytest.mark.parametrize("effect", ["ship", "refund"])
+@pytest.mark.parametrize("ending", ["leave", "commit", "rollback"])
+def test_an_outcome_survives_a_transaction_that_the_task_leaves_open(task, once, ending, effect):
+    @task()
+    def charge():
+        transaction.set_autocommit(False)
+        calls.append("charge")
+        assert effect == "ship"
+
+    if ending != "leave":
+        once(signals.task_postrun, getattr(transaction, ending))
+    result = place_order(charge)
+    call_command("run_queues", "--burst", "--slots=1")
+    assert calls == ["charge", effect]
+    assert get_states(result) == (("SUCCESS", "SUCCESS") if effect == "ship" else ("FAILURE", "ERROR"))
 
 
 @pytest.mark.parametrize("effect", ["ship", "refund"])

@@ -53,7 +53,10 @@ def make_attempt(message: Message, idempotency_key: str = "") -> Ending:
         if attempt.retry is not None and attempt.retry.priority != message.priority:
             run = integration.get_run_context().run
             keep_trying(partial(control.set_priority, run.id, clamp_priority(attempt.retry.priority)))
-        return _conclude(attempt, request, state, value)
+        try:
+            return _conclude(attempt, request, state, value)
+        finally:
+            outcomes.confirm(attempt)
 
 
 def create_attempt(message: Message, key: str) -> Attempt:

@@ -49,6 +49,7 @@ class Attempt:
 
     is_concluding: bool = False  # whether the task's own code has ended
     outcome: Ending | BaseException | None = None
+    uncommitted: Callable[[], None] | None = None  # its write, if that joined a transaction of the task's
 
     @property
     def has_opened_transaction(self) -> bool:

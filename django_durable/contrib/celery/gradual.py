@@ -38,7 +38,7 @@ class Control(control.Control):  # type: ignore[misc]
         """Revoke the task on both sides, because its id doesn't say where it is."""
         from django_durable.contrib.celery import revocations
 
-        revocations.revoke(task_id, terminate=terminate)
+        revocations.revoke(task_id, terminate=terminate, signal=args[0] if args else kwargs.get("signal"))
         return super().revoke(task_id, destination, terminate, *args, **kwargs)
 
 

@@ -52,13 +52,28 @@ def commit(
     checkpoint = integration.OwnCheckpoint(value, error, seconds)
 
     def write() -> None:
+        if not attempt.began_in_transaction and integration.is_in_transaction(context.using):
+            attempt.uncommitted = write_when_unlocked
         with own_transaction(context.using) if writes else nullcontext():
             if checkpoint.write("insert_own_step_and_result", result) if result else checkpoint.write():
                 for each in writes or ():
                     each()
         attempt.outcome = outcome
 
-    keep_trying(partial(integration.retry_while_locked, write, context.using, context.run.id))
+    write_when_unlocked = partial(integration.retry_while_locked, write, context.using, context.run.id)
+    keep_trying(write_when_unlocked)
+
+
+def confirm(attempt: Attempt) -> None:
+    """Keep an outcome that was written in a transaction that the task had left open.
+
+    The task's hooks may have committed that transaction, and otherwise it is rolled back. A success is then
+    written again, and a failure is left to `attempts.handle_error`.
+    """
+    if attempt.uncommitted is not None:
+        integration.call_package_code(integration.reset_connections)
+        if isinstance(attempt.outcome, dict):
+            keep_trying(attempt.uncommitted)
 
 
 def describe_success(attempt: Attempt, value: Any) -> Ending:

@@ -47,7 +47,8 @@ def execute(command: dict[str, Any]) -> list[dict[str, Any]]:
     """Execute a remote command, and return the reply of each node that it addresses."""
     name, arguments = command["method"], command["arguments"]
     if name == "revoke":
-        revocations.revoke(arguments["task_id"], terminate=bool(arguments.get("terminate")))
+        terminate = bool(arguments.get("terminate"))
+        revocations.revoke(arguments["task_id"], terminate=terminate, signal=arguments.get("signal"))
         return [{default_nodename(gethostname()): {"ok": revocations.REASON}}]
     if name not in ANSWERS:
         hint = support.COMMANDS.get(name, support.OTHER_COMMAND).hint

@@ -36,16 +36,17 @@ def _send_once(on_replace: Hook) -> Hook:
         if attempt.has_opened_transaction:
             raise RuntimeError(IN_TRANSACTION)
         messages = attempt.replacement = []
-        enqueue = partial(_enqueue, messages, f"{attempt.key}, replaced")
+        sender = f"{attempt.key}, replaced"
         try:
             return on_replace(task, signature)
         except Ignore:
+            enqueue = partial(_enqueue, messages, sender)
             outcomes.commit(attempt, {"state": states.IGNORED, "result": None}, writes=[enqueue])
-            messages.clear()
+            messages = []
             raise
         finally:
             attempt.replacement = None
-            keep_trying(enqueue)  # A task with its own hook may go on.
+            keep_trying(partial(_enqueue, messages, sender))  # A task with its own hook may go on.
 
     return replace
 

@@ -22,17 +22,23 @@ PREFIX = "revoked-"
 REASON = "revoked"
 TERMINATED = "terminated"  # the reason if the task was running
 UNFINISHED = (Status.DELAYED, Status.ENQUEUED, Status.WAITING, Status.PENDING)
+FATAL_SIGNALS = ("TERM", "15", "KILL", "9")
 RUNS_ON = (
     "The task %s %s is cancelled, but it runs in a thread, so its code goes on until it returns. "
     "Give it a time_limit, or set CELERY_WORKER_POOL = 'prefork'."
+)
+NO_SIGNALS = (
+    "revoke() ignores signal=%r, so the task can't handle it. Clean up in a receiver of task_revoked, or let "
+    "the task poll a flag."
 )
 
 logger = logging.getLogger("django_durable.celery")
 
 
 @allow_on_event_loop
-def revoke(task_ids: object, *, terminate: bool) -> None:
+def revoke(task_ids: object, *, terminate: bool, signal: object = None) -> None:
     """Revoke a task, or a list of them. One that is running is cancelled only with `terminate`."""
+    wants_signal = terminate and str(signal or "TERM").upper().removeprefix("SIG") not in FATAL_SIGNALS
     given = task_ids if isinstance(task_ids, list | tuple | set) else [task_ids]
     ids = sorted({str(each) for each in given if each})  # Celery ignores an empty id too.
     # With another result backend, nothing else would delete the old notes.
@@ -41,6 +47,8 @@ def revoke(task_ids: object, *, terminate: bool) -> None:
     backend = get_app().backend
     for task_id in ids:
         running = [_cancel_runs(task_id, alias, terminate=terminate) for alias in control.databases()]
+        if any(running) and wants_signal:
+            logger.warning(NO_SIGNALS, signal, extra={"event": "celery_signal_ignored"})
         if (any(running) and not terminate) or isinstance(backend, DisabledBackend):
             continue
         state = backend.get_state(task_id)
