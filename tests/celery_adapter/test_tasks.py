@@ -326,7 +326,7 @@ def test_the_admin_shows_arguments_attempts_and_errors(admin_client):
     result = flaky.delay(failures=1)
     drain()
     page = admin_client.get(f"/admin/durable/workflowstatus/{result.id}/change/").text
-    for text in ("flaky", "{&quot;failures&quot;: 1}", "attempt", "ConnectionError(&#x27;no route&#x27;)"):
+    for text in ("flaky", "{&quot;failures&quot;: 1}", "attempt", "ConnectionError: no route"):
         assert text in page
 
 
