@@ -30,7 +30,7 @@ from django_durable.models import Limit, WorkflowStatus
 from django_durable.testing import drain, fail_step, shift
 from tests.celery_adapter import project
 from tests.celery_adapter.project import add, calls, count_down, echo, fail, flaky
-from tests.crashes import die
+from tests.support.crashes import die
 
 
 def runs(name):
