@@ -28,7 +28,8 @@ from django_durable.core.header_keys import BACKFILL_HEADER, FORMAT_HEADER
 from django_durable.core.options import Options
 from django_durable.core.states import LABELS, PARKED, Status
 from django_durable.core.validators import check_identifier
-from django_durable.database import routing, tenants
+from django_durable.database import routing
+from django_durable.database.connections import has_tenants
 from django_durable.models import WorkflowStatus
 from django_durable.registry import workflows
 from django_durable.runs import commands, enqueue
@@ -194,7 +195,7 @@ def _has_current_tables(connection: Any) -> bool:
 
 
 def _get_run_id(name: str, connection: Any) -> str:
-    schema = f":{connection.schema_name}" if tenants.has_tenants(connection) else ""
+    schema = f":{connection.schema_name}" if has_tenants(connection) else ""
     return f"backfill:{name}{schema}"
 
 

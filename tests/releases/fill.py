@@ -192,7 +192,9 @@ def fill_rows() -> None:
     create_rows()
     for model, pk in (Order, 1), (RushOrder, 2), (Place, 1), (Restaurant, 2):
         name = model.__name__
-        visit.using(id=f"about {name}", about=Customer.objects.get()).enqueue(model.objects.get(pk=pk), name)
+        visit.using(queue=QUEUE, id=f"about {name}", about=Customer.objects.get()).enqueue(
+            model.objects.get(pk=pk), name
+        )
     drain(QUEUE)
 
 
@@ -209,8 +211,8 @@ def fill_encrypted() -> None:
     Queue.objects.set(QUEUE)
     OUT_OF_ORDER.update({"charge first card", "charge second card"})
     with override_settings(DURABLE=DURABLE), freeze():
-        pay.using(id="encrypted").enqueue("first card")
-        pay.using(id="encrypted row").enqueue("second card", Restaurant.objects.get())
+        pay.using(queue=QUEUE, id="encrypted").enqueue("first card")
+        pay.using(queue=QUEUE, id="encrypted row").enqueue("second card", Restaurant.objects.get())
         drain(QUEUE)
 
 

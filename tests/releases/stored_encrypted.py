@@ -39,7 +39,7 @@ def charge(card, row):
     return perform(f"charge {card}")
 
 
-@workflow(name="stored.pay", queue=QUEUE)
+@workflow(name="stored.pay")
 def pay(card, row=None):
     charge(card, row)
     recv()

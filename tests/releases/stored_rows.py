@@ -19,7 +19,7 @@ def create_rows():
     Restaurant.objects.create(pk=2)
 
 
-@workflow(name="stored.visit", queue=QUEUE, about="row")
+@workflow(name="stored.visit", about="row")
 def visit(row, name):
     charge(name)
     recv()

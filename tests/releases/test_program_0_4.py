@@ -144,7 +144,7 @@ def test_a_receiver_hears_that_the_code_is_loaded():
 
     signals.code_loaded.connect(receiver)
     try:
-        command("durable_replay --unfinished")
+        command("migrate")
     finally:
         signals.code_loaded.disconnect(receiver)
     assert heard[0] == ["default"]
