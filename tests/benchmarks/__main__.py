@@ -15,6 +15,7 @@ BENCHMARKS = (
     "celery",
     "claim",
     "cost",
+    "growth",
     "isolation",
     "load",
     "pinned",
@@ -25,7 +26,7 @@ BENCHMARKS = (
     "workflows",
 )
 # These count buffers or bytes in tables that they have put in a certain state.
-WITHOUT_AUTOVACUUM = ("claim", "cost", "pinned")
+WITHOUT_AUTOVACUUM = ("claim", "cost", "growth", "pinned")
 ROOT = Path(__file__).resolve().parents[2]
 
 
