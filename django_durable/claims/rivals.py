@@ -6,7 +6,8 @@ It leaves capacity to a rival that has a higher priority, or that has the same p
 in its queue when this one last used the key. So queues of equal priority alternate.
 
 A rival may be unable to start, because its workers are busy or another limit holds it back. The time for
-which a queue's rivals can keep a key idle is therefore limited. No limit depends on any of this.
+which a queue's rivals can keep a key idle is therefore limited. It doesn't count if they have started by the
+next claim. No limit depends on any of this.
 """
 
 from __future__ import annotations
@@ -41,6 +42,13 @@ class Allowance:
     ends_at: float
 
 
+class Charge(NamedTuple):
+    """The seconds for which capacity was left to some rivals."""
+
+    rivals: list[Rival]
+    seconds: float
+
+
 class Rivals:
     """What one claimer knows about the rivals of one queue."""
 
@@ -51,7 +59,8 @@ class Rivals:
         self._found: dict[str, list[Rival]] = {}  # by key, in order
         self._passed_over: dict[str, set[Rival]] = {}
         self._allowances: dict[tuple[str, str, int], Allowance] = {}  # by key, queue and rank
-        self._favored: set[tuple[str, str, int]] = set()  # those for which the last claim left capacity
+        self._favored: dict[str, list[Rival]] = {}  # by key, those for which this claim leaves capacity
+        self._charges: dict[str, Charge] = {}  # by key, for the capacity that the previous claim left
         self._claimed_at = 0.0
 
     @property
@@ -64,13 +73,13 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Charge the time since the last claim to the rivals for which it left capacity."""
+        """Measure the time for which the last claim left capacity. `record_found` charges it."""
         now = time.monotonic()
-        for favored in self._favored:
-            # After a long gap, this worker had other things to do, and the rival may have started long ago.
-            self._allowances[favored].seconds -= min(now - self._claimed_at, PATIENCE / 5)
+        # After a long gap, this worker had other things to do, and the key may have been in use.
+        seconds = min(now - self._claimed_at, PATIENCE / 5)
+        self._charges = {key: Charge(rivals, seconds) for key, rivals in self._favored.items()}
         self._allowances = {name: each for name, each in self._allowances.items() if each.ends_at > now}
-        self._found, self._favored, self._claimed_at = {}, set(), now
+        self._found, self._favored, self._claimed_at = {}, {}, now
 
     def forget_cursors(self) -> None:
         self._cursors = None
@@ -93,21 +102,29 @@ class Rivals:
         }
 
     def record_found(self, rows: Rows) -> None:
+        """Record the rows of select_rivals, and charge the rivals that have not used their capacity."""
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)
         for queue, rank, _, key, line in rows:
             if key is not None:
                 found[key].append(Rival(rank, line, queue))
         self._found |= {key: sorted(rivals) for key, rivals in found.items()}
+        for key in found.keys() & self._charges.keys():
+            favored, seconds = self._charges.pop(key)
+            for queue, rank in {(each.queue, each.rank) for each in favored if each in found[key]}:
+                self._get_allowance(key, queue, rank).seconds -= seconds
 
     def count_allowed(self, key: str, ranks: Sequence[int], free: int) -> int:
         """Return how many of a key's planned runs, which have these ranks, may use its free capacity."""
-        rivals = [each for each in self._found[key] if self._get_allowance(key, each).seconds > 0]
+        rivals = [
+            each for each in self._found[key] if self._get_allowance(key, each.queue, each.rank).seconds > 0
+        ]
         passed = self._passed_over.get(key, ())
         for allowed, rank in enumerate(ranks):
             ahead = [each for each in rivals if each.rank < rank or (each.rank == rank and each in passed)]
             if allowed + len(ahead) >= free:
-                self._favored.update((key, each.queue, each.rank) for each in ahead)
+                if ahead:
+                    self._favored[key] = ahead[: free - allowed]
                 return allowed
         return len(ranks)
 
@@ -119,6 +136,6 @@ class Rivals:
             first = {(each.queue, each.rank): each for each in reversed(self._found[key])}
             self._passed_over[key] = set(first.values())
 
-    def _get_allowance(self, key: str, rival: Rival) -> Allowance:
+    def _get_allowance(self, key: str, queue: str, rank: int) -> Allowance:
         unused = Allowance(PATIENCE, self._claimed_at + PERIOD)
-        return self._allowances.setdefault((key, rival.queue, rival.rank), unused)
+        return self._allowances.setdefault((key, queue, rank), unused)

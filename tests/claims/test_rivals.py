@@ -63,6 +63,16 @@ def test_queues_of_equal_priority_alternate(work):
     assert [(work(queue), work(queue)) for queue in ("bulk", "other") * 3] == [(1, 0)] * 6
 
 
+@pytest.mark.parametrize("priority", [0, 1])
+def test_a_queue_that_starts_its_runs_promptly_keeps_its_share(work, clock, priority):
+    enqueue("other", 10, priority=priority)
+    for _ in range(10):
+        if not priority:
+            assert work("bulk") == 1
+        assert (work("bulk"), work("other")) == (0, 1)
+        clock.now += PATIENCE / 5
+
+
 def test_a_run_is_found_behind_the_backlog_of_another_key(work):
     enqueue("other", 50, limit_key="unrelated", priority=1)
     enqueue("other", priority=1)
