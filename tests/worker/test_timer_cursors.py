@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from datetime import timedelta
+from uuid import UUID
 
 import pytest
 from django.db import connection
@@ -11,8 +12,10 @@ from django.db.models.functions import Now
 from django_durable import Status, control
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
+from django_durable.maintenance.recovery import Recovery
 from django_durable.models import Queue, Turn, WorkflowStatus
 from django_durable.worker.services.maintenance import MaintenanceTimer
+from tests.benchmarks.pinned import end
 from tests.claims.test_when_to_use_cursors import old_horizon
 from tests.database.test_misleading_statistics import record_reads
 from tests.factories import ExecutorFactory, WorkflowFactory
@@ -129,3 +132,20 @@ def test_dead_rows_are_skipped_with_the_default_settings(work, settings, monkeyp
         first = echo.using(queue="idle").enqueue()
         work()
         assert was_handled(first.id)
+
+
+@pytest.mark.slow
+def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers():
+    Queue.objects.set("default")
+    with old_horizon():
+        for number in (2, 5):
+            claimer = Claimer(ExecutorFactory.create(id=UUID(int=number)).id, "default")
+            echo.enqueue_many([((), {})] * 200)
+            end([run.id for run in claimer.claim("default", 200).runs[:-1]])
+        orphaned = [
+            WorkflowFactory.create(status=Status.PENDING, executor_id=UUID(int=number)).id
+            for number in (1, 3, 4, 6)
+        ]
+        with record_reads() as reads:
+            assert Recovery("default", lease=0).run_once().run_ids == orphaned
+    assert max(reads)[0] < 100, max(reads)

@@ -1,19 +1,28 @@
 -- Find executors whose lease has expired, and executors that own runs but are no longer registered.
---   indexes    durable_owned, one seek per executor; durable_lease
+-- It looks for the latter only between the registered ids, and so skips the dead entries of every running worker.
+--   indexes    durable_owned, one seek per executor; durable_executor_pkey, durable_lease
+--   planner    no sorts
 --   locks      nothing
 --   returns    their ids, and whether they are registered
-WITH RECURSIVE owner AS (
-    (SELECT w.executor_id FROM durable_workflow_status AS w
-     WHERE w.executor_id IS NOT NULL ORDER BY w.executor_id LIMIT 1)
+WITH RECURSIVE owner (executor_id, is_orphan) AS (
+    SELECT '00000000-0000-0000-0000-000000000000'::uuid, false
     UNION ALL
-    SELECT (SELECT w.executor_id FROM durable_workflow_status AS w
-            WHERE w.executor_id > owner.executor_id ORDER BY w.executor_id LIMIT 1)
-    FROM owner WHERE owner.executor_id IS NOT NULL
+    SELECT coalesce(orphan.executor_id, registered.id), orphan.executor_id IS NOT NULL
+    FROM owner
+    LEFT JOIN LATERAL (
+        SELECT e.id FROM durable_executor AS e WHERE e.id > owner.executor_id ORDER BY e.id LIMIT 1
+    ) AS registered ON true
+    LEFT JOIN LATERAL (
+        SELECT w.executor_id
+        FROM durable_workflow_status AS w
+        WHERE w.executor_id > owner.executor_id
+            AND w.executor_id < coalesce(registered.id, 'ffffffff-ffff-ffff-ffff-ffffffffffff')
+        ORDER BY w.executor_id
+        LIMIT 1
+    ) AS orphan ON true
+    WHERE owner.executor_id IS NOT NULL
 )
-SELECT owner.executor_id, false
-FROM owner
-WHERE owner.executor_id IS NOT NULL
-    AND NOT EXISTS (SELECT FROM durable_executor AS e WHERE e.id = owner.executor_id)
+SELECT owner.executor_id, false FROM owner WHERE owner.is_orphan
 UNION ALL
 SELECT e.id, true
 FROM durable_executor AS e
