@@ -18,6 +18,7 @@ from __future__ import annotations
 import logging
 import threading
 import time
+from collections import defaultdict
 from collections.abc import Sequence
 from typing import Any, NamedTuple
 
@@ -58,7 +59,8 @@ class Throttle:
             self._full_at = min(max(self._full_at, now) + count / self.rate, now + 1)
 
 
-_throttle = Throttle(PER_SECOND)
+# Each database has its own throttle, because its listeners cannot see a burst in another one.
+_throttles: defaultdict[str, Throttle] = defaultdict(lambda: Throttle(PER_SECOND))
 
 
 def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
@@ -86,8 +88,9 @@ class _AfterCommit(NamedTuple):
     subject: str
 
     def __call__(self) -> None:
-        if _throttle.permits >= 1:
-            _throttle.take()
+        throttle = _throttles[self.using]
+        if throttle.permits >= 1:
+            throttle.take()
             try:
                 _send(self.using, self.subject)
             except Error as error:  # The work is committed, so the caller must not see a failure.

@@ -16,6 +16,7 @@ from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIME
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
 from django_durable.models import Queue
 from django_durable.testing import drain, shift
+from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -23,8 +24,8 @@ pytestmark = pytest.mark.django_db(transaction=True)
 
 @pytest.fixture(autouse=True)
 def throttle(monkeypatch):
-    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(notifications.PER_SECOND))
-    return notifications._throttle
+    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(notifications.PER_SECOND))
+    return notifications._throttles["default"]
 
 
 @pytest.fixture
@@ -129,6 +130,15 @@ def test_the_empty_payload_of_an_older_release_may_mean_anything(subjects):
     with connection.cursor() as cursor:
         cursor.execute("NOTIFY durable_line")
     assert subjects() == {READY + "default", ANYTHING}
+
+
+def test_a_burst_in_one_database_does_not_silence_another(subjects, throttle, monkeypatch):
+    StillClock(monkeypatch, "database.notifications")
+    monkeypatch.setattr(notifications, "connections", {"default": connection, "other": connection})
+    throttle.take(notifications.PER_SECOND)
+    notifications.notify_workers("default", ANYTHING)
+    notifications.notify_workers("other", TIMERS)
+    assert subjects() == {TIMERS}
 
 
 def test_a_transaction_notifies_once(received, django_assert_num_queries):

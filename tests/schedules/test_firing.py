@@ -163,7 +163,7 @@ def test_a_long_pause_is_not_made_up_for(report):
 
 @pytest.mark.django_db(transaction=True)
 def test_setting_or_resuming_a_schedule_sends_a_notice(report, monkeypatch):
-    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(notifications.PER_SECOND))
+    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(notifications.PER_SECOND))
     for change in (
         lambda: schedules.set("nightly", report, cron=HOURLY),
         lambda: schedules.pause("nightly") and schedules.resume("nightly"),

@@ -216,7 +216,7 @@ class Runtime:
             each for each in connection_created.receivers if isinstance(each[0][0], str)
         ]
         notices = import_module("django_durable.database.notifications")
-        notices._throttle = notices.Throttle(notices.PER_SECOND)
+        notices._throttles.clear()
         import_module("django_durable.diagnostics.starvation")._get_concurrency_with_waiting.cache_clear()
 
     def _install(self, module: ModuleType) -> None:

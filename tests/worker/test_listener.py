@@ -44,7 +44,7 @@ class Ear:
 
 @pytest.fixture
 def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
-    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(1_000))
+    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(1_000))
     ear = Ear()
     ear.job_thread.start()
     assert ear.hears_connect()

@@ -3,18 +3,23 @@
 from __future__ import annotations
 
 import time
+from datetime import timedelta
 from queue import SimpleQueue
 
 import pytest
+from django.db.models.functions import Now
 
 from django_durable import (
     Snooze,
     Status,
+    arecv,
+    asleep,
     conf,
     continue_as_new,
     control,
     get_event,
     recv,
+    schedules,
     send,
     set_event,
     sleep,
@@ -22,9 +27,9 @@ from django_durable import (
     workflow,
 )
 from django_durable.database import notifications
-from django_durable.models import Limit, Queue
+from django_durable.models import Limit, Queue, Schedule
 from django_durable.worker.options import WorkerOptions
-from django_durable.worker.services import maintenance, poller
+from django_durable.worker.services import maintenance, poller, timing
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
 from tests.lifecycle.workers import LONGEST, until
@@ -48,8 +53,10 @@ def worker(settings, monkeypatch, per_second):
     monkeypatch.setattr(poller, "LISTENING_INTERVAL", NEVER)
     monkeypatch.setattr(poller, "LEARN_WAKES", NEVER)
     monkeypatch.setattr(maintenance, "LISTENING_INTERVAL", NEVER)
+    monkeypatch.setattr(timing, "LISTENING_INTERVAL", NEVER)
+    monkeypatch.setattr(timing, "REREAD_INTERVAL", MOMENT)
     monkeypatch.setattr(notifications, "PER_SECOND", per_second)
-    monkeypatch.setattr(notifications, "_throttle", notifications.Throttle(per_second))
+    monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(per_second))
     Queue.objects.set("default")
     Queue.objects.set("light", waiting_holds_slot=False)
     threads = WorkerThreads(WorkerOptions(using="default", slots=1), conf.settings(), Wakeup())
@@ -69,7 +76,7 @@ def done():
 
 @pytest.fixture
 def job(done):
-    return workflow(name="job")(lambda: done.put(True))
+    return workflow(name="job", schedulable=True)(lambda: done.put(True))
 
 
 def repeat(done, action=lambda number: None):
@@ -165,3 +172,54 @@ def test_a_failure_handler_starts(done):
         lambda: 1 / 0
     )
     repeat(done, lambda _: failing.enqueue())
+
+
+def test_a_run_starts_when_its_queue_is_unpaused(done, job):
+    def enqueue_during_a_pause(number):
+        control.pause("default")
+        job.enqueue()
+        control.unpause("default")
+
+    repeat(done, enqueue_during_a_pause)
+
+
+@pytest.mark.parametrize("scope", ["queue", "key", "step"])
+def test_a_run_proceeds_when_a_rate_allows_it(done, job, scope):
+    for model in (Queue, Limit):
+        model.objects.set("rated", rate_limit=1, rate_period=2 * MOMENT)
+    call = step(name="call", limit_key="rated")(lambda: done.put(True))
+    targets = {
+        "queue": job.using(queue="rated"),
+        "key": job.using(limit_key="rated"),
+        "step": workflow(name="caller")(lambda: call()),
+    }
+    targets[scope].enqueue_many([((), {})] * ROUNDS)
+    repeat(done)
+
+
+def test_a_schedule_starts_its_run(done, job):
+    schedules.set("yearly", job, cron="0 0 1 1 *")
+    repeat(done, lambda _: Schedule.objects.update(next_at=Now() + timedelta(seconds=MOMENT)))
+
+
+def test_queues_that_share_a_limit_key_both_drain(done, job):
+    Limit.objects.set("one", max_running=1)
+    for queue in ("default", "light"):
+        job.using(queue=queue, limit_key="one").enqueue_many([((), {})] * (ROUNDS // 2))
+    repeat(done)
+
+
+def test_an_async_run_continues_after_its_waits_and_as_new(done):
+    @workflow
+    async def child():
+        await asleep(MOMENT)
+
+    @workflow
+    async def receiver():
+        await arecv()
+        await (await child.aenqueue()).aresult()
+        done.put(True)
+        continue_as_new()
+
+    run = receiver.enqueue()
+    repeat(done, lambda _: send(run, True))
