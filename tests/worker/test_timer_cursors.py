@@ -135,7 +135,8 @@ def test_dead_rows_are_skipped_with_the_default_settings(work, settings, monkeyp
 
 
 @pytest.mark.slow
-def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers():
+def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers(monkeypatch):
+    StillClock(monkeypatch, "maintenance.recovery")
     Queue.objects.set("default")
     with old_horizon():
         for number in (2, 5):
@@ -143,7 +144,7 @@ def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers()
             echo.enqueue_many([((), {})] * 200)
             end([run.id for run in claimer.claim("default", 200).runs[:-1]])
         orphaned = [
-            WorkflowFactory.create(status=Status.PENDING, executor_id=UUID(int=number)).id
+            WorkflowFactory.create(status=Status.PENDING, seq=number, executor_id=UUID(int=number)).id
             for number in (1, 3, 4, 6)
         ]
         with record_reads() as reads:
