@@ -47,15 +47,14 @@ M = TypeVar("M", bound=Settable)
 
 
 class PinnedQuerySet(models.QuerySet[M]):
-    """Reads from the pinned database, if there is one. Django's forms use it for their uniqueness checks."""
+    """Uses the pinned database, if there is one, and notifies the workers of changes.
+
+    Django's forms use it for their uniqueness checks.
+    """
 
     @property
     def db(self) -> str:
         return compat.get_explicit_database(self) or routing.pinned() or super().db
-
-
-class SettableQuerySet(PinnedQuerySet[M]):
-    fields_by_option: ClassVar[Mapping[str, str]] = {}  # options that are not named like their field
 
     def update(self, **values: Any) -> int:
         changed = super().update(**values)
@@ -73,6 +72,10 @@ class SettableQuerySet(PinnedQuerySet[M]):
 
     delete.queryset_only = True  # type: ignore[attr-defined] # As in Django, the manager has no delete().
     delete.alters_data = True  # type: ignore[attr-defined]
+
+
+class SettableQuerySet(PinnedQuerySet[M]):
+    fields_by_option: ClassVar[Mapping[str, str]] = {}  # options that are not named like their field
 
     @property
     def here(self) -> Self:

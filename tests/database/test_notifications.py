@@ -10,11 +10,12 @@ from datetime import UTC, datetime
 import pytest
 from django.db import connection, connections, transaction
 
-from django_durable import control, recv, workflow
+from django_durable import control, recv, schedule, workflow
 from django_durable.database import notifications
 from django_durable.database.notifications import ANYTHING, READY, RUNS_AND_TIMERS, TIMERS
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
-from django_durable.models import Queue
+from django_durable.models import Queue, Schedule
+from django_durable.schedules.sync import sync
 from django_durable.testing import drain, shift
 from tests.still_clock import StillClock
 from tests.testapp.workflows import echo
@@ -130,6 +131,15 @@ def test_the_empty_payload_of_an_older_release_may_mean_anything(subjects):
     with connection.cursor() as cursor:
         cursor.execute("NOTIFY durable_line")
     assert subjects() == {READY + "default", ANYTHING}
+
+
+def test_a_declared_schedule_is_announced_only_if_it_is_new_or_has_changed(received):
+    schedule(cron="0 * * * *")(workflow(name="hourly")(lambda: None))
+    sync("default")
+    assert received() == 1
+    Schedule.objects.filter(workflow="hourly").update(cron="0 0 * * *")
+    assert received() == 1
+    assert [(sync("default"), received()) for _ in range(2)] == [(1, 1), (0, 0)]
 
 
 def test_a_burst_in_one_database_does_not_silence_another(subjects, throttle, monkeypatch):
