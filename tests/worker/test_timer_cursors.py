@@ -148,5 +148,5 @@ def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers(m
             for number in (1, 3, 4, 6)
         ]
         with record_reads() as reads:
-            assert Recovery("default", lease=0).run_once().run_ids == orphaned
+            assert set(Recovery("default", lease=0).run_once().run_ids) == set(orphaned)
     assert max(reads)[0] < 100, max(reads)

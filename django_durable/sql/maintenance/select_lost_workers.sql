@@ -4,23 +4,24 @@
 --   planner    no sorts
 --   locks      nothing
 --   returns    their ids, and whether they are registered
-WITH RECURSIVE owner (executor_id, is_orphan) AS (
-    SELECT '00000000-0000-0000-0000-000000000000'::uuid, false
+WITH RECURSIVE registered AS MATERIALIZED (
+    SELECT ARRAY(SELECT e.id FROM durable_executor AS e ORDER BY e.id) AS ids
+), owner (executor_id, gap_end, is_orphan) AS (
+    SELECT gap.*, false
+    FROM registered, unnest(
+        '00000000-0000-0000-0000-000000000000'::uuid || registered.ids,
+        registered.ids || 'ffffffff-ffff-ffff-ffff-ffffffffffff'::uuid
+    ) AS gap (after, before)
     UNION ALL
-    SELECT coalesce(orphan.executor_id, registered.id), orphan.executor_id IS NOT NULL
+    SELECT next.executor_id, owner.gap_end, true
     FROM owner
-    LEFT JOIN LATERAL (
-        SELECT e.id FROM durable_executor AS e WHERE e.id > owner.executor_id ORDER BY e.id LIMIT 1
-    ) AS registered ON true
-    LEFT JOIN LATERAL (
+    CROSS JOIN LATERAL (
         SELECT w.executor_id
         FROM durable_workflow_status AS w
-        WHERE w.executor_id > owner.executor_id
-            AND w.executor_id < coalesce(registered.id, 'ffffffff-ffff-ffff-ffff-ffffffffffff')
+        WHERE w.executor_id > owner.executor_id AND w.executor_id < owner.gap_end
         ORDER BY w.executor_id
         LIMIT 1
-    ) AS orphan ON true
-    WHERE owner.executor_id IS NOT NULL
+    ) AS next
 )
 SELECT owner.executor_id, false FROM owner WHERE owner.is_orphan
 UNION ALL
