@@ -17,7 +17,7 @@ from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed
 from django_durable.models import Queue, Schedule
 from django_durable.schedules.sync import sync
 from django_durable.testing import drain, shift
-from tests.still_clock import StillClock
+from tests.support.still_clock import StillClock
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
