@@ -1,9 +1,9 @@
-"""Polls while another transaction holds the xmin horizon: claimed rows stay in every index as a graveyard.
+"""The cost of polling while a long transaction keeps VACUUM from removing dead index entries.
 
-The graveyard's heap is in random order. `plain`: a queue without limits, nothing alive but what arrives.
-`keyed`: beside the graveyard live rows of a key at its limit, and 5 000 groups. A poll asks which queues have
-work and claims; five rows arrive before each. The clock of the positions goes on a tenth of a second a poll,
-so full passes come as often as in a real process. Buffers are what the database touched, catalogs with it.
+The dead rows are in random heap order. `plain` is an otherwise empty queue without limits. `keyed` also has
+a backlog of a key at its limit, and 5,000 groups. Five runs arrive before each poll, which finds the queues
+with work and claims. The cursors' clock advances by 0.1 s per poll, so full passes are as frequent as in a
+real worker. Buffer counts include the system catalogs.
 
 `delays`, `wake-ups` and `turns` count the buffers of a whole run, after some runs of that kind have ended and
 after ten times as many. The full pass is counted separately.

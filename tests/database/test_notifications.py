@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import time
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
 from datetime import UTC, datetime
@@ -174,12 +173,13 @@ def test_an_open_transaction_neither_holds_back_nor_swallows_other_notifications
     assert received() == 0
 
 
-def test_a_transaction_that_began_in_a_burst_notifies_at_its_commit(received, throttle):
+def test_a_transaction_that_began_in_a_burst_notifies_at_its_commit(received, throttle, monkeypatch):
+    clock = StillClock(monkeypatch, "database.notifications")
     for _ in range(notifications.PER_SECOND):
         throttle.take()
     with transaction.atomic():
         echo.enqueue()
-        time.sleep(notifications.MAX_SILENCE)
+        clock.now += notifications.MAX_SILENCE
     assert received() == 1
 
 

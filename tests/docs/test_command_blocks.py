@@ -30,6 +30,7 @@ from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.models.limit import RateStart
 from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.worker.options import build_options
 from django_durable.worker.supervisor import GRACE
 from example_project.database import database
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
@@ -130,7 +131,7 @@ def test_the_commands_for_two_databases_migrate_and_serve_both(bulk, settings):
 
 def seconds_to_stop(line):
     parser = load_command_class("django_durable", "run_queues").create_parser("manage.py", "run_queues")
-    return parser.parse_args(words_of(line)[3:]).shutdown_timeout + GRACE
+    return build_options(vars(parser.parse_args(words_of(line)[3:]))).shutdown_timeout + GRACE
 
 
 def test_the_systemd_unit_starts_workers_and_gives_them_time_to_stop(project_of_the_readme):

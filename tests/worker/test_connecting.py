@@ -88,7 +88,10 @@ def connect(monkeypatch):
             "USER": "ada",
             "PASSWORD": "secret",
         }
-        monkeypatch.setattr(startup, "connections", ConnectionHandler({"default": {**base, **settings}}))
+        monkeypatch.setattr(
+            "django_durable.database.connections.connections",
+            ConnectionHandler({"default": {**base, **settings}}),
+        )
         return startup.find_permanent_error("default")
 
     return connect

@@ -1,4 +1,4 @@
-"""However a run becomes ready, a worker notices a hundred times in a row without its periodic polls."""
+"""A worker notices every way in which a run becomes ready, without relying on periodic polls."""
 
 from __future__ import annotations
 
