@@ -36,7 +36,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
-from django_durable.runs.checkpoints import StoredCheckpoint
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.headers import capture, inheriting_context
 from django_durable.runs.ownership import still_owned
@@ -257,6 +257,9 @@ class _SelfRecordingCall(RecordedStepCall):
         if stored is None:
             return super().finish(None, error)
         return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
+
+    def _record(self, checkpoint: Checkpoint) -> None:
+        self.context.record(checkpoint, is_last=checkpoint.error is None and not self.has_recorded_attempts)
 
     def _return(self, value: Mapping[str, Any]) -> Any:
         if RETRIED_ERROR in value:

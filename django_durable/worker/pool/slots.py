@@ -470,6 +470,11 @@ class ClaimAhead:
         batch = min(int(self.throughput.per_second * BATCH), MAX_BATCH)
         return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
 
+    @property
+    def keeps_slots_busy(self) -> bool:
+        """Whether the runs claimed ahead are more than a batch of work, so the next claim isn't urgent."""
+        return self.claimed_at != math.inf and self.slots.unstarted > self.throughput.per_second * BATCH
+
     def release_stalled(self, now: float) -> float:
         """Release runs claimed ahead if the slots have slowed. Return the seconds until the next check."""
         if self.claimed_at == math.inf or not self.slots.unstarted:

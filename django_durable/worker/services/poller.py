@@ -51,7 +51,7 @@ from django_durable.worker.services.timing import (
     QueueState,
     ServedQueues,
 )
-from django_durable.worker.services.writer import ResultWriter
+from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
 
 LEARN_WAKES = 1.0  # the most seconds between a suspension and the poll that learns when the run wakes
 JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
@@ -434,7 +434,7 @@ class WriteAndClaim(Job):
         self._is_called = False
         self._is_gathering = not self._is_gathering and self._may_gather
         if self._is_gathering:
-            return GATHER
+            return OUTCOME_INTERVAL if self._ahead.keeps_slots_busy else GATHER
         # After a full claim, let more slots become free before the next one.
         is_full = self.writer.backlog and self._write() and not self.poller.has_several_backlogs
         until_next = (self.poller.until_next_poll if is_full else 0.0) or self.poller.tick()
@@ -448,6 +448,8 @@ class WriteAndClaim(Job):
         """Whether results can wait for a larger batch: no body is waiting for them, and more work exists."""
         if self.writer.is_waited_for:
             return False
+        if self._ahead.keeps_slots_busy:
+            return True
         if self.slots.unstarted and self._ahead.count:
             # Under a limit, these quick runs were only just claimed. If their results were written apart from
             # the earlier ones, each claim from now on would get only a part of the limit's capacity.

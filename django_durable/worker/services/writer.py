@@ -88,7 +88,7 @@ class ResultWriter(Writer, Job):
                 receipt.finish(error=Superseded(receipt.fence))
         elif receipts:
             self._queue.extend(receipts)
-            if receipts[0].is_awaited or type(receipts[0].write) is not Ending:
+            if receipts[0].is_awaited or not receipts[0].is_last:
                 self.is_waited_for = True
             self.wake()
 

@@ -357,13 +357,14 @@ class WorkflowContext:
         is_replay = all(row is not None and row.error is None and is_light(row) for row in rows)
         return NonBlocking(operation) if is_replay else operation
 
-    def record(self, *writes: Checkpoint | Children, waits: bool = True) -> Receipt:
+    def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
         """Hand writes that have no answer to the writer. If one fails, the execution ends.
 
         A sync body continues, and its next call waits for the commit. An async body waits here, because its
         next call can't block the event loop. With `waits=False`, it must await the receipt itself.
+        `is_last` says that only the outcome follows, so that the two can share a batch.
         """
-        receipts = list(map(Receipt, writes))
+        receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
         try:
             self.writer.submit(*receipts)
