@@ -167,7 +167,7 @@ def test_what_would_not_work_is_reported_with_an_alternative(app, new_app, confi
 
 
 def test_periodic_tasks_in_the_tables_of_django_celery_beat_are_reported(monkeypatch):
-    monkeypatch.setattr(apps, "is_installed", lambda name: True)
+    monkeypatch.setattr(apps, "is_installed", lambda name: name == "django_celery_beat")
     assert [each.id for each in check()] == ["durable.W031"]
 
 
