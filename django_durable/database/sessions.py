@@ -119,10 +119,12 @@ class Session:
             (result.get_value(0, column) or b"").decode(encoding) for column in range(result.nfields)
         ]
         self._access, self._is_shared = Access(*access), int(pid) != self._raw.info.backend_pid
+        if settings not in set_up:  # Usually Django has only set the time zone, with the same statement.
+            set_up.insert(0, settings)
         if self._is_shared:
-            script = [*map(sql.load, RESET_SETTINGS), settings, *set_up, sql.load("select_session_leftovers")]
+            script = [*map(sql.load, RESET_SETTINGS), *set_up, sql.load("select_session_leftovers")]
         else:
-            script = [*map(sql.load, RESET_SETTINGS + RELEASE_OBJECTS), settings, *set_up]
+            script = [*map(sql.load, RESET_SETTINGS + RELEASE_OBJECTS), *set_up]
         self._reset_script = "\n;".join(filter(None, script)).encode(encoding)
 
     def stop_observing(self) -> None:
