@@ -300,6 +300,7 @@ class StepTimeout(DurableError, TimeoutError):
     def __init__(self, step: str, seconds: float, kind: str = "step") -> None:
         super().__init__(f"{kind} {step!r} timed out after {seconds:g} s")
         self.step = step
+        self.seconds = seconds
 
 
 class WorkflowFailed(DurableError):

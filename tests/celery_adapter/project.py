@@ -156,3 +156,8 @@ def die_once(folder, value):
         marker.touch()
         os.kill(os.getpid(), signal.SIGKILL)
     return value
+
+
+@app.task(name="ping_own_worker", bind=True)
+def ping_own_worker(self):
+    return app.control.ping([self.request.hostname])

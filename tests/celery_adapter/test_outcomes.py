@@ -13,7 +13,7 @@ from django.core.management import call_command
 from django.db import DataError, OperationalError, connection, transaction
 from django.test.utils import CaptureQueriesContext
 
-from django_durable import retrieve
+from django_durable import control, retrieve
 from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.testing import drain, fail_step
@@ -212,6 +212,24 @@ def test_a_terminated_task_stays_revoked_although_its_code_runs_on(app, task, en
     assert (calls, get_states(result)) == (["REVOKED"], ("REVOKED", "CANCELLED"))
 
 
+@pytest.mark.parametrize("effect", ["ship", "refund"])
+@pytest.mark.parametrize("terminates", [False, True], ids=["cancel", "terminate"])
+def test_a_cancel_during_the_hooks_does_not_change_the_outcome(task, once, terminates, effect):
+    @task()
+    def charge():
+        calls.append("charge")
+        assert effect == "ship"
+
+    result = place_order(charge)
+    once(
+        signals.task_postrun,
+        lambda: result.revoke(terminate=True) if terminates else control.cancel(result.id),
+    )
+    drain()
+    assert calls == ["charge", effect]
+    assert get_states(result) == (("SUCCESS", "SUCCESS") if effect == "ship" else ("FAILURE", "ERROR"))
+
+
 @pytest.mark.parametrize(("signal", "warns"), [("SIGUSR1", True), ("SIGTERM", False), (9, False)])
 def test_terminating_with_a_signal_for_the_task_causes_a_warning(app, task, caplog, signal, warns):
     @task(bind=True)
@@ -331,7 +349,7 @@ def test_a_call_that_asks_for_its_result_gets_the_error_of_a_time_limit(task, at
     result = charge.apply_async(ignore_result=False)
     with fail_step(attempt_step, TIMEOUT):
         drain()
-    assert isinstance(result.result, TimeLimitExceeded)
+    assert (type(result.result), result.result.args) == (TimeLimitExceeded, (1,))
 
 
 @commits

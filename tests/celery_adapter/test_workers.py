@@ -4,6 +4,8 @@ from __future__ import annotations
 
 import os
 import signal
+import subprocess
+import sys
 
 import psutil
 import pytest
@@ -13,8 +15,17 @@ from django.core.management import CommandError, call_command
 
 from django_durable import retrieve
 from django_durable.models import Executor
-from tests.celery_adapter.project import add, die_once, echo, flaky, nap, return_in_outage, total
-from tests.lifecycle.workers import LONGEST, until
+from tests.celery_adapter.project import (
+    add,
+    die_once,
+    echo,
+    flaky,
+    nap,
+    ping_own_worker,
+    return_in_outage,
+    total,
+)
+from tests.lifecycle.workers import LONGEST, _environment, until
 
 pytestmark = pytest.mark.django_db(transaction=True)
 
@@ -86,3 +97,28 @@ def test_a_preloaded_burst_ends_and_reload_is_refused(start):
     assert [each.result for each in results] == [1, 2, 3, 4, 5]
     with pytest.raises(CommandError, match="--reload"):
         call_command("run_queues", "--preload", "--reload")
+
+
+def test_a_task_knows_the_name_of_its_worker(start):
+    start("--worker-id=mail")
+    for options in ({}, {"time_limit": LONGEST}):
+        assert ping_own_worker.apply_async(**options).get(LONGEST) == [{"celery@mail": {"ok": "pong"}}]
+
+
+def run_celery(*arguments, **variables):
+    command = [sys.executable, "-m", "celery", "-A", "tests.celery_adapter.project", *arguments]
+    variables = _environment(DJANGO_SETTINGS_MODULE="tests.celery_adapter.settings", **variables)
+    return subprocess.run(
+        command, env=variables, capture_output=True, text=True, timeout=LONGEST, check=False
+    )
+
+
+def test_the_celery_command_sends_a_task_and_shows_its_result():
+    task_id = run_celery("call", "add", "--args=[1, 2]").stdout.strip()
+    call_command("run_queues", "--burst")
+    assert run_celery("result", task_id).stdout == "3\n"
+
+
+def test_the_celery_command_refuses_a_leftover_broker_url():
+    finished = run_celery("call", "add", CELERY_BROKER_URL="memory+socket://")
+    assert (finished.returncode, "broker URL" in finished.stderr) == (1, True)

@@ -2,6 +2,6 @@
 
 Celery still builds, routes and traces its messages. `channel` turns each one into a run, `runs` executes it
 with a step for each attempt, and `outcomes` records how an attempt has ended before Celery acts on that.
-`results` stores what `AsyncResult` reads, `beat` declares the schedules, `remote` answers `ping()` and
+`backend` stores what `AsyncResult` reads, `beat` declares the schedules, `remote` answers `ping()` and
 `inspect()`, and `support` classifies Celery's features for the checks.
 """

@@ -9,21 +9,23 @@ from contextlib import contextmanager
 from datetime import UTC, datetime
 from functools import cache, partial
 from typing import Any, NoReturn
-from uuid import NAMESPACE_OID, uuid5
+from uuid import NAMESPACE_OID, UUID, uuid5
 
 from celery import states
 from celery.app import trace
 from celery.app.task import Context
 from celery.exceptions import Reject, Retry, TimeLimitExceeded, WorkerLostError
+from celery.utils.nodenames import default_nodename
 
 from django_durable import Cancel, control, integration, step
 from django_durable.contrib.celery import limits, outcomes, redelivery, revocations
+from django_durable.contrib.celery.backend import Backend
 from django_durable.contrib.celery.context import Attempt, Ending, describe_retry, executing, keep_trying
 from django_durable.contrib.celery.messages import Message, clamp_priority
 from django_durable.contrib.celery.models import Result
 from django_durable.contrib.celery.project import get_app
-from django_durable.contrib.celery.results import Backend
 from django_durable.exceptions import StepProcessDied, StepTimeout
+from django_durable.models import Executor
 
 STEP_NAME = "attempt"
 EXPIRED = "expired"
@@ -67,10 +69,19 @@ def create_attempt(message: Message, key: str) -> Attempt:
 
 def build_request(attempt: Attempt) -> dict[str, Any]:
     """Decode the message. Linked tasks get their ids here, so that a repeated attempt sends the same ones."""
-    request = attempt.message.build_request()
+    request, context = attempt.message.build_request(), integration.get_run_context()
+    if context.run.executor and not integration.is_draining.get():
+        request["hostname"] = _read_node_name(context.run.executor, context.using)
     for number, options in enumerate(_walk_options([request.get("callbacks"), request.get("errbacks")])):
         options.setdefault("task_id", str(uuid5(NAMESPACE_OID, f"{attempt.key}/{number}")))
     return request
+
+
+@cache
+def _read_node_name(executor: UUID, using: str) -> str:
+    """Return the name under which the worker answers remote commands. `--worker-id` may have set it."""
+    names = Executor.objects.using(using).filter(pk=executor).values_list("hostname", flat=True)
+    return str(default_nodename(keep_trying(names.first)))
 
 
 def _walk_options(value: Any) -> Iterator[Any]:
@@ -166,8 +177,12 @@ def translate_loss(error: BaseException) -> Exception | None:
     """Return Celery's exception if the error says that an attempt's process has died or was killed."""
     if not (isinstance(error, StepTimeout | StepProcessDied) and error.step == STEP_NAME):
         return None
-    kind: type[Exception] = TimeLimitExceeded if isinstance(error, StepTimeout) else WorkerLostError
-    return kind(str(error))
+    loss: Exception
+    if isinstance(error, StepTimeout):
+        loss = TimeLimitExceeded(getattr(error, "seconds", str(error)))  # Version 0.4.0 didn't store them.
+    else:
+        loss = WorkerLostError(f"The task's process exited unexpectedly with exit code {error.exit_code}.")
+    return loss
 
 
 @contextmanager

@@ -22,10 +22,11 @@ from kombu import Connection, Queue
 from kombu.common import Broadcast
 from kombu.transport.base import to_rabbitmq_queue_arguments
 
-from django_durable.contrib.celery import beat, gradual, pool, project, results, support
+from django_durable.contrib.celery import beat, gradual, pool, project, support
+from django_durable.contrib.celery.backend import Backend
 from django_durable.integration import can_fork
 
-BACKEND = f"{results.__name__}:Backend"
+BACKEND = "django_durable.contrib.celery.results:Backend"
 # The receivers in these packages are known to be harmless if they aren't called.
 KNOWN_RECEIVERS = ("celery.", "django_durable.", "django_structlog.")
 
@@ -56,14 +57,14 @@ def _is_partly_configured(app: Any) -> bool:
     """Return whether any setting asks for the adapter. If none does, it is switched off."""
     return bool(
         project.get_moved_queues(app)
-        or issubclass(_get_backend_class(app), results.Backend)
+        or issubclass(_get_backend_class(app), Backend)
         or project.is_own_transport(getattr(settings, "CELERY_BROKER_TRANSPORT", None))
         or getattr(settings, "CELERY_DURABLE_QUEUES", None)
     )
 
 
 def _check_broker_urls(app: Any) -> Iterator[CheckMessage]:
-    """Refuse a URL that kombu prefers to the transport, because `celery call` would still use it."""
+    """Refuse a URL that kombu prefers to the transport, because `celery call` can't ignore it."""
     names = ("broker_write_url", "broker_read_url", "broker_url")  # The first two default to the last.
     for name in {str(getattr(app.conf, name)): name for name in names}.values():
         transport = Connection(getattr(app.conf, name), transport=project.TRANSPORT).transport_cls
@@ -213,7 +214,7 @@ def _get_own_options(task: Any) -> dict[str, Any]:
 
 def _check_backend(app: Any) -> Iterator[CheckMessage]:
     backend = _get_backend_class(app)
-    if issubclass(backend, results.Backend | DisabledBackend):
+    if issubclass(backend, Backend | DisabledBackend):
         return
     if issubclass(backend, RPCBackend):
         effect = "It needs a broker, so results can't be stored."

@@ -7,11 +7,19 @@ from __future__ import annotations
 
 from typing import Any
 
+import django
 from celery import _state
 from celery.app.utils import Settings
 from celery.utils.imports import qualname, symbol_by_name
+from django.apps import apps
 
 TRANSPORT = "django_durable.contrib.celery.transport:Transport"
+
+
+def set_up_django() -> None:
+    """Load the models. Commands such as `celery call` and `celery result` don't do that themselves."""
+    if not (apps.ready or apps.loading):
+        django.setup()
 
 
 def get_app() -> Any:

@@ -179,8 +179,14 @@ def _report_ending(run: Handle, idempotency_key: str = "") -> None:
         return
     key, message = outcomes.find_unreported(run.id), read_last_message(run)
     loss = attempts.translate_loss(error)  # Version 0.4.0 left no note for these.
-    if key is None and loss is None and _has_outcome(run):
-        return
+    if loss is None and _has_outcome(run):
+        was_resumed = any(each["event"] == "resume" for each in run.record.activity or ())
+        if isinstance(error, WorkflowCancelled) and not was_resumed:
+            # The cancel came too late, during the task's hooks. A replay ends the run with its outcome.
+            control.resume(run)
+            return
+        if key is None:
+            return
     if isinstance(error, WorkflowParked | Fail):
         loss = WorkerLostError(str(error))
     if isinstance(error, WorkflowCancelled):

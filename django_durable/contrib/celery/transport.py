@@ -6,11 +6,9 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
-import django
-from django.apps import apps
 from kombu.transport import virtual
 
-from django_durable.contrib.celery.project import is_own_transport
+from django_durable.contrib.celery.project import is_own_transport, set_up_django
 
 
 class Transport(virtual.Transport):  # type: ignore[misc]
@@ -18,8 +16,7 @@ class Transport(virtual.Transport):  # type: ignore[misc]
     default_connection_params: dict[str, Any] = {}  # Otherwise kombu warns that no host is set.
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
-        if not (apps.ready or apps.loading):
-            django.setup()
+        set_up_django()
         from django_durable.contrib.celery.channel import Channel  # It needs the models.
 
         self.Channel = Channel

@@ -1,0 +1,246 @@
+"""Celery's result backend, in the project's database."""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Iterable, Sequence
+from contextlib import nullcontext
+from contextvars import ContextVar
+from functools import partial
+from typing import Any
+
+from celery import exceptions, states
+from celery.backends.base import KeyValueStoreBackend
+from celery.exceptions import ChordError
+from celery.result import GroupResult, allow_join_result
+from django.core.exceptions import ImproperlyConfigured
+from django.db import connections, transaction
+from django.db.models import F
+from django.db.models.functions import Now
+from kombu.utils.encoding import bytes_to_str, ensure_bytes
+
+from django_durable import integration
+from django_durable.contrib.celery import project
+from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
+from django_durable.contrib.celery.context import (
+    current_attempt,
+    is_interruption,
+    keep_trying,
+    own_transaction,
+)
+from django_durable.contrib.celery.models import (
+    Chord,
+    ChordMember,
+    Result,
+    expires_after,
+    get_results_alias,
+    get_rows,
+    is_in_transaction,
+)
+
+# Code that was written for Redis expects a result at once. The pause between two reads is therefore a share
+# of the time that has passed, between these numbers of seconds.
+SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_SHARE = 0.001, 0.1, 0.25
+CLEANUP_BATCH = 1000
+WAIT_IN_TRANSACTION = (
+    "Don't wait for a task inside a transaction, because a task that was sent in it can't start before the "
+    "commit. Wait after the atomic block. In a TestCase, call django_durable.testing.drain() first."
+)
+LEFTOVER_URL = (
+    "A broker URL selects the transport {!r} instead of PostgreSQL. Remove it from the settings and "
+    "the environment."
+)
+
+logger = logging.getLogger("django_durable.celery")
+
+_unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwritten", default=None)
+
+
+def _commit_at_once(write: Callable[[], object]) -> None:
+    """Write outside a transaction that a task has opened, or nobody would see its progress until the end."""
+    attempt = current_attempt.get()
+    if attempt is not None and attempt.has_opened_transaction:
+        call_on_thread(partial(keep_trying, write))
+    else:
+        keep_trying(write)
+
+
+def _build_pause(timeout: float | None, on_interval: Callable[[], object] | None) -> Callable[[], None]:
+    """Return the function to call between two reads of a wait, in place of Celery's fixed sleep."""
+    began = time.monotonic()
+
+    def pause() -> None:
+        if on_interval is not None:
+            on_interval()
+        waited = time.monotonic() - began
+        if timeout is not None and waited >= timeout:
+            raise exceptions.TimeoutError("The operation timed out.")
+        time.sleep(min(max(waited * PAUSE_SHARE, SHORTEST_PAUSE), LONGEST_PAUSE))
+
+    return pause
+
+
+class Backend(KeyValueStoreBackend):  # type: ignore[misc]
+    """Stores states and results, and sends the body of a chord exactly once."""
+
+    key_t = staticmethod(bytes_to_str)
+    supports_native_join = True
+    supports_result_compression = True
+
+    def on_task_call(self, producer: Any, task_id: str) -> None:
+        """Refuse to send a task if the app has connected before `ignore_broker_url()` could be applied."""
+        connection = producer.connection
+        if connection.uri_prefix and project.has_transport(self.app) and self._is_default(connection):
+            raise ImproperlyConfigured(LEFTOVER_URL.format(connection.transport_cls))
+
+    def _is_default(self, connection: Any) -> bool:
+        return bool(connection.hostname == self.app.pool.connection.hostname)
+
+    def get(self, key: str) -> bytes | None:
+        attempt = current_attempt.get()
+        if attempt is not None and attempt.missing_key == key and _unwritten.get() is not None:
+            return None
+        return self.mget([key])[0]
+
+    @allow_on_event_loop
+    def mget(self, keys: Sequence[str]) -> list[bytes | None]:
+        return list(map(keep_trying(partial(Result.read, keys)).get, keys))
+
+    @allow_on_event_loop
+    def set(self, key: str, value: str | bytes) -> None:
+        attempt = current_attempt.get()
+        if attempt is not None and attempt.missing_key == key:
+            attempt.missing_key = None
+        if (row := _unwritten.get()) is not None and row["key"] == key:
+            row.update(value=ensure_bytes(value), expires=self.expires or None)
+        else:
+            _commit_at_once(lambda: Result.write([key], ensure_bytes(value), self.expires))
+
+    def build_success(self, request: Any, value: Any) -> dict[str, Any] | None:
+        """Return the row that Celery would store for this result, or None if it would keep an earlier one."""
+        token = _unwritten.set(row := {"key": self.get_key_for_task(request.id)})
+        try:
+            self.store_result(request.id, value, states.SUCCESS, request=request)
+        finally:
+            _unwritten.reset(token)
+        return row if "value" in row else None
+
+    @allow_on_event_loop
+    def delete(self, key: str) -> None:
+        _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
+
+    def exception_safe_to_retry(self, exc: Exception) -> bool:
+        """Celery asks this if `result_backend_always_retry` is set."""
+        if not integration.is_transient(exc) or is_in_transaction():
+            return False
+        allow_on_event_loop(integration.discard_connection)(get_results_alias())
+        return True
+
+    def cleanup(self) -> None:
+        """Delete what has expired. Celery's task `celery.backend_cleanup` calls this once a day."""
+        for model in (Result, Chord):
+            expired = get_rows(model).filter(expires_at__lt=Now())
+            while batch := list(expired.values_list("pk", flat=True)[:CLEANUP_BATCH]):
+                expired.filter(pk__in=batch).delete()
+
+    def wait_for(
+        self,
+        task_id: str,
+        timeout: float | None = None,
+        interval: float = 0.5,
+        no_ack: bool = True,
+        on_interval: Callable[[], object] | None = None,
+    ) -> Any:
+        self._check_may_wait([task_id])
+        meta = super().wait_for(task_id, None, 0, no_ack, _build_pause(timeout, on_interval))
+        if meta["status"] != states.SUCCESS and on_interval is not None:
+            on_interval()  # This raises the error of a failed parent, however early that has failed.
+        return meta
+
+    def get_many(
+        self,
+        task_ids: Iterable[str],
+        timeout: float | None = None,
+        interval: float | None = 0.5,
+        **kwargs: Any,
+    ) -> Any:
+        self._check_may_wait(task_ids := list(task_ids))
+        kwargs["on_interval"] = _build_pause(timeout, kwargs.get("on_interval"))
+        return super().get_many(task_ids, None, 0, **kwargs)
+
+    def _check_may_wait(self, task_ids: Iterable[str]) -> None:
+        if is_in_transaction() and any(self.get_state(each) not in states.READY_STATES for each in task_ids):
+            raise RuntimeError(WAIT_IN_TRANSACTION)
+
+    @allow_on_event_loop
+    def apply_chord(self, header_result_args: tuple[str, Any], body: Any, **kwargs: Any) -> None:
+        group_id, members = header_result_args
+        # A chord that has ended may be sent again.
+        keep_trying(get_rows(Chord).filter(id=group_id, arrived=F("size") + F("added")).delete)
+        # A lazy header is a subclass of list, and must not be consumed here.
+        if type(members) in (list, tuple) and any(isinstance(each, GroupResult) for each in members):
+            self.app.GroupResult(group_id, members).save(backend=self)  # The body needs the nested results.
+
+    @allow_on_event_loop
+    def set_chord_size(self, group_id: str, chord_size: int) -> None:
+        options: dict[str, Any] = {
+            "update_conflicts": True,
+            "unique_fields": ["id"],
+            "update_fields": ["size"],
+        }
+        keep_trying(lambda: get_rows(Chord).bulk_create([Chord(id=group_id, size=chord_size)], **options))
+
+    @allow_on_event_loop
+    def add_to_chord(self, chord_id: str, result: Any) -> None:
+        keep_trying(lambda: get_rows(Chord).get_or_create(id=chord_id))
+        get_rows(Chord).filter(id=chord_id).update(added=F("added") + 1)
+
+    def on_chord_part_return(self, request: Any, state: str, result: Any, **kwargs: Any) -> None:
+        """Count each member once. The last one sends the body, in the transaction that counts it."""
+        if not (request.group and request.id):
+            return
+        value = self.encode({"status": state, "result": self.encode_result(result, state)})
+        member = {"task": request.id, "position": request.group_index, "value": ensure_bytes(value)}
+        keep_trying(partial(self._count_member, request, member))
+
+    def _count_member(self, request: Any, member: dict[str, Any]) -> None:
+        with own_transaction(using := get_results_alias()):
+            rows = integration.fetch("insert_chord_member", {"chord": request.group, **member}, using)
+            is_due, is_new = rows[0] if rows else (False, False)
+            if is_due:
+                # A chord that has failed can still succeed, if its failed members are retried.
+                is_sent = self._send_body(request.group, self.app.signature(request.chord), is_new)
+                expires_at = expires_after(getattr(self, "chord_expires", self.expires))  # since Celery 5.7
+                get_rows(Chord).filter(id=request.group).update(is_sent=is_sent, expires_at=expires_at)
+
+    def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
+        """Send the body of a complete chord, or fail it. Return whether it was sent."""
+        members = get_rows(ChordMember).filter(chord=chord_id)
+        try:
+            with allow_join_result(), transaction.atomic(members.db):
+                results = [self._read_member(each) for each in members.order_by("position", "id")]
+                nested = self.restore_group(chord_id)
+                body.delay(results if nested is None else nested.join())
+                members.delete()
+        except Exception as error:
+            if is_interruption(error):
+                raise
+            if reports_failure or not isinstance(error, ChordError):
+                extra = {"event": "chord_failed"}
+                logger.error("Chord %s has failed", chord_id, exc_info=not integration.redacts(), extra=extra)
+                self.chord_error_from_stack(body, error)
+            return False
+        return True
+
+    def _call_task_errbacks(self, *args: Any) -> None:
+        """Use a savepoint, so that a failed query in an errback doesn't break a chord's transaction."""
+        using = get_results_alias()
+        with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
+            super()._call_task_errbacks(*args)
+
+    def _read_member(self, member: ChordMember) -> Any:
+        meta = self.decode_result(bytes(member.value))
+        if meta["status"] in states.PROPAGATE_STATES:
+            raise ChordError(f"Dependency {member.task_id} raised {meta['result']!r}") from meta["result"]
+        return meta["result"]
