@@ -127,12 +127,14 @@ def _delete_unless_held(
 ) -> dict[str, str]:
     """Delete the row. If undos or other people's runs would fail without it, report those instead."""
     database = router.db_for_write(row._meta.model, instance=row)
-    cascade = [build_key(model, pk, database) for model, pk in compat.iter_cascade(row, database)]
+    pks = {build_key(model, pk, database): pk for model, pk in compat.iter_cascade(row, database)}
+    cascade = list(pks)
     kept: dict[str, str] = {}
     for using in routing.aliases():
         holders, for_undo = find_holders(set(expand_row_keys(cascade)), using)
         about = WorkflowStatus.objects.using(using).filter(is_about(cascade), pk__in=holders)
         found = PersonalRuns(keys, [*ids, *about.values_list("pk", flat=True)], using)
+        holders |= found.find_key_holders(pks)
         own = found.runs.keys() - found.spared
         # The caller has asked for the delete, and may be waiting for it.
         kept |= dict.fromkeys(holders - own - {caller}, Kept.HOLDER.value)

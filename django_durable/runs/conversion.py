@@ -8,13 +8,14 @@ from typing import Any
 
 from django.db.models import Q, QuerySet
 
-from django_durable.core.header_keys import FORMAT_HEADER
-from django_durable.core.record_names import CURSOR, GIVEN_UP, RETRIES, SLEEP, TIMERS
+from django_durable.core.header_keys import CALL_HEADER, FORMAT_HEADER
+from django_durable.core.record_names import CURSOR, ENQUEUES, GIVEN_UP, RETRIES, SLEEP, TIMERS
 from django_durable.models import Event, EventHistory, Message, StepOutput, StreamEntry, Undo, WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import seal
 from django_durable.payloads.model_references import SELECTION
+from django_durable.runs.fingerprints import Fingerprints, add_key
 from django_durable.runs.headers import SEALED_ERRORS_FORMAT
 
 # The columns that are written with the serializer which their row names.
@@ -34,26 +35,40 @@ ALWAYS_JSON: dict[Any, Q] = {
 }
 
 
-def iter_payload_rows(
-    ids: Sequence[str] | QuerySet[Any], using: str, **filters: Any
-) -> Iterator[tuple[Any, tuple[str, ...]]]:
-    """Yield each row that holds payloads of these runs, with the names of those columns."""
+def iter_payload_tables(
+    ids: Sequence[str] | QuerySet[Any], using: str
+) -> Iterator[tuple[QuerySet[Any], tuple[str, ...]]]:
+    """For each table, yield the rows that hold payloads of these runs, and the names of those columns."""
     for model, columns in PAYLOAD_COLUMNS.items():
         of_runs = Q(pk__in=ids) if model is WorkflowStatus else Q(workflow_id__in=ids)
-        rows = model.objects.using(using).filter(of_runs, **filters).exclude(ALWAYS_JSON.get(model, Q()))
-        for row in rows.iterator():
-            yield row, columns
+        yield model.objects.using(using).filter(of_runs).exclude(ALWAYS_JSON.get(model, Q())), columns
 
 
 def convert_runs(ids: Sequence[str], using: str) -> None:
     """Convert runs that the open transaction has inserted."""
     if serializer.is_outdated(serializer.NATIVE):
-        for row, columns in iter_payload_rows(ids, using, serialization=serializer.NATIVE):
-            texts = {name: text for name in columns if (text := getattr(row, name)) is not None}
-            converted = {name: serializer.convert_from_json(text) for name, text in texts.items()}
-            _update(row, **converted, serialization=serializer.own().tag)
+        for rows, columns in iter_payload_tables(ids, using):
+            for row in rows.filter(serialization=serializer.NATIVE).iterator():
+                texts = {name: text for name in columns if (text := getattr(row, name)) is not None}
+                converted = {name: serializer.convert_from_json(text) for name, text in texts.items()}
+                _update(row, **converted, **_hide_hashes(row), serialization=serializer.own().tag)
     if covers_errors():
         _seal_errors(ids, using)
+
+
+def _hide_hashes(row: Any) -> dict[str, Any]:
+    """Return new values for the columns whose plain hashes would let a reader guess the arguments."""
+    match row:
+        case WorkflowStatus():  # A copy has no deduplication id, so nothing looks it up by its call.
+            return {"headers": {key: value for key, value in row.headers.items() if key != CALL_HEADER}}
+        case Undo(key=str(key)):
+            return {"key": add_key(key)}
+        case StepOutput(fingerprints=str(text)) if row.name in ENQUEUES:
+            stored = Fingerprints.loads(text)
+            stored.keys = stored.keys and list(map(add_key, stored.keys))
+            stored.earlier = {add_key(key): run for key, run in stored.earlier.items()}
+            return {"fingerprints": stored.dumps()}
+    return {}
 
 
 def _seal_errors(ids: Sequence[str], using: str) -> None:

@@ -8,8 +8,9 @@ current hash, and looked up under every hash that it may have had.
 from __future__ import annotations
 
 import json
-from collections.abc import Iterator, Sequence
+from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
+from dataclasses import dataclass, field
 from hashlib import sha256
 from itertools import chain, islice, product
 from typing import Any
@@ -34,6 +35,30 @@ Secret = str | bytes | None  # None stands for a hash without a key.
 Spelling = tuple[str, str, str]  # the tag, the model label and the database with which a row is written
 
 _ENCODER = json.JSONEncoder(sort_keys=True)
+
+
+@dataclass(slots=True)
+class Fingerprints:
+    """The contents of the `fingerprints` column of an enqueue's checkpoint.
+
+    A workflow records one key for the whole call. A task records one for each run, in the order of the ids
+    in the checkpoint's output. Checkpoints of earlier releases have no keys.
+    """
+
+    keys: list[str] | None = None
+    # Only for tasks: the runs that earlier attempts enqueued at this step, by key.
+    earlier: dict[str, str] = field(default_factory=dict)
+    # Only for tasks: the run's `seq` when it was suspended after this step. Every retry gets a new one.
+    suspended_seq: int | None = None
+
+    @classmethod
+    def loads(cls, text: str | None) -> Fingerprints:
+        data = json.loads(text or "{}")
+        return cls(data.get("keys"), data.get("earlier", {}), data.get("suspended_seq"))
+
+    def dumps(self) -> str:
+        data = {"keys": self.keys, "earlier": self.earlier or None, "suspended_seq": self.suspended_seq}
+        return json.dumps({name: value for name, value in data.items() if value is not None})
 
 
 def must_hide_arguments() -> bool:
@@ -75,6 +100,18 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
         for secret in iter_secrets():
             hashes = [hash_text(each, secret)[:LENGTH] for each in encoded]
             yield hashes[0] if len(hashes) == 1 else hash_text(" ".join(hashes), None)[:LENGTH]
+
+
+def add_key(fingerprint: str, secret: Secret = None) -> str:
+    """Hash a stored fingerprint again, for a copy of its run whose arguments are encrypted."""
+    return hash_text(fingerprint[:LENGTH], secret or settings.SECRET_KEY)[:LENGTH] + fingerprint[LENGTH:]
+
+
+def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
+    """Yield each fingerprint, and what `add_key()` may have made of it."""
+    for fingerprint in fingerprints:
+        yield fingerprint
+        yield from (add_key(fingerprint, secret) for secret in iter_secrets() if secret)
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:

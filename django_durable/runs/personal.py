@@ -3,17 +3,18 @@
 from __future__ import annotations
 
 import json
+import re
 from collections import defaultdict
-from collections.abc import Collection, Iterator, Sequence
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from datetime import datetime
 from enum import StrEnum
 from itertools import chain
-from typing import Any
+from typing import Any, NamedTuple
 
 from django.core.exceptions import ObjectDoesNotExist
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
-from django.db.models import CASCADE, PROTECT, RESTRICT, Model, Q
+from django.db.models import CASCADE, PROTECT, RESTRICT, Model, Q, QuerySet
 from django.db.models.fields.json import KT
 
 from django_durable.core.adapters import adapters
@@ -23,7 +24,7 @@ from django_durable.core.header_keys import (
     RESTARTED_AT_HEADER,
     UNDO_HEADER,
 )
-from django_durable.core.record_names import RESULT
+from django_durable.core.record_names import GET_EVENT, RESULT
 from django_durable.core.states import ACTIVE, PARKED, Status
 from django_durable.database.statements import aware
 from django_durable.exceptions import MalformedPayload, WorkflowNotFound
@@ -34,10 +35,12 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import commands
-from django_durable.runs.conversion import iter_payload_rows
+from django_durable.runs.conversion import iter_payload_tables
 from django_durable.runs.headers import read_row_keys
 
 ERASE_WORKFLOW = "django_durable.erase"
+COPIES = (RESULT, GET_EVENT)  # the calls whose checkpoints hold a value of another run
+SCALAR = re.compile(r'"((?:[^"\\]|\\.)*+)"|(-?\d[\d.]*)')  # a string or a number in JSON
 
 
 class Kept(StrEnum):
@@ -45,10 +48,17 @@ class Kept(StrEnum):
 
     SHARED = "shared"  # It is also about another person, or about a row of theirs.
     HOLDER = "holder"  # It is someone else's, and would fail if the person's row were deleted now.
-    READER = "reader"  # It is someone else's, and may have passed on a result of the person's.
+    READER = "reader"  # It is someone else's, and may have passed on a result or an event of the person's.
     NEEDED = "needed"  # Another run can't finish without it.
     UNFINISHED = "unfinished"
     UNDO_FAILED = "undo failed"
+
+
+class Payload(NamedTuple):
+    run: str
+    text: str
+    tag: str
+    is_for_undo: bool
 
 
 class PersonalRuns:
@@ -119,15 +129,16 @@ class PersonalRuns:
         return self._owners[key]
 
     def _find_users(self) -> set[str]:
-        """Fill in `needs` and `readers`. Return the ids of the other runs that need one of the snapshot."""
+        """Fill in `needs`. Return the ids of the other runs that need one of the snapshot."""
+        if not self.runs:
+            return set()
         uses: defaultdict[str, set[str]] = defaultdict(set)
-        steps = StepOutput.objects.using(self.using).filter(child__in=self.runs)
-        for user, child, name in steps.values_list("workflow_id", "child", "name"):
-            uses[user].add(str(child))
-            if name == RESULT:
-                self.readers[str(child)].add(user)
-        for waiter, awaited in self._iter_waits():
-            uses[waiter].add(awaited)
+        unsuccessful = self.rows.filter(status__in=set(Status) - {Status.SUCCESS})
+        steps = StepOutput.objects.using(self.using).filter(workflow__in=unsuccessful, child__in=self.runs)
+        for user, used in chain(
+            steps.values_list("workflow_id", "child"), self._iter_waits(), self._iter_mentions()
+        ):
+            uses[user].add(str(used))
         parents = self.rows.in_bulk({run.parent_id for run in self.runs.values() if run.parent_id})
         for run in self.runs.values():
             if (parent := parents.get(run.parent_id)) and self._remembers(parent, run):
@@ -154,16 +165,35 @@ class PersonalRuns:
                 elif kind == "event":
                     yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
 
+    def _iter_mentions(self) -> Iterator[tuple[str, str]]:
+        """Yield each unfinished run that has the id of one in the snapshot, and so may ask for it later."""
+        unfinished = self.rows.filter(status__in=ACTIVE).exclude(pk__in=self.runs).values("pk")
+        ids = {_as_scalar(run): run for run in self.runs}
+        for payload in _iter_payloads(unfinished, self.using):
+            text = serializer.convert_to_json(payload.text, payload.tag) or ""
+            # A Celery message names the tasks that led to it, without needing them.
+            if not any(re.match(adapter.message_pattern, text) for adapter in adapters):
+                yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
+
+    def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
+        """Return the spared runs that are about one of these rows, and could load it by its primary key."""
+        unfinished = [run for run in self.spared if self.runs[run].status in ACTIVE]
+        holders = set()
+        for payload in _iter_payloads(unfinished, self.using):
+            about = expand_row_keys(read_row_keys(self.runs[payload.run].headers))
+            wanted = {_as_scalar(pks[key]) for key in about if key in pks}
+            text = serializer.convert_to_json(payload.text, payload.tag) or ""
+            if not wanted.isdisjoint(chain.from_iterable(SCALAR.findall(text))):
+                holders.add(payload.run)
+        return holders
+
     def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
         """Return whether the parent still knows the child. After continue_as_new(), only a payload can."""
         restarted_at = parent.headers.get(RESTARTED_AT_HEADER)
         if restarted_at is None or aware(child.created_at) >= datetime.fromisoformat(restarted_at):
             return True
-        texts = (
-            serializer.convert_to_json(text, row.serialization)
-            for row, columns in iter_payload_rows([parent.pk], self.using)
-            if (text := getattr(row, columns[0]))
-        )
+        payloads = _iter_payloads([parent.pk], self.using)
+        texts = [serializer.convert_to_json(payload.text, payload.tag) for payload in payloads]
         return any(text is None or json.dumps(child.pk, ensure_ascii=False) in text for text in texts)
 
     def _keep(self, ids: Collection[str], reason: Kept) -> None:
@@ -177,7 +207,7 @@ class PersonalRuns:
             self._keep(users, Kept.NEEDED)
 
     def erase(self) -> int:
-        """Delete the runs that aren't kept, and the copies of their results. Call this in a transaction."""
+        """Delete the runs that aren't kept, and the copies of their values. Call this in a transaction."""
         wanted = sorted(self.runs.keys() - self.kept.keys())
         ids = commands.lock_allowed("delete", wanted, self.using)
         self._keep(set(wanted).difference(ids), Kept.UNFINISHED)  # They have just been restarted.
@@ -187,11 +217,14 @@ class PersonalRuns:
         steps = StepOutput.objects.using(self.using)
         parents = {self.runs[each].parent_id for each in ids}
         steps.filter(workflow_id__in=parents, child__in=ids).update(fingerprints=None)
+        copies = steps.filter(child__in=ids, name__in=COPIES)
+        for reader, source in copies.values_list("workflow_id", "child"):  # No index leads to these.
+            self.readers[str(source)].add(reader)
         for each in ids:
             if readers := self.readers[each].difference(ids):
                 # A fork of a reader must not continue with a value that the run never returned.
                 error = serializer.encode_error(WorkflowNotFound(each, "it has been erased"))
-                steps.filter(workflow_id__in=readers, child=each, name=RESULT).update(
+                steps.filter(workflow_id__in=readers, child=each, name__in=COPIES).update(
                     output=None, error=error
                 )
                 self._keep(readers - self.runs.keys(), Kept.READER)
@@ -230,18 +263,32 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     due = Undo.objects.using(using).filter(
         workflow_id__in=undoing.values(run=KT(f"headers__{FOLLOWS_HEADER}"))
     )
-    holders, for_undo = set(), set()
-    with transaction.atomic(using):  # Behind a pooler, a server-side cursor needs a transaction.
-        for row, columns in chain(iter_payload_rows(unfinished, using), ((row, ("input",)) for row in due)):
-            if _may_hold(getattr(row, columns[0]), row.serialization, keys):
-                holders.add(row.pk if isinstance(row, WorkflowStatus) else row.workflow_id)
-                if isinstance(row, Undo):
-                    for_undo.add(row.workflow_id)
-    return holders, for_undo
+    payloads = chain(_iter_payloads(unfinished, using), _read_payloads(due, "input"))
+    holding = [payload for payload in payloads if _may_hold(payload.text, payload.tag, keys)]
+    return {each.run for each in holding}, {each.run for each in holding if each.is_for_undo}
 
 
-def _may_hold(text: str | None, tag: str, keys: set[str]) -> bool:
-    if text is None or not serializer.may_query(text, tag):
+def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[Payload]:
+    """Yield the payloads that these runs may still read."""
+    for rows, columns in iter_payload_tables(runs, using):
+        yield from _read_payloads(rows, columns[0])
+
+
+def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[Payload]:
+    owner = "pk" if rows.model is WorkflowStatus else "workflow_id"
+    values = rows.exclude(**{column: None}).order_by().values_list(owner, column, "serialization")
+    with transaction.atomic(rows.db):  # Behind a pooler, a server-side cursor needs a transaction.
+        for run, text, tag in values.iterator():
+            yield Payload(run, text, tag, rows.model is Undo)
+
+
+def _as_scalar(value: object) -> str:
+    """Return an id as `SCALAR` captures it."""
+    return json.dumps(str(value), ensure_ascii=False)[1:-1]
+
+
+def _may_hold(text: str, tag: str, keys: set[str]) -> bool:
+    if not serializer.may_query(text, tag):
         return False
     try:
         with collect_references() as references:

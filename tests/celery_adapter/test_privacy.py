@@ -8,7 +8,7 @@ from __future__ import annotations
 import logging
 import re
 import sys
-from contextlib import suppress
+from contextlib import nullcontext, suppress
 from io import StringIO
 from pathlib import Path
 from types import ModuleType, SimpleNamespace
@@ -18,8 +18,10 @@ from celery import chord
 from cryptography.fernet import Fernet
 from django.contrib import admin
 from django.contrib.admin.utils import quote
+from django.contrib.sessions.models import Session
 from django.core.management import CommandError, call_command
 from django.db import connection, transaction
+from django.utils import timezone
 
 import django_durable as durable
 from django_durable import control, discovery, schedules, step, workflow
@@ -102,7 +104,12 @@ def shop(settings, monkeypatch):
         durable.recv("go")
         charge(password)
 
-    return SimpleNamespace(sign_up=sign_up, buy=buy, person=Customer.objects.create())
+    @workflow
+    def read(run_id):
+        durable.get_event(run_id, "state")
+        return durable.retrieve(run_id).result()
+
+    return SimpleNamespace(sign_up=sign_up, buy=buy, read=read, person=Customer.objects.create())
 
 
 def run_command(*arguments):
@@ -124,6 +131,7 @@ def start_everything(shop, client, folder, switch=lambda: None):
     switch()
 
     finished.fork(from_step=None)
+    shop.read.using(about=shop.person).enqueue(finished.id)
     (folder / "run.json").write_text(run_command("durable_runs", "export", finished.id))
     call_command("durable_runs", "import", str(folder / "run.json"), "--id", "imported", stdout=StringIO())
     assert client.post(f"{RUNS}{finished.id}/again/", {"arguments": finished.record.input}).status_code == 302
@@ -214,11 +222,75 @@ def test_encryption_covers_every_new_run(shop, admin_client, tmp_path, follow_gu
     for run in control.list_workflows(status="succeeded", about=shop.person):
         assert durable.retrieve(run.id).result() in (SECRET, None)
         assert control.replay(run.id).fits
-    # The guide names these three exceptions: older runs, an older schedule's row, and Celery's results.
+    # These are the guide's exceptions for payloads: older runs, an older schedule's row and Celery's results.
     control.delete(older)
     assert find_tables() == {"durable_schedule", "durable_celery_result"}
     schedules.set("daily", shop.sign_up)
     assert find_tables() == {"durable_celery_result"}
+
+
+class Hook:
+    def capture(self):
+        return "plain-context"
+
+    def restored(self, value):
+        return nullcontext()
+
+
+def label_a_run(person):
+    """Start a run whose labels are "plain-name", "plain-id" and so on, and whose payloads have the marker."""
+
+    @workflow(name="plain-name")
+    def labelled(password):
+        durable.in_batches(Session.objects.all(), step(name="visit")(lambda rows: None))
+        with suppress(KeyError):
+            step(name="look_up")(lambda: {}[password])()
+        durable.recv("plain-topic")
+
+    Session.objects.create(pk="plain-pk", expire_date=timezone.now())
+    options = {"limit_key": "plain-key", "attributes": {"name": "plain-attribute"}, "about": person}
+    run = labelled.using(id="plain-id", **options).enqueue(MARKER)
+    drain()
+    return run
+
+
+def cancel_in_admin(client, run):
+    assert client.post(f"{RUNS}{run.id}/do/cancel/", {"reason": "plain-reason"}).status_code == 302
+
+
+def test_the_other_exceptions_to_encryption(shop, admin_client, follow_guide, settings):
+    follow_guide("encryption")
+    settings.DURABLE |= {"CONTEXT": [f"{__name__}.Hook"]}
+    run = label_a_run(shop.person)
+    connection.cursor().execute("""SELECT durable_enqueue('plain-name', args => '["plain-sql"]')""")
+    for label in ("name", "id", "key", "topic", "attribute", "context", "pk", "sql"):
+        assert find_tables(f"plain-{label}"), label
+    cancel_in_admin(admin_client, run)
+    for text in ("plain-reason", "KeyError", f"testapp.customer:{shop.person.pk}"):
+        assert find_tables(text), text
+    assert find_tables() == set()
+
+
+def test_the_exceptions_to_redaction(shop, admin_client, follow_guide):
+    follow_guide("privacy")
+    run = label_a_run(shop.person)
+    shown = admin_client.get(f"{RUNS}{run.id}/change/").text
+    assert {"id", "key", "topic", "attribute"} <= set(re.findall(r"plain-(\w+)", shown))
+    assert MARKER not in shown
+    assert MARKER in run_command("durable_runs", "export", run.id)
+
+
+def test_the_other_exceptions_to_erasure(shop, admin_client):
+    cancel_in_admin(admin_client, label_a_run(shop.person))
+    other = shop.buy.using(delay=3600).enqueue(Customer.objects.create(), "harmless")
+    workflow(name="tell")(lambda: durable.send(other, "plain-news", "news")).using(
+        about=shop.person
+    ).enqueue()
+    drain()
+    erase(shop.person)
+    drain()
+    assert (find_tables("plain-id"), find_tables("plain-news")) == ({"django_admin_log"}, {"durable_message"})
+    assert find_tables() == set()
 
 
 @pytest.mark.slow

@@ -291,3 +291,41 @@ def test_a_run_that_holds_the_person_can_wait_for_its_own_erasure(ada):
     forget = step(name="forget", atomic=True)(lambda customer: erase(customer).id)
     run = workflow(name="close")(lambda customer: retrieve(forget(customer)).result()).enqueue(ada)
     assert finish(run)["row_deleted"]
+
+
+def test_the_copy_of_an_event_is_erased(ada):
+    own = workflow(name="sign")(lambda: set_event("name", "Lovelace")).using(about=ada).enqueue()
+    reader = workflow(name="reader")(lambda: len(get_event(own.id, "name"))).enqueue()
+    drain()
+    assert finish(erase(ada))["kept"] == {reader.id: "reader"}
+    assert not StepOutput.objects.filter(output__contains="Lovelace").exists()
+
+
+def test_a_run_that_has_only_the_id_of_the_persons_run_gets_its_result(ada, bill):
+    @workflow
+    def archive(run_id):
+        recv("go")
+        return bool(retrieve(run_id).result())
+
+    own = bill.enqueue(ada)
+    other = archive.enqueue(own.id)
+    drain()
+    erasure = erase(ada)
+    assert read_report(erasure)["kept"] == {own.id: "needed"}
+    send(other, True, "go")
+    assert finish(erasure)["erased"] == 1
+    assert other.result(timeout=0) is True
+
+
+def test_a_shared_run_can_still_load_the_person_by_id(ada, bob):
+    @workflow
+    def transfer(target_id):
+        recv("go")
+        step(name="credit")(lambda: Customer.objects.get(pk=target_id).save())()
+
+    shared = transfer.using(about=[ada, bob]).enqueue(ada.pk)
+    erasure = erase(ada)
+    assert not read_report(erasure)["row_deleted"]
+    send(shared, True, "go")
+    assert finish(erasure) == {"erased": 0, "kept": {shared.id: "shared"}, "row_deleted": True}
+    assert shared.status == Status.SUCCESS

@@ -8,8 +8,9 @@ from hashlib import sha256
 from types import SimpleNamespace
 
 import pytest
+from django.core.management import call_command
 
-from django_durable import Snooze, recv, send, step, workflow
+from django_durable import Snooze, recv, retrieve, send, step, workflow
 from django_durable.models import Undo, WorkflowStatus
 from django_durable.payloads.serializer import json_serializer
 from django_durable.tasks import task
@@ -191,3 +192,53 @@ def test_the_ids_of_encrypted_calls_depend_on_the_secret_key(deploy, declare, un
     deploy()
     assert job.enqueue("Ada Lovelace").id != first.id
     assert "Lovelace" not in str(list(WorkflowStatus.objects.values()))
+
+
+@pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
+def test_an_encrypted_fork_has_no_plain_hashes_and_still_recognizes_its_calls(deploy, declare):
+    child = workflow(name="child")(lambda pin: None)
+
+    def send_twice(pin):
+        child.enqueue_many([((pin,), {})] * 2)
+
+    original = retrieve(declare(send_twice, unique=True).enqueue(1234).id)
+    drain()
+    hashes = [
+        original.record.headers["unique_call"],
+        *json.loads(original.record.steps.get().fingerprints)["keys"],
+    ]
+    deploy()
+    fork = original.fork(from_step=None)
+    stored = str([fork.record.headers, *fork.record.steps.values()])
+    assert not [each for each in hashes if each in stored]
+    drain()
+    assert (fork.status, WorkflowStatus.objects.filter(name="child").count()) == ("SUCCESS", 2)
+
+
+@pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
+def test_an_encrypted_import_has_no_plain_hash_and_is_refunded_once(deploy, tmp_path):
+    refunds = []
+
+    @step
+    def refund(amount):
+        refunds.append(amount)
+
+    @step(undo=refund)
+    def pay(amount):
+        raise Snooze(3600)
+
+    run = workflow(name="buy")(lambda: pay(5)).enqueue()
+    drain()
+    plain_key, path = Undo.objects.get().key, tmp_path / "run.json"
+    with path.open("w") as file:
+        call_command("durable_runs", "export", run.id, stdout=file)
+    WorkflowStatus.objects.all().delete()
+    deploy()
+    call_command("durable_runs", "import", str(path))
+    assert Undo.objects.get().key != plain_key
+    run.resume()
+    shift(3601)
+    drain()
+    run.cancel()
+    drain()
+    assert refunds == [5]

@@ -5,6 +5,9 @@ from __future__ import annotations
 import pytest
 
 from django_durable import Status
+from django_durable.erasure import erase
+from django_durable.models import WorkflowStatus
+from django_durable.testing import drain
 from tests.several_databases.project import listener
 from tests.testapp.models import Customer, Order
 
@@ -24,3 +27,15 @@ def test_they_are_shown_and_are_cancelled_after_the_commit(admin_client, django_
         order.delete()
         assert run.status == Status.ENQUEUED
     assert run.status == Status.CANCELLED
+
+
+def test_an_erasure_covers_every_database():
+    ada, bob = Customer.objects.create(), Customer.objects.create()
+    for queue in ("bulk", "mail"):
+        listener.using(about=ada, queue=queue).enqueue()
+    other = listener.using(about=bob).enqueue()
+    drain()
+    erasure = erase(ada)
+    drain()
+    assert erasure.result(timeout=0) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert WorkflowStatus.objects.using("second").get(status=Status.WAITING).pk == other.id

@@ -295,6 +295,23 @@ with schema_context("blue"):
     assert run(shop, source) == [True, 1, "CANCELLED", "DELAYED"]
 
 
+def test_an_erasure_affects_only_the_runs_of_its_tenant(shop):
+    source = """
+from django_durable.erasure import erase
+from django_durable.testing import drain
+for schema in ("red", "blue"):
+    with schema_context(schema):
+        other = sync_body.using(about=Note.objects.create(pk=701), delay=3600).enqueue([])
+with schema_context("red"):
+    erasure = erase(Note.objects.get(pk=701))
+drain()
+report([erasure.result(timeout=0), other.status])
+with schema_context("blue"):
+    Note.objects.get(pk=701).delete()
+"""
+    assert run(shop, source) == [{"erased": 1, "kept": {}, "row_deleted": True}, "DELAYED"]
+
+
 def test_start_and_replay_use_the_schema_of_the_run(shop):
     source = """
 with schema_context("red"):

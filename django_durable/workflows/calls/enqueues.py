@@ -11,12 +11,10 @@ retried, so it replays its enqueues as a workflow does.
 
 from __future__ import annotations
 
-import json
 import threading
 from collections import Counter
 from collections.abc import Callable, Collection, Iterable, Sequence
 from contextlib import AbstractContextManager, nullcontext
-from dataclasses import dataclass, field
 from functools import cached_property, partial
 from typing import Any, NamedTuple
 from weakref import WeakKeyDictionary
@@ -36,7 +34,7 @@ from django_durable.payloads import serializer
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import build_children
-from django_durable.runs.fingerprints import LENGTH, dump_call, iter_fingerprints
+from django_durable.runs.fingerprints import LENGTH, Fingerprints, dump_call, iter_fingerprints, with_copies
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
 from django_durable.signals import workflow_enqueued
@@ -57,30 +55,6 @@ OTHER_ARGUMENTS = (
     "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
     "numbers in a step, so that the arguments are the same in each replay"
 )
-
-
-@dataclass(slots=True)
-class Fingerprints:
-    """The contents of the `fingerprints` column of an enqueue's checkpoint.
-
-    A workflow records one key for the whole call. A task records one for each run, in the order of the ids
-    in the checkpoint's output. Checkpoints of earlier releases have no keys.
-    """
-
-    keys: list[str] | None = None
-    # Only for tasks: the runs that earlier attempts enqueued at this step, by key.
-    earlier: dict[str, str] = field(default_factory=dict)
-    # Only for tasks: the run's `seq` when it was suspended after this step. Every retry gets a new one.
-    suspended_seq: int | None = None
-
-    @classmethod
-    def loads(cls, text: str | None) -> Fingerprints:
-        data = json.loads(text or "{}")
-        return cls(data.get("keys"), data.get("earlier", {}), data.get("suspended_seq"))
-
-    def dumps(self) -> str:
-        data = {"keys": self.keys, "earlier": self.earlier or None, "suspended_seq": self.suspended_seq}
-        return json.dumps({name: value for name, value in data.items() if value is not None})
 
 
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
@@ -116,7 +90,8 @@ class Enqueue(NamedTuple):
 
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
         """Return the fingerprint under which these calls were recorded, or else their current one."""
-        fingerprints = iter_fingerprints(self.name, None if self.options is None else self.options.id, *texts)
+        chosen_id = None if self.options is None else self.options.id
+        fingerprints = with_copies(iter_fingerprints(self.name, chosen_id, *texts))
         current = next(fingerprints)
         if not recorded or current in recorded:
             return current

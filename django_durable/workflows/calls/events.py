@@ -118,13 +118,13 @@ def _get(
     if seconds is not None:
         # The timer is recorded only if the run has to wait.
         if timer_number not in context.history and (found := poll(None)) is not wait:
-            return base.record_result(context, number, GET_EVENT, found)
+            return base.record_result(context, number, GET_EVENT, found, publisher)
         until = start_timer(context, timer_number, GET_EVENT_TIMER, seconds)
     try:
         found = yield from wait_for(context, poll, until, wait)
     except WorkflowNotFound as missing:
         found = Raised(missing)
-    return base.record_result(context, number, GET_EVENT, None if found is TIMED_OUT else found)
+    return base.record_result(context, number, GET_EVENT, None if found is TIMED_OUT else found, publisher)
 
 
 def _decode(rows: Rows, default: Any) -> Any:

@@ -242,7 +242,7 @@ def await_result(
 def result_checkpoint(
     context: WorkflowContext, number: int, found: RunResult | Raised, workflow_id: str
 ) -> Checkpoint:
-    """Build the checkpoint for an awaited run's result. Its output is copied without decoding."""
+    """Build the checkpoint for an awaited run's result. Its output is usually copied as it is."""
     run = context.run
     error = (
         add_database_hint(found.error, context.using)
@@ -253,6 +253,9 @@ def result_checkpoint(
     output, tag = (
         (None, run.serialization) if isinstance(found, Raised) else (found.output, found.serialization)
     )
+    if output is not None and tag == serializer.NATIVE != run.serialization:  # It predates the serializer.
+        # Its size isn't checked again, because it was accepted when it was stored.
+        output, tag = serializer.own().dumps(serializer.decode(output, tag), "the result"), run.serialization
     text = None if error is None else serializer.encode_error(error)
     return Checkpoint.of(
         run, number, RESULT, None if text else output, text, serialization=tag, child=workflow_id
