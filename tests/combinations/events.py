@@ -16,9 +16,12 @@ from html import unescape
 
 import psutil
 from cryptography.fernet import Fernet
+from django.apps import apps
 from django.conf import settings
 from django.contrib.auth.models import User
 from django.db import connection, transaction
+from django.db.migrations import Migration, RenameModel
+from django.db.migrations.state import ProjectState
 from django.test import Client, override_settings
 
 from django_durable import Status, control, send
@@ -334,6 +337,10 @@ def renamed_model(world, ids):
     """Runs and undos that hold a row wait until the project declares the model's old name."""
     about = Order.objects.get(Order.runs.exists())
     world.stop_workers()
+    migration = Migration("0002_rename", "combinations")
+    migration.operations = [RenameModel("Order", "Purchase")]
+    with connection.schema_editor() as editor:
+        migration.apply(ProjectState.from_apps(apps), editor)
     if not manage_deployed("durable_replay", "--unfinished", RENAMED="only").returncode:
         world.problems.append("the deploy check missed the rename")
     cancel_some_undoable_runs(world)

@@ -13,9 +13,6 @@ if "RENAMED" in os.environ:
     class Purchase(models.Model):  # noqa: DJ008
         runs = Runs(on_delete="cancel")
 
-        class Meta:
-            db_table = "combinations_order"
-
     Order = Purchase
 else:
 
