@@ -10,15 +10,18 @@ because a run was cancelled. So a changed limit needs to wake only the first wai
 
 from __future__ import annotations
 
-from collections.abc import Collection, Mapping, Sequence
+import json
+import time
+from collections.abc import Collection, Iterable, Mapping, Sequence
 from functools import partial
 from typing import NamedTuple
 
+from django_durable.conf import settings
 from django_durable.core.run import Fence
 from django_durable.database import statements
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.notifications import notify_workers
-from django_durable.database.retry import bounded_transaction
+from django_durable.database.retry import bounded_transaction, is_in_transaction
 from django_durable.database.statements import Statement, text_array
 from django_durable.exceptions import InvalidLimit
 from django_durable.models.limit import KeyLimit
@@ -58,6 +61,34 @@ class Answer(NamedTuple):
     limit: KeyLimit
 
 
+class OldestWaiters:
+    """Remembers the lowest id that a waiter of each key may have, so that reads skip the dead rows before it.
+
+    A waiter draws its id under the key's lock. So whoever holds that lock knows a bound: the first waiter's
+    id, or else the next number of the sequence. A failover can make it wrong, which affects only the order
+    of the steps. All bounds are therefore dropped at the interval of full passes.
+    """
+
+    def __init__(self) -> None:
+        self._ids: dict[tuple[str, str], int] = {}
+        self._expires = 0.0
+
+    def get(self, key: str, using: str) -> int:
+        return self._ids.get((key, using), 0) if time.monotonic() < self._expires else 0
+
+    def dump(self, keys: Iterable[str], using: str) -> str:
+        """Return the known bounds of these keys as JSON."""
+        return json.dumps({key: self.get(key, using) for key in keys if (key, using) in self._ids})
+
+    def record(self, key: str, oldest: int, using: str) -> None:
+        if time.monotonic() >= self._expires:
+            self._ids, self._expires = {}, time.monotonic() + settings().full_discovery_interval
+        self._ids[key, using] = oldest
+
+
+oldest_waiters = OldestWaiters()
+
+
 def seconds_to_next_start(
     queue: str, limits: QueueLimits, stopped: StoppedBy, ago: float, using: str
 ) -> float | None:
@@ -90,9 +121,13 @@ def take_start(request: StartRequest, using: str) -> Answer:
 
 def _take_start(request: StartRequest, using: str) -> Answer:
     params = {**request._asdict(), "keys": text_array([request.key]), "most": MAX_SCHEDULED}
-    reads = (*READ_LIMIT, "select_first_waiters")
+    params |= {"oldest": oldest_waiters.get(request.key, using), "sequence": "durable_rate_waiter_id_seq"}
+    reads = (*READ_LIMIT, "select_last_number", "select_oldest_waiter", "select_first_waiters")
+    is_final = not is_in_transaction(using)  # The caller's rollback could bring waiters back.
     with bounded_transaction(using):
-        _, (row,), waiters = statements.fetch_all([(name, params) for name in reads], using)
+        _, (row,), last, first, waiters = statements.fetch_all([(name, params) for name in reads], using)
+        if is_final and last and (drawn := last[0][0]) is not None:
+            oldest_waiters.record(request.key, first[0][0] if first else drawn + 1, using)
         limit = KeyLimit(*row)
         if limit.rate is not None and request.cost > limit.rate.limit:
             reason = f"step {request.step!r} costs {request.cost}, but the rate is only {limit.rate}"
@@ -100,7 +135,7 @@ def _take_start(request: StartRequest, using: str) -> Answer:
         costs = {call: cost for call, cost, _ in waiters} | {request.call: request.cost}
         times = dict(zip(costs, _schedule(list(costs.values()), limit, using), strict=True))
         # Equal times are set slightly apart, so that their runs are claimed in order.
-        dues = {call: time + TIE_BREAK * index for index, (call, time) in enumerate(times.items())}
+        dues = {call: start + TIE_BREAK * index for index, (call, start) in enumerate(times.items())}
         earlier = {call: dues[call] for call, _, due in waiters if dues[call] < due - LEAST_GAIN}
         earlier.pop(request.call, None)
         _move_up(earlier, using)

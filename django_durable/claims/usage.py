@@ -38,6 +38,7 @@ from uuid import UUID
 
 from django.db import connections
 
+from django_durable.claims.rates import oldest_waiters
 from django_durable.claims.rivals import Rivals
 from django_durable.database import statements
 from django_durable.database.connections import get_driver_connection
@@ -71,8 +72,9 @@ MAX_LIMITS = 2000
 class ClaimNumbers:
     """Keeps one claimer's `OldestInFlight` current. Its polls are sent with a claim, before the counts."""
 
-    def __init__(self, using: str) -> None:
+    def __init__(self, using: str, sequence: str = "durable_claim_seq") -> None:
         self.using = using
+        self._params = {"sequence": sequence}
         self._connection: object = None
         self.forget()
 
@@ -92,8 +94,8 @@ class ClaimNumbers:
         """Build a poll if one is due. The module docstring's proof needs its statements in this order."""
         if time.monotonic() < self._due:
             return []
-        last: Statement = ("select_last_claim_number", {})
-        return [last, ("select_open_claims", {})] if self._is_usable else [last]
+        last: Statement = ("select_last_number", self._params)
+        return [last, ("select_open_draws", self._params)] if self._is_usable else [last]
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
         """Record a poll. If this replaces `oldest`, the counts that were sent with it must be repeated."""
@@ -138,7 +140,7 @@ class OldestInFlight:
         return self._oldest.get(bucket, FROM_START)
 
     @property
-    def buckets(self) -> Iterable[str]:
+    def buckets(self) -> Collection[str]:
         """The buckets whose oldest number is known."""
         return self._oldest.keys()
 
@@ -157,6 +159,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
         "most": MAX_LIMITS,
         "keys": SEPARATOR.join(known),
         "oldest": SEPARATOR.join(str(oldest.get(limit_bucket(key))) for key in known),
+        "oldest_waiters": oldest_waiters.dump(known, using),
     }
     ((joined, firsts),) = statements.fetch("select_full_limits", params, using)
     if joined is None:
@@ -387,7 +390,11 @@ class UsageCounter:
     def _key_params(self, keys: Iterable[str]) -> dict[str, str]:
         """Return the keys and the number at which each count starts, as joined SQL parameters."""
         from_each = [str(self.oldest.get(limit_bucket(key))) for key in keys]
-        return {"keys": SEPARATOR.join(keys), "oldest": SEPARATOR.join(from_each)}
+        return {
+            "keys": SEPARATOR.join(keys),
+            "oldest": SEPARATOR.join(from_each),
+            "oldest_waiters": oldest_waiters.dump(keys, self.using),
+        }
 
     def _learn_full_partitions(self) -> bool:
         """Fetch all full partitions, at most once per claim, unless all partitions are already counted."""

@@ -1,4 +1,4 @@
-"""Queues the runs that are due, passes turns on, and cancels those that are overdue.
+"""Queues the runs that are due, and cancels those that are overdue.
 
 A `lookback` leaves out the runs that were due more than that many seconds ago. See `TimerCursors`.
 """
@@ -68,16 +68,6 @@ def _cancel(
     cancelled = skipping_refused_runs(cancel, using)
     send_finished(list(cancelled), using)
     return cancelled
-
-
-def pass_turns(using: str, batch: int = BATCH, *, first_change: int = 0) -> int:
-    """Check up to `batch` changes of turns, and make the next run of each free key due.
-
-    Return how much was done. Unless that is zero, call `enqueue_delayed` next.
-    """
-    params = {"batch": batch, "first_change": first_change}
-    _, [(done,)] = statements.fetch_all([("lock_turns", {}), ("update_turns", params)], using)
-    return int(done)
 
 
 def enqueue_delayed(using: str, batch: int = BATCH, *, lookback: float | None = None) -> Counter[str]:

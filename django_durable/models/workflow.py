@@ -42,7 +42,8 @@ from django_durable.planner.limits import SEPARATOR
 # The run header that stores the hash of the call, for tasks that have unique=True.
 UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
-NO_KEYS = {"keys": "", "oldest": "", "wanted": "{}", "counts_starts": "{}"}  # for a plan without limited keys
+# The parameters for a plan without limited keys.
+NO_KEYS = {"keys": "", "oldest": "", "oldest_waiters": "{}", "wanted": "{}", "counts_starts": "{}"}
 
 
 if TYPE_CHECKING:

@@ -28,7 +28,8 @@ from django_durable.exceptions import InsideTransaction, InvalidOption
 from django_durable.exceptions.messages import quoted
 from django_durable.instrumentation import Span, subscribe
 from django_durable.maintenance.recovery import requeue_runs
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken, pass_turns
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Executor, Queue, StepOutput
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored

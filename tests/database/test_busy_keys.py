@@ -1,17 +1,24 @@
-"""Under an old snapshot, the dead rows of a busy key don't slow down other keys. See ADR 0004."""
+"""Under an old snapshot, a busy key skips its dead rows, or slows down only itself. See ADR 0004."""
 
 from __future__ import annotations
 
+from concurrent.futures import ThreadPoolExecutor
 from contextlib import closing
+from functools import partial
 from uuid import uuid4
 
 import pytest
-from django.db import connection, transaction
+from django.db import connection, connections, transaction
 
 from django_durable import send
+from django_durable.claims.rates import StartRequest, oldest_waiters, take_start
+from django_durable.claims.usage import OldestInFlight, UsageCounter
 from django_durable.database import statements
-from django_durable.maintenance.timers import pass_turns
+from django_durable.maintenance.turns import OldestTurns, pass_turns
 from django_durable.models import Message, WorkflowStatus
+from django_durable.models.limit import Limit, RateWaiter
+from django_durable.models.queue import Turn
+from django_durable.planner.limits import QueueLimits
 from tests.benchmarks.pinned import END, hold_snapshot
 from tests.testapp.workflows import echo
 
@@ -32,12 +39,12 @@ def end(run):
     fetch_value(f"{END} WHERE id = %s RETURNING id", [run.id])
 
 
-def take_turn(key):
+def take_turn(key, oldest):
     first_change = fetch_value("SELECT nextval('durable_line_seq')")
     run = echo.using(limit_key=key, ordered=True).enqueue(1)
-    assert pass_turns("default", first_change=first_change)
+    assert pass_turns("default", first_change=first_change, oldest=oldest)
     end(run)
-    assert pass_turns("default", first_change=first_change)
+    assert pass_turns("default", first_change=first_change, oldest=oldest)
 
 
 def reuse_id(key):
@@ -53,11 +60,12 @@ def receive(key):
 
 
 def wait_for_rate(key):
-    call = {"key": key, "call": str(uuid4())}
-    waiter = {**call, "workflow_id": None, "step": "step", "cost": 1, "due": 0.0, "gap": 0.0}
-    statements.fetch("insert_waiter", waiter, "default")
-    assert statements.fetch("select_first_waiters", {**call, "most": 10}, "default")
-    statements.change("delete_waiter", call, "default")
+    request = StartRequest(key, 1, "step", str(uuid4()), None)
+    assert take_start(request, "default").due is not None
+    RateWaiter.objects.filter(call=request.call).delete()
+    UsageCounter(
+        "default", QueueLimits(any_keys=True), 1, executor=uuid4(), using="default", oldest=OldestInFlight()
+    ).read([key], [])
 
 
 def count_entries(use, key):
@@ -68,9 +76,7 @@ def count_entries(use, key):
         return fetch_value(ENTRIES) - before
 
 
-@pytest.mark.parametrize(
-    ("use", "entries_per_use"), [(take_turn, 5), (reuse_id, 2), (receive, 1), (wait_for_rate, 3)]
-)
+@pytest.mark.parametrize(("use", "entries_per_use"), [(reuse_id, 2), (receive, 1)])
 def test_only_a_busy_key_reads_its_dead_rows(use, entries_per_use):
     echo.enqueue(1)  # the receiver of the messages
     with closing(connection.copy()) as pin:
@@ -80,3 +86,59 @@ def test_only_a_busy_key_reads_its_dead_rows(use, entries_per_use):
             use("busy")
         assert 0 < count_entries(use, "quiet") < fresh + USES / 2
         assert count_entries(use, "busy") < fresh + (entries_per_use + 0.5) * USES
+
+
+def count_entries_after_many_uses(use, index):
+    """Count from the server's statistics, because no bounds are kept inside a transaction."""
+
+    def read():
+        fetch_value("SELECT pg_stat_force_next_flush()")
+        return fetch_value("SELECT idx_tup_read FROM pg_stat_user_indexes WHERE indexrelname = %s", [index])
+
+    if connection.pg_version < 150000:
+        pytest.skip("This version of PostgreSQL can't be made to report its statistics.")
+    with closing(connection.copy()) as pin:
+        hold_snapshot(pin)
+        for _ in range(USES):
+            use("busy")
+        before = read()
+        use("busy")
+        return read() - before
+
+
+@pytest.fixture
+def oldest(monkeypatch):
+    monkeypatch.setattr("django_durable.claims.usage.POLL_INTERVAL", 0)
+    return OldestTurns("default")
+
+
+def test_an_ordered_key_skips_its_dead_turns(oldest):
+    assert (
+        0 < count_entries_after_many_uses(partial(take_turn, oldest=oldest), "durable_turn_order") < USES / 2
+    )
+
+
+def test_a_rate_skips_its_dead_waiters(settings, monkeypatch):
+    settings.DURABLE = {"FULL_DISCOVERY_INTERVAL": 600}
+    monkeypatch.setattr(oldest_waiters, "_expires", 0)
+    Limit.objects.set("busy", rate_limit=1, rate_period=3600)
+    take_start(StartRequest("busy", 1, "step", "first", None), "default")
+    assert 0 < count_entries_after_many_uses(wait_for_rate, "durable_rate_waiter_line") < USES / 2
+
+
+def test_a_turn_that_commits_late_and_is_granted_by_another_worker_is_seen(oldest):
+    ordered = echo.using(limit_key="busy", ordered=True)
+    with ThreadPoolExecutor(1) as other:
+        other.submit(transaction.set_autocommit, False).result()
+        late = other.submit(ordered.enqueue, 1).result()
+        for _ in range(4):
+            take_turn("busy", oldest)
+        other.submit(transaction.commit).result()
+        other.submit(connections.close_all).result()
+    pass_turns("default")
+    following = ordered.enqueue(2)
+    pass_turns("default", oldest=oldest)
+    assert dict(Turn.objects.values_list("workflow_id", "state")) == {
+        late.id: "current",
+        following.id: "waiting",
+    }

@@ -12,7 +12,8 @@ from django.db import connection
 from django_durable import Status, control, gather, health, recv, send, sleep, sql, step, wait_first, workflow
 from django_durable.diagnostics.invariants import violations
 from django_durable.exceptions import Deduplicated, InvalidOption, WorkflowCancelled
-from django_durable.maintenance.timers import enqueue_delayed, pass_turns
+from django_durable.maintenance.timers import enqueue_delayed
+from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Turn, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.testing import assert_survives, drain, eager, shift
@@ -294,7 +295,7 @@ def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute
         for name in ("set_plans_and_timeouts", "set_sorts_forbidden", "lock_turns"):
             cursor.execute(sql.load(name))
         explain = f"EXPLAIN (ANALYZE, FORMAT JSON) {sql.load('update_turns')}"
-        cursor.execute(explain, {"batch": 500, "first_change": 0})
+        cursor.execute(explain, {"batch": 500, "first_change": 0, "oldest": None, "server": None})
         plan = cursor.fetchone()[0][0]["Plan"]
     assert Turn.objects.get(workflow_id=runs[keys].id).state == "current"
 
@@ -302,7 +303,7 @@ def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute
         own = (node["Actual Rows"] + node.get("Rows Removed by Filter", 0)) * node["Actual Loops"]
         return max([own, *map(count_rows, node.get("Plans", ()))])
 
-    assert count_rows(plan) <= 2
+    assert count_rows(plan) <= 4  # one for each range of the key
 
 
 # Following

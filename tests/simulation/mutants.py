@@ -178,7 +178,7 @@ MUTANTS = {
         ("replace",),
     ),
     "newest-first": Mutant(
-        in_sql("update_turns", "ORDER BY t.state, t.position", "ORDER BY t.state, t.position DESC"),
+        in_sql("update_turns", "ORDER BY t.position", "ORDER BY t.position DESC"),
         "overtook",
         ("ordered",),
     ),

@@ -114,6 +114,7 @@ LOOKBACKS = dict.fromkeys(("promotion", "deadline", "expiry", "waking", "schedul
 KEYS_OF_PLAN = {
     "keys": "k1\x1fk2",
     "oldest": "oldest\x1foldest",
+    "oldest_waiters": "{}",
     "wanted": [0, 0],
     "counts_starts": [None] * 2,
 }
@@ -143,9 +144,14 @@ CLAIM = {
     "select_running_by_partition": Wanted({**COUNTED, "partitions": ["p1", ""]}, 50, sorts=True),
     "select_full_partitions": Wanted({**COUNTED, "of_fleet": 1, "of_worker": None}, 50, sorts=True),
     "select_full_limits": Wanted(
-        {"most": 2000, "keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 4000, sorts=True, walks_graves=True
+        {"most": 2000, "keys": "k1\x1fk2", "oldest": "oldest\x1foldest", "oldest_waiters": "{}"},
+        4000,
+        sorts=True,
+        walks_graves=True,
     ),
-    "select_capacity_of_limits": Wanted({"keys": "k1\x1fk2", "oldest": "oldest\x1foldest"}, 50),
+    "select_capacity_of_limits": Wanted(
+        {"keys": "k1\x1fk2", "oldest": "oldest\x1foldest", "oldest_waiters": "{}"}, 50
+    ),
     "select_rivals": Wanted(
         {
             "queue": "other",
@@ -166,7 +172,7 @@ CLAIM = {
     "select_expiring_starts": Wanted(
         {"bucket": "limit\x1fk1", "now": NOW.timestamp(), "seconds": 60.0, "most": 5, "needed": 2}, 50
     ),
-    "select_first_waiters": Wanted({"key": "k1", "call": "c", "most": 100}, 1000, sorts=True),
+    "select_first_waiters": Wanted({"key": "k1", "call": "c", "most": 100, "oldest": 0}, 1000, sorts=True),
     "update_waiters_earlier": Wanted({"calls": IDS, "dues": [1.0] * len(IDS)}, 900),
     "update_woken_by_limit": Wanted({"keys": ["k1"], "prefixes": []}, 1000, sorts=True),
     "insert_starts": Wanted({"buckets": ["limit\x1fk1"] * 20}, 300, inserts=True),

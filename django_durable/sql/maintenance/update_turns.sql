@@ -1,27 +1,44 @@
 -- Check the keys whose places have changed. If no run has a key's turn, give it to the first, and make that run due.
 -- If the first run is locked, one change of the key is kept for a later pass. It goes to the back, behind other keys.
---   indexes    durable_turn_changed; durable_turn_order, one entry per key; durable_turn_pkey,
+-- `oldest` maps ordered keys to the positions at which reads can start, if this is still the same `server`.
+--   indexes    durable_turn_changed; durable_turn_order, four seeks per key; durable_turn_pkey,
 --              durable_workflow_status_pkey
 --   planner    no sorts
 --   locks      SKIP LOCKED on the first runs and on the places; lock_turns must come first
---   returns    the number of changes that it has dealt with
+--   returns    the number of changes that it has dealt with; the lowest position of each ordered key, as JSON; the server
 WITH changed AS MATERIALIZED (
-    SELECT t.key, t.change_seq
+    SELECT t.key, t.change_seq, CASE WHEN t.state <> 'left' THEN t.position END AS position
     FROM durable_turn AS t
     WHERE t.change_seq >= %(first_change)s AND current_setting('durable.passes_turns', true) = 'true'
     ORDER BY t.change_seq
     LIMIT %(batch)s
-), heads AS MATERIALIZED (
-    SELECT head.*, keys.last_change
-    FROM (SELECT changed.key, max(changed.change_seq) AS last_change FROM changed GROUP BY changed.key) AS keys
-    CROSS JOIN LATERAL (
+), keys AS MATERIALIZED (
+    SELECT changed.key, max(changed.change_seq) AS last_change, least(
+        coalesce(CASE WHEN %(server)s::bigint = {{server_start}} THEN (%(oldest)s::jsonb ->> changed.key)::bigint END, 0),
+        -- A run that was queued again by hand has kept its position.
+        min(changed.position & ((1::bigint << 62) - 1))
+    ) AS oldest
+    FROM changed
+    GROUP BY changed.key
+), firsts AS MATERIALIZED (
+    SELECT keys.key, keys.last_change, first.*, first.position - part.base AS number
+    FROM keys
+    -- Follow-ups go first, because 2 ** 62 is subtracted from their positions.
+    CROSS JOIN (
+        VALUES ('current', -1::bigint << 62), ('current', 0), ('waiting', -1::bigint << 62), ('waiting', 0)
+    ) AS part (state, base)
+    LEFT JOIN LATERAL (
         SELECT t.workflow_id, t.state, t.position
         FROM durable_turn AS t
-        WHERE t.key = keys.key AND t.state <> 'left'
-        -- 'current' sorts before 'waiting'.
-        ORDER BY t.state, t.position
+        WHERE t.key = keys.key AND t.state <> 'left' AND t.state = part.state
+            AND t.position >= part.base + keys.oldest AND t.position < part.base + (1::bigint << 62)
+        ORDER BY t.position
         LIMIT 1
-    ) AS head
+    ) AS first ON true
+), heads AS MATERIALIZED (
+    SELECT head.*
+    -- 'current' sorts before 'waiting'.
+    FROM (SELECT DISTINCT ON (firsts.key) * FROM firsts ORDER BY firsts.key, firsts.state, firsts.position) AS head
     WHERE head.state = 'waiting'
 ), locked AS MATERIALIZED (
     SELECT heads.workflow_id, heads.last_change, run.is_held
@@ -61,4 +78,9 @@ WITH changed AS MATERIALIZED (
     END
     WHERE t.change_seq = ANY(ARRAY(SELECT change_seq FROM seen WHERE state <> 'left' OR is_kept))
 )
-SELECT (SELECT count(*) FROM granted) + (SELECT count(*) FROM seen WHERE NOT is_kept)
+SELECT
+    (SELECT count(*) FROM granted) + (SELECT count(*) FROM seen WHERE NOT is_kept),
+    (SELECT json_object_agg(lowest.key, lowest.number)::text
+     FROM (SELECT firsts.key, min(firsts.number) AS number FROM firsts GROUP BY firsts.key) AS lowest
+     WHERE starts_with(lowest.key, 'limit ')),
+    {{server_start}}

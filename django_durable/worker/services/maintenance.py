@@ -14,7 +14,8 @@ from django_durable.database.locks import LONG_LOCK, report_lock
 from django_durable.instrumentation import Span, report
 from django_durable.maintenance.recovery import Recovery
 from django_durable.maintenance.retention import Pruner
-from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken, pass_turns
+from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
+from django_durable.maintenance.turns import OldestTurns, pass_turns
 from django_durable.maintenance.versions import move_follow_ups
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
@@ -79,6 +80,7 @@ class MaintenanceTimer(Job):
         self._cooldown = Cooldown()
         self._cursors = TimerCursors(using)
         self._turns = TurnCursor()
+        self._oldest_turns = OldestTurns(using)
         self._horizon: float | None = None
         self._wanted_poll = 0
         self.last_idle_poll = 0  # the number of the latest requested poll that found nothing to do
@@ -132,7 +134,7 @@ class MaintenanceTimer(Job):
         return due
 
     def _enqueue_due(self, due: DueTimes) -> int:
-        passed = pass_turns(self.using, first_change=self._turns.first_change) if _is_past(due.turn) else 0
+        passed = self._pass_turns() if _is_past(due.turn) else 0
         done, lookback = 0, self._cursors.get_lookback
         if passed or _is_past(due.promotion):
             done += enqueue_delayed(self.using, lookback=lookback("promotion")).total()
@@ -143,6 +145,10 @@ class MaintenanceTimer(Job):
         if done:
             self.on_work()
         return passed + done
+
+    def _pass_turns(self) -> int:
+        oldest = self._oldest_turns if self._cursors.is_used_for("turn") else None
+        return pass_turns(self.using, first_change=self._turns.first_change, oldest=oldest)
 
     def _end_overdue(self) -> int:
         deadline, expiry = map(self._cursors.get_lookback, ("deadline", "expiry"))

@@ -1,8 +1,8 @@
--- Read the last value of the claim sequence, if its values always increase and this role may read pg_locks.
+-- Read the last value of a sequence, if its values always increase and this role may read pg_locks.
 --   indexes    pg_sequence
 --   planner    long-lived
 --   locks      nothing
---   returns    the last claim number; null if the sequence is cached, cycles or descends, or if a privilege is missing
+--   returns    the last number; null if the sequence is cached, cycles or descends, or if a privilege is missing
 SELECT CASE
     WHEN s.seqcache = 1 AND s.seqincrement > 0 AND NOT s.seqcycle
         AND has_sequence_privilege(s.seqrelid, 'USAGE, SELECT')
@@ -10,4 +10,4 @@ SELECT CASE
     THEN coalesce(pg_sequence_last_value(s.seqrelid), 0)
 END
 FROM pg_sequence AS s
-WHERE s.seqrelid = to_regclass('durable_claim_seq')
+WHERE s.seqrelid = to_regclass(%(sequence)s::text)

@@ -1,0 +1,57 @@
+"""Passes turns on, from the runs that have stopped to the next runs of their keys. See ADR 0011."""
+
+from __future__ import annotations
+
+import json
+
+from django_durable.claims.usage import ClaimNumbers
+from django_durable.database import statements
+from django_durable.maintenance.timers import BATCH
+
+
+class OldestTurns:
+    """Remembers the lowest position that may be in use in each ordered key, so that reads skip dead rows.
+
+    An ordered run draws a new position whenever it joins its key, and keeps it until it leaves. So the proof
+    in `claims.usage` applies, with positions in place of claim numbers. It doesn't apply to the other kinds
+    of keys, which a run can join with the position that it already has.
+    """
+
+    def __init__(self, using: str) -> None:
+        self._numbers = ClaimNumbers(using, "durable_line_seq")
+        self.server: int | None = None  # The positions are void on another, which may have lost commits.
+
+    def read(self) -> dict[str, int]:
+        """Return the known positions by key, after a poll if one is due."""
+        numbers = self._numbers
+        numbers.forget_if_unreliable()
+        if poll := numbers.build_poll():
+            numbers.apply_poll(statements.fetch_all(poll, numbers.using))
+        return {key: numbers.oldest.get(key) for key in numbers.oldest.buckets}
+
+    def record(self, firsts: dict[str, int | None], server: int) -> None:
+        """Record the lowest position that a pass has found in each of its keys."""
+        if self.server not in (None, server) or len(self._numbers.oldest.buckets) > BATCH:
+            self._numbers.forget()  # Each pass sends all of them, so they must stay few.
+        self.server = server
+        for key, first in firsts.items():
+            self._numbers.oldest.record(key, first)
+
+
+def pass_turns(
+    using: str, batch: int = BATCH, *, first_change: int = 0, oldest: OldestTurns | None = None
+) -> int:
+    """Check up to `batch` changes of turns, and make the next run of each free key due.
+
+    Return how much was done. Unless that is zero, call `enqueue_delayed` next.
+    """
+    params = {
+        "batch": batch,
+        "first_change": first_change,
+        "oldest": oldest and json.dumps(oldest.read()),
+        "server": oldest and oldest.server,
+    }
+    _, [(done, firsts, server)] = statements.fetch_all([("lock_turns", {}), ("update_turns", params)], using)
+    if oldest is not None:
+        oldest.record(json.loads(firsts or "{}"), server)
+    return int(done)
