@@ -1,4 +1,4 @@
-"""What a row of the list says about a run, besides its status."""
+"""The list of runs shows each run's arguments, related rows, parent and timing."""
 
 from __future__ import annotations
 

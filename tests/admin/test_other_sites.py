@@ -1,4 +1,4 @@
-"""The pages work on an AdminSite of the project's own, in German, and under django-unfold."""
+"""The admin pages work on a custom AdminSite, in German, and with django-unfold."""
 
 from __future__ import annotations
 

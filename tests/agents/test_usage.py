@@ -1,4 +1,4 @@
-"""The usage of a run's agents adds up over its rounds."""
+"""An agent's token usage is summed over the whole run, including across continue_as_new()."""
 
 from __future__ import annotations
 

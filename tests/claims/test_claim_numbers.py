@@ -1,4 +1,4 @@
-"""Counting from the oldest claim number finds every run in flight, in random histories."""
+"""The lower bound on claim numbers never hides a run in flight from a limit's count."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Statements keep to their indexes while the statistics show a nearly empty table, or are missing."""
+"""Statements use their indexes even if the statistics are missing or show a nearly empty table."""
 
 from __future__ import annotations
 

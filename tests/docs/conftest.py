@@ -1,3 +1,5 @@
+"""The fixture that loads a page of the docs as a project."""
+
 from __future__ import annotations
 
 import pytest

@@ -1,4 +1,4 @@
-"""The command lines of the pages run: those of shell blocks, of transcripts and of service files."""
+"""The commands in the docs' shell blocks, transcripts and service files run successfully."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A backlog of a workflow that a worker lacks does not hold up the runs behind it."""
+"""Runs of a workflow that a worker doesn't know don't block the rest of the queue."""
 
 from __future__ import annotations
 

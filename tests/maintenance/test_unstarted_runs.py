@@ -1,4 +1,4 @@
-"""A claim starts the timeout and binds the version; both are undone if the body never began."""
+"""A claimed run that never started gets its timeout and app version reset."""
 
 from __future__ import annotations
 

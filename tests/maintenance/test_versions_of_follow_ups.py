@@ -1,4 +1,4 @@
-"""A follow-up runs on its run's app version while that has a worker, and otherwise on the latest."""
+"""Undos and failure handlers use their run's app version, or the latest if that has no worker."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A new database uses the squashed migration, and an existing one continues with those that it replaces."""
+"""A new database applies the squashed migration, and an existing one applies the original migrations."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A run that has stored an unknown model label waits until DURABLE["RENAMED_MODELS"] explains it."""
+"""A run that refers to a renamed model waits until DURABLE["RENAMED_MODELS"] maps the old label."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Children, messages, events and waits share the batches of a worker's writer, and keep their guarantees."""
+"""Children, messages, events and waits stay correct when a worker writes them in one batch."""
 
 from __future__ import annotations
 

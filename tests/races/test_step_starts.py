@@ -1,4 +1,4 @@
-"""Steps and claims on connections of their own share the rate of a key without exceeding it."""
+"""Concurrent steps and claims together never exceed the rate limit of a key."""
 
 from __future__ import annotations
 

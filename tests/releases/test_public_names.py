@@ -1,4 +1,4 @@
-"""Each public name of a release is still there, takes what it took, and is used by its program."""
+"""Every released public name still exists, accepts the same arguments, and is used by a test program."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A database that an earlier release filled opens whole after `migrate`, and its runs go on."""
+"""A database from an earlier release is fully readable after `migrate`, and its runs continue."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A few seeds pass, and a seed does the same again, whichever seeds came before it."""
+"""A few simulation seeds pass, and each is reproducible regardless of the seeds before it."""
 
 from __future__ import annotations
 

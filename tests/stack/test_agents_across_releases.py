@@ -1,4 +1,4 @@
-"""The previous release and this one take turns on an agent whose provider repeats the ids of tool calls."""
+"""An agent can move between workers of two releases, even if its provider reuses tool call ids."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Follow the README and the quickstart in an empty folder, block by block, and see what they promise."""
+"""The README and the Quickstart work in an empty folder, and print the output that they show."""
 
 from __future__ import annotations
 

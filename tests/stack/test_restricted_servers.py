@@ -1,4 +1,4 @@
-"""Servers that restrict a role, as hosted ones do, and deploys that meet other transactions."""
+"""Workers and migrations cope with restricted database roles and with other open transactions."""
 
 from __future__ import annotations
 

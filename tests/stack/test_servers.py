@@ -1,4 +1,4 @@
-"""The fixtures do what the other tests rely on. A failover that lost nothing would prove nothing."""
+"""The server fixtures work as intended. For example, a simulated failover really loses commits."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A retried task loses none of the jobs that it enqueues, and doubles none."""
+"""What happens to the jobs that a task has enqueued when that task is retried."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""assert_survives() crashes runs at every point, and says which crash broke what."""
+"""assert_survives() simulates a crash at every step, and reports which crash failed the check."""
 
 from __future__ import annotations
 

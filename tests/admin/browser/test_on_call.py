@@ -1,4 +1,4 @@
-"""What people on call do during an incident, with the most clicks that each task may take."""
+"""Common tasks during an incident take no more than a set number of clicks."""
 
 from __future__ import annotations
 

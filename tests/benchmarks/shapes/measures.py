@@ -1,4 +1,4 @@
-"""The ways to measure that all products share."""
+"""Measurement code that is shared by all benchmarked products."""
 
 from __future__ import annotations
 

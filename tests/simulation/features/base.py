@@ -1,4 +1,4 @@
-"""What a family of features can add to a seed."""
+"""The base class for the features that a simulation can include."""
 
 from __future__ import annotations
 

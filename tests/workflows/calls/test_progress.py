@@ -1,4 +1,4 @@
-"""progress() and cancelled() when the body calls them, not a step."""
+"""progress() and cancelled() also work in a workflow function, outside any step."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""A run warns when its records make it lose a job, snooze forever or skip an undone step."""
+"""A warning is logged if a replay drops an enqueue, snoozes forever or skips an undone step."""
 
 from __future__ import annotations
 

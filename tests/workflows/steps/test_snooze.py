@@ -1,4 +1,4 @@
-"""Snooze in a recorded step waits as the step's retry would, and uses no attempt."""
+"""A step that raises Snooze is called again after the delay, without using an attempt."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""An atomic step is atomic wherever it is called."""
+"""An atomic step runs in a transaction even where its result isn't recorded."""
 
 from __future__ import annotations
 
