@@ -154,6 +154,22 @@ def test_a_waiting_run_is_found_by_its_topic(admin_client):
     assert find(admin_client, q="payment") == find(admin_client, q="contains:payment") == ["run-p"]
 
 
+def test_an_argument_that_is_copied_from_the_list_finds_its_run(admin_client):
+    greet = workflow(name="greet")(lambda customer: None)
+    run, _ = (greet.enqueue(Customer.objects.create(pk=pk)) for pk in (7, 8))
+    shown = "customer=testapp.Customer(pk=7)"
+    assert shown in admin_client.get(LIST).text
+    assert find(admin_client, q=shown) == [run.id]
+
+
+def test_a_search_that_matches_an_attribute_links_to_the_runs_with_that_argument(admin_client):
+    run = workflow(name="fulfil")(lambda order: None).enqueue(4711)
+    run_in(attributes={"order": 4711})
+    link = "?q=argument%3Aorder%3D4711"
+    assert f'href="{link}"' in admin_client.get(LIST, {"q": "order=4711"}).text
+    assert [each.pk for each in admin_client.get(LIST + link).context["cl"].result_list] == [run.id]
+
+
 def test_an_instance_is_found_by_its_parameter_and_by_its_key(admin_client):
     fulfil = workflow(name="fulfil", about="order")(lambda items, customer, order: None)
     customer, items = Customer.objects.create(), [{"price": Decimal(1), "name": 'a "b"], 4711'}]

@@ -171,6 +171,7 @@ class BoundedList(RowLinks):
         self.chosen = ChosenRuns.from_request(request, datetime.now(UTC), rows.db)
         self.since = instant(self.chosen.filters.get("since", ""))
         self.shown_search = self.chosen.filters.get("q", "")
+        self.may_search_payloads = may_search_payloads(request)
         return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
@@ -187,6 +188,16 @@ class BoundedList(RowLinks):
         """The filters in words, which show how the search term was understood."""
         filters = {name: value for name, value in self.chosen.filters.items() if name != "since"}
         return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
+
+    @property
+    def argument_search_url(self) -> str:
+        """The query string that repeats a search for an attribute among the arguments, or "".
+
+        One search doesn't cover both, because only attributes have an index that reaches runs of any age.
+        """
+        kind, _colon, text = self.shown_search.partition(":")
+        is_offered = kind == "attribute" and self.may_search_payloads
+        return str(self.get_query_string({"q": f"argument:{text}", COUNTS_VAR: None})) if is_offered else ""
 
     @property
     def counts_url(self) -> str:

@@ -23,6 +23,7 @@ JSON_STRING = r'"(?:[^"\\]|\\.)*"'
 PYTHON_STRING = r"'(?:[^'\\]|\\\\'|\\.)*'"  # inside a JSON string
 # What precedes a value that JSON lacks, such as a decimal or the primary key of an instance.
 TYPE_TAGS = r'(?:\{"\$": ?"[a-z.]+", ?"v": ?(?:\["[^"]*", ?)?)*'
+SHOWN_INSTANCE = re.compile(r"^\w+\.\w+\(pk=(.+)\)$")  # as the list shows it: shop.Order(pk=7)
 CONSTANTS = {"True": "true", "False": "false", "None": "null"}
 
 
@@ -44,7 +45,7 @@ def has_text(text: str) -> Q:
 
 def has_argument(name: str, value: str) -> Q:
     """Match an argument that is a scalar or an instance, whether it was passed by name or by position."""
-    value = value.strip("'\"")
+    value = SHOWN_INSTANCE.sub(r"\1", value).strip("'\"")
     value = CONSTANTS.get(value, value)
     stored, key, positions = re.escape(_escape(value)), re.escape(name), _find_positions(name)
     as_json = f'{TYPE_TAGS}({stored}|"{stored}")[],}}]'
