@@ -93,7 +93,7 @@ def _sweep(keys: list[str], caller: str | None, report: Report) -> tuple[Report,
     kept |= {run: reason for run, reason in report["kept"].items() if reason in (Kept.SHARED, Kept.READER)}
     for using in routing.aliases():
         _cancel(keys, ids, caller, using)
-        found, count = run_in_transaction(partial(_erase_in, keys, ids, using), using)
+        found, count = run_in_transaction(partial(_erase_in, keys, ids, caller, using), using)
         erased += count
         kept |= {run: reason.value for run, reason in found.kept.items()}
         if using == routing.current():  # A run can wait only for runs in its own database.
@@ -101,8 +101,10 @@ def _sweep(keys: list[str], caller: str | None, report: Report) -> tuple[Report,
     return Report(erased=erased, kept=kept, row_deleted=not holders), unfinished
 
 
-def _erase_in(keys: Sequence[str], ids: Collection[str], using: str) -> tuple[PersonalRuns, int]:
-    found = PersonalRuns(keys, ids, using)
+def _erase_in(
+    keys: Sequence[str], ids: Collection[str], caller: str | None, using: str
+) -> tuple[PersonalRuns, int]:
+    found = PersonalRuns(keys, ids, caller, using)
     return found, found.erase()
 
 
@@ -118,7 +120,7 @@ def _find_unfinished(ids: Collection[str], using: str) -> list[str]:
 
 
 def _cancel(keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
-    found = PersonalRuns(keys, ids, using)
+    found = PersonalRuns(keys, ids, caller, using)
     deleted_rows.cancel_runs(models.Q(pk__in=found.runs.keys() - found.spared), REASON, using, caller)
 
 
@@ -133,7 +135,7 @@ def _delete_unless_held(
     for using in routing.aliases():
         holders, for_undo = find_holders(set(expand_row_keys(cascade)), using)
         about = WorkflowStatus.objects.using(using).filter(is_about(cascade), pk__in=holders)
-        found = PersonalRuns(keys, [*ids, *about.values_list("pk", flat=True)], using)
+        found = PersonalRuns(keys, [*ids, *about.values_list("pk", flat=True)], caller, using)
         holders |= found.find_key_holders(pks)
         own = found.runs.keys() - found.spared
         # The caller has asked for the delete, and may be waiting for it.
@@ -141,6 +143,8 @@ def _delete_unless_held(
         kept |= dict.fromkeys(for_undo & own, Kept.UNFINISHED.value)
     if not kept:
         # The delete may cascade to other rows, whose runs are cancelled by the same rules.
-        with deleted_rows.sparing(lambda runs, using: PersonalRuns(keys, [*ids, *runs], using).spared):
+        with deleted_rows.sparing(
+            lambda runs, using: PersonalRuns(keys, [*ids, *runs], caller, using).spared
+        ):
             row.delete()
     return kept

@@ -14,7 +14,7 @@ from typing import Any, NamedTuple
 
 from django.core.exceptions import ObjectDoesNotExist
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
-from django.db.models import CASCADE, PROTECT, RESTRICT, Model, Q, QuerySet
+from django.db.models import CASCADE, PROTECT, RESTRICT, Exists, Model, OuterRef, Q, QuerySet, Value
 from django.db.models.fields.json import KT
 
 from django_durable.core.adapters import adapters
@@ -64,7 +64,8 @@ class Payload(NamedTuple):
 class PersonalRuns:
     """A snapshot of one database: the runs about a person, the runs `ids`, and those that continue them."""
 
-    def __init__(self, keys: Sequence[str], ids: Collection[str], using: str) -> None:
+    def __init__(self, keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
+        self.caller = caller  # the run that has asked for the erasure
         self.using, self.keys = using, set(expand_row_keys(keys))
         self.rows = (
             WorkflowStatus.objects.using(using).exclude(name=ERASE_WORKFLOW).defer("input", "output", "error")
@@ -167,7 +168,10 @@ class PersonalRuns:
 
     def _iter_mentions(self) -> Iterator[tuple[str, str]]:
         """Yield each unfinished run that has the id of one in the snapshot, and so may ask for it later."""
-        unfinished = self.rows.filter(status__in=ACTIVE).exclude(pk__in=self.runs).values("pk")
+        # The caller may have the ids only to pass them to erase(), and may be waiting for the erasure.
+        unfinished = (
+            self.rows.filter(status__in=ACTIVE).exclude(pk__in=[*self.runs, self.caller]).values("pk")
+        )
         ids = {_as_scalar(run): run for run in self.runs}
         for payload in _iter_payloads(unfinished, self.using):
             text = serializer.convert_to_json(payload.text, payload.tag) or ""
@@ -177,9 +181,11 @@ class PersonalRuns:
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
         """Return the spared runs that are about one of these rows, and could load it by its primary key."""
-        unfinished = [run for run in self.spared if self.runs[run].status in ACTIVE]
+        live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _is_unpaid(run)]
+        # An undo or a handler reads the payloads of the run that it follows.
+        in_use = {each for run in live for each in (run.pk, run.headers.get(FOLLOWS_HEADER))}
         holders = set()
-        for payload in _iter_payloads(unfinished, self.using):
+        for payload in _iter_payloads(list(self.spared & in_use), self.using):
             about = expand_row_keys(read_row_keys(self.runs[payload.run].headers))
             wanted = {_as_scalar(pks[key]) for key in about if key in pks}
             text = serializer.convert_to_json(payload.text, payload.tag) or ""
@@ -258,12 +264,11 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     A run can hold an instance without being about it, so this reads the payloads of all unfinished runs.
     """
     runs = WorkflowStatus.objects.using(using)
-    unfinished = runs.filter(status__in=[*ACTIVE, PARKED]).values("pk")
+    unfinished = runs.filter(status__in=[*ACTIVE, PARKED])
     undoing = runs.filter(name=UNDO_WORKFLOW).exclude(status=Status.SUCCESS)
-    due = Undo.objects.using(using).filter(
-        workflow_id__in=undoing.values(run=KT(f"headers__{FOLLOWS_HEADER}"))
-    )
-    payloads = chain(_iter_payloads(unfinished, using), _read_payloads(due, "input"))
+    # An undo or a handler reads the payloads of the run that it follows.
+    followed = (unfinished | undoing).values(run=KT(f"headers__{FOLLOWS_HEADER}"))
+    payloads = chain(_iter_payloads(unfinished.values("pk"), using), _iter_payloads(followed, using))
     holding = [payload for payload in payloads if _may_hold(payload.text, payload.tag, keys)]
     return {each.run for each in holding}, {each.run for each in holding if each.is_for_undo}
 
@@ -276,10 +281,14 @@ def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[
 
 def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[Payload]:
     owner = "pk" if rows.model is WorkflowStatus else "workflow_id"
-    values = rows.exclude(**{column: None}).order_by().values_list(owner, column, "serialization")
+    # An undo receives the arguments of its step, and may ask for the result.
+    undos = Undo.objects.filter(workflow_id=OuterRef("workflow_id"), step_name=OuterRef("name"))
+    is_for_undo = Exists(undos) if rows.model is StepOutput else Value(rows.model is Undo)
+    values = (
+        rows.exclude(**{column: None}).order_by().values_list(owner, column, "serialization", is_for_undo)
+    )
     with transaction.atomic(rows.db):  # Behind a pooler, a server-side cursor needs a transaction.
-        for run, text, tag in values.iterator():
-            yield Payload(run, text, tag, rows.model is Undo)
+        yield from map(Payload._make, values.iterator())
 
 
 def _as_scalar(value: object) -> str:

@@ -329,3 +329,60 @@ def test_a_shared_run_can_still_load_the_person_by_id(ada, bob):
     send(shared, True, "go")
     assert finish(erasure) == {"erased": 0, "kept": {shared.id: "shared"}, "row_deleted": True}
     assert shared.status == Status.SUCCESS
+
+
+def test_an_undo_can_still_load_the_row_that_its_step_returned(ada, refunds):
+    @step
+    def refund(step_result):
+        refunds.append(step_result.customer_id)
+
+    @step(undo=refund)
+    def charge():
+        return Order.objects.create(customer=ada)
+
+    @workflow
+    def buy():
+        charge()
+        recv("go")
+
+    pk = ada.pk
+    buy.using(about=ada).enqueue()
+    drain()
+    assert finish(erase(ada)) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert refunds == [pk]
+
+
+def test_the_undo_of_a_shared_run_can_still_load_the_person_by_id(ada, bob, refunds):
+    @step
+    def take_back(target_id):
+        refunds.append(Customer.objects.get(pk=target_id).pk)
+
+    @workflow
+    def transfer(target_id):
+        step(name="credit", undo=take_back)(lambda target_id: None)(target_id)
+        recv("go")
+
+    shared = transfer.using(about=[ada, bob]).enqueue(pk := ada.pk)
+    drain()
+    shared.cancel()
+    assert finish(erase(ada))["row_deleted"]
+    assert refunds == [pk]
+
+
+def test_a_run_can_wait_for_the_erasure_of_the_runs_that_it_names(ada, buy):
+    forget = step(name="forget", atomic=True)(lambda ids: erase(ada, runs=ids).id)
+    own = buy.enqueue("card")
+    drain()
+    run = workflow(name="close")(lambda ids: retrieve(forget(ids)).result()).enqueue([own.id])
+    assert finish(run) == {"erased": 2, "kept": {}, "row_deleted": True}
+
+
+def test_someone_elses_handler_can_still_load_the_person(ada, bob):
+    name, seen = str(ada), []
+    handler = workflow(name="apologize")(lambda run: seen.append(str(run.arguments()["target"])))
+    transfer = workflow(name="transfer", on_failure=handler)(lambda target: recv("go"))
+    run = transfer.using(about=bob).enqueue(ada)
+    drain()
+    run.cancel()
+    assert finish(erase(ada))["row_deleted"]
+    assert seen == [name]
