@@ -10,7 +10,7 @@ from types import SimpleNamespace
 import pytest
 from django.core.management import call_command
 
-from django_durable import Snooze, recv, retrieve, send, step, workflow
+from django_durable import Snooze, get_event, recv, retrieve, send, step, workflow
 from django_durable.models import Undo, WorkflowStatus
 from django_durable.payloads.serializer import json_serializer
 from django_durable.tasks import task
@@ -242,3 +242,20 @@ def test_an_encrypted_import_has_no_plain_hash_and_is_refunded_once(deploy, tmp_
     run.cancel()
     drain()
     assert refunds == [5]
+
+
+def test_reading_an_event_does_not_tie_a_retried_task_to_its_enqueue(declare):
+    seen, numbers = [], [2, 1]
+    child = workflow(name="child")(lambda number: seen.append(number))
+
+    def start():
+        get_event(child.enqueue(numbers.pop()).id, "progress", timeout=0)
+        if numbers:
+            raise Snooze(3600)
+
+    run = retrieve(declare(start).enqueue().id)
+    drain()
+    shift(3601)
+    drain()
+    assert seen == [1, 2]
+    assert [bool(each.child) for each in run.steps()] == [True, False]
