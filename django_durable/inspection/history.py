@@ -246,8 +246,8 @@ class History:
                 self._add_batches(record)
             elif record.name in WAITS:
                 call = self._build_wait(record, by_number.get(record.step + 1))
-                if call.child in children:
-                    children[call.child].record = record
+                if record.child in children:
+                    children[record.child].record = record
                 else:
                     self.calls.append(call)
             else:
@@ -388,7 +388,7 @@ class History:
             end=end,
             record=record,
             until=until,
-            child=None if record.name == GET_EVENT else record.child,
+            child=record.child,
             topic=topic,
         )
         self._ready_at.append(end)

@@ -61,6 +61,11 @@ class Fingerprints:
         return json.dumps({name: value for name, value in data.items() if value is not None})
 
 
+def build_publisher_mark(publisher: str) -> str:
+    """Return the `fingerprints` of a checkpoint that holds an event of this run. An erasure looks for it."""
+    return json.dumps({"event_of": publisher})
+
+
 def must_hide_arguments() -> bool:
     """Return whether the serializer may encrypt arguments. A plain hash would let readers guess them."""
     return serializer.own() is not serializer.json_serializer

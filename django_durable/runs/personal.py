@@ -36,6 +36,7 @@ from django_durable.payloads.model_references import collect_references
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
 from django_durable.runs import commands
 from django_durable.runs.conversion import iter_payload_tables
+from django_durable.runs.fingerprints import build_publisher_mark
 from django_durable.runs.headers import read_row_keys
 
 ERASE_WORKFLOW = "django_durable.erase"
@@ -135,11 +136,10 @@ class PersonalRuns:
             return set()
         uses: defaultdict[str, set[str]] = defaultdict(set)
         unsuccessful = self.rows.filter(status__in=set(Status) - {Status.SUCCESS})
-        steps = StepOutput.objects.using(self.using).filter(workflow__in=unsuccessful, child__in=self.runs)
-        for user, used in chain(
-            steps.values_list("workflow_id", "child"), self._iter_waits(), self._iter_mentions()
-        ):
-            uses[user].add(str(used))
+        steps = StepOutput.objects.using(self.using).filter(workflow__in=unsuccessful)
+        recorded = ((step.workflow_id, used) for step, used in _iter_references(steps, self.runs))
+        for user, used in chain(recorded, self._iter_waits(), self._iter_mentions()):
+            uses[user].add(used)
         parents = self.rows.in_bulk({run.parent_id for run in self.runs.values() if run.parent_id})
         for run in self.runs.values():
             if (parent := parents.get(run.parent_id)) and self._remembers(parent, run):
@@ -223,18 +223,21 @@ class PersonalRuns:
         steps = StepOutput.objects.using(self.using)
         parents = {self.runs[each].parent_id for each in ids}
         steps.filter(workflow_id__in=parents, child__in=ids).update(fingerprints=None)
-        copies = steps.filter(child__in=ids, name__in=COPIES)
-        for reader, source in copies.values_list("workflow_id", "child"):  # No index leads to these.
-            self.readers[str(source)].add(reader)
+        for step, source in _iter_references(steps.filter(name__in=COPIES), ids):  # No index leads to these.
+            self.readers[source].add(step.workflow_id)
+            # A fork of a reader must not continue with a value that the run never returned.
+            error = serializer.encode_error(WorkflowNotFound(source, "it has been erased"))
+            steps.filter(pk=step.pk).update(output=None, error=error)
         for each in ids:
-            if readers := self.readers[each].difference(ids):
-                # A fork of a reader must not continue with a value that the run never returned.
-                error = serializer.encode_error(WorkflowNotFound(each, "it has been erased"))
-                steps.filter(workflow_id__in=readers, child=each, name__in=COPIES).update(
-                    output=None, error=error
-                )
-                self._keep(readers - self.runs.keys(), Kept.READER)
+            self._keep(self.readers[each] - self.runs.keys(), Kept.READER)
         return len(ids)
+
+
+def _iter_references(steps: QuerySet[StepOutput], ids: Collection[str]) -> Iterator[tuple[StepOutput, str]]:
+    """Yield each step that has started or awaited one of these runs or read its event, with that run's id."""
+    marks: dict[str | None, str] = {build_publisher_mark(each): each for each in ids}
+    for step in steps.filter(Q(child__in=ids) | Q(fingerprints__in=marks)).defer("output", "error"):
+        yield step, step.child or marks[step.fingerprints]
 
 
 def find_row(key: str) -> Model | None:

@@ -137,15 +137,10 @@ def build_checkpoint(
     return Checkpoint.of(context.run, number, name, output, child=child)
 
 
-def record_result(
-    context: WorkflowContext, number: int, name: str, result: Any, source: str | None = None
-) -> Any:
-    """Record and return a value or a `Raised` that has no effect to commit with it.
-
-    `source` is the run whose value this is. An erasure of that run removes the copy.
-    """
+def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:
+    """Record and return a value or a `Raised` that has no effect to commit with it."""
     if not isinstance(result, Raised):
-        context.record(build_checkpoint(context, number, name, result, source))
+        context.record(build_checkpoint(context, number, name, result))
         return result
     error = add_database_hint(result.error, context.using)
     text = serializer.encode_error(error)

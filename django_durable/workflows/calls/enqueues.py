@@ -24,7 +24,7 @@ from django.db import connections
 from django_durable import compat
 from django_durable.core.header_keys import RESTARTS_HEADER
 from django_durable.core.options import Options
-from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY, ENQUEUES, RESULT, SLEEP, WAITS
+from django_durable.core.record_names import DEBOUNCE, ENQUEUE_MANY, ENQUEUES, SLEEP, WAITS
 from django_durable.core.run import Run
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import CHARACTERS_PER_STATEMENT, ROWS_PER_STATEMENT
@@ -280,7 +280,7 @@ class TaskState:
         self._run = run
         self._using = using
         self._rows = {step: row for step, row in sorted(history.items()) if step > 0 and row.name in ENQUEUES}
-        self._awaited = {row.child for row in history.values() if row.name == RESULT}
+        self._awaited = {row.child for row in history.values() if row.child and row.name not in ENQUEUES}
         # A negative step holds the failed attempts of a step, which waits between them.
         waits = (SLEEP, *WAITS)
         self._has_recorded_wait = any(step < 0 or row.name.startswith(waits) for step, row in history.items())

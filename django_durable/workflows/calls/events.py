@@ -18,6 +18,7 @@ from django_durable.database.statements import Rows
 from django_durable.exceptions import DeadlinePassed, Superseded, WorkflowNotFound
 from django_durable.models import Event
 from django_durable.payloads import serializer
+from django_durable.runs.fingerprints import build_publisher_mark
 from django_durable.runs.ownership import still_owned
 from django_durable.workflows.calls import base
 from django_durable.workflows.calls.base import RunAddress
@@ -118,13 +119,19 @@ def _get(
     if seconds is not None:
         # The timer is recorded only if the run has to wait.
         if timer_number not in context.history and (found := poll(None)) is not wait:
-            return base.record_result(context, number, GET_EVENT, found, publisher)
+            return _record_copy(context, number, found, publisher)
         until = start_timer(context, timer_number, GET_EVENT_TIMER, seconds)
     try:
         found = yield from wait_for(context, poll, until, wait)
     except WorkflowNotFound as missing:
-        found = Raised(missing)
-    return base.record_result(context, number, GET_EVENT, None if found is TIMED_OUT else found, publisher)
+        return base.record_result(context, number, GET_EVENT, Raised(missing))
+    return _record_copy(context, number, None if found is TIMED_OUT else found, publisher)
+
+
+def _record_copy(context: WorkflowContext, number: int, value: Any, publisher: str) -> Any:
+    checkpoint = base.build_checkpoint(context, number, GET_EVENT, value)
+    context.record(checkpoint._replace(fingerprints=build_publisher_mark(publisher)))
+    return value
 
 
 def _decode(rows: Rows, default: Any) -> Any:

@@ -9,10 +9,10 @@ from functools import partial
 from typing import TYPE_CHECKING, Any, Generic, TypeVar
 
 from asgiref.sync import sync_to_async
-from django.db.models import Case, Q, When
+from django.db.models import Q
 
 from django_durable.core.header_keys import FOLLOWS_HEADER
-from django_durable.core.record_names import GET_EVENT, STATUS, TIMERS
+from django_durable.core.record_names import STATUS, TIMERS
 from django_durable.core.states import Status
 from django_durable.core.validators import mark_alters_data
 from django_durable.database import routing, statements
@@ -79,8 +79,7 @@ def read_steps(workflow_id: str, using: str) -> list[RecordedStep]:
     """Return a run's recorded calls in order, without the timers that belong to them."""
     rows = StepOutput.objects.using(using).filter(workflow_id=workflow_id, step__gt=0)
     calls = rows.exclude(name__in=TIMERS).annotate(failed=Q(error__isnull=False)).order_by("step")
-    child = Case(When(~Q(name=GET_EVENT), then="child"))  # get_event() stores its publisher in this column.
-    columns = ("step", "name", "key", "attempts", "failed", child, "started_at", "completed_at")
+    columns = ("step", "name", "key", "attempts", "failed", "child", "started_at", "completed_at")
     return [RecordedStep(using, workflow_id, *row) for row in calls.values_list(*columns)]
 
 
