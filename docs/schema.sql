@@ -201,7 +201,7 @@ CREATE TABLE durable_schedule (
     CONSTRAINT durable_schedule_cron_or_interval CHECK (cron IS NOT NULL AND "interval" IS NULL OR cron IS NULL AND "interval" IS NOT NULL),
     CONSTRAINT durable_schedule_next_readable CHECK (next_at >= '0001-01-03 00:00:00+00'::timestamp with time zone AND next_at <= '9899-12-31 00:00:00+00'::timestamp with time zone)
 );
-CREATE INDEX durable_schedule_due ON durable_schedule USING btree (next_at NULLS FIRST) WHERE paused_at IS NULL AND problem IS NULL;
+CREATE INDEX durable_schedule_next ON durable_schedule USING btree (next_at NULLS FIRST, starts_after) WHERE paused_at IS NULL AND problem IS NULL;
 CREATE TRIGGER durable_schedule_changed BEFORE UPDATE ON durable_schedule FOR EACH ROW EXECUTE FUNCTION durable_schedule_changed();
 
 CREATE TABLE durable_step_output (

@@ -554,8 +554,9 @@ class Migration(migrations.Migration):
                 "indexes": [
                     models.Index(
                         models.OrderBy(models.F("next_at"), nulls_first=True),
+                        models.F("starts_after"),
                         condition=models.Q(("paused_at__isnull", True), ("problem__isnull", True)),
-                        name="durable_schedule_due",
+                        name="durable_schedule_next",
                     )
                 ],
                 "verbose_name": "schedule",

@@ -5,7 +5,7 @@ from django_durable.models.fields import ElementsIndex
 
 
 class Migration(migrations.Migration):
-    """Leave each lookup only one index, and let continue_as_new() skip the rows of earlier rounds."""
+    """Leave each lookup only one index, and let reads skip the rows of earlier rounds and schedules."""
 
     atomic = False
 
@@ -33,6 +33,16 @@ class Migration(migrations.Migration):
             index=models.Index(fields=["workflow", "consumed_step"], name="durable_message_step"),
         ),
         RemoveIndexBesideWrites(model_name="message", name="durable_mailbox"),
+        AddIndexBesideWrites(
+            model_name="schedule",
+            index=models.Index(
+                models.OrderBy(models.F("next_at"), nulls_first=True),
+                models.F("starts_after"),
+                condition=models.Q(paused_at__isnull=True, problem__isnull=True),
+                name="durable_schedule_next",
+            ),
+        ),
+        RemoveIndexBesideWrites(model_name="schedule", name="durable_schedule_due"),
         AddIndexBesideWrites(
             model_name="eventhistory",
             index=models.Index(

@@ -72,8 +72,9 @@ class Schedule(Settable):
         indexes = [
             models.Index(
                 F("next_at").asc(nulls_first=True),
+                F("starts_after"),  # bounds the search for schedules whose `next_at` is not computed yet
                 condition=Q(paused_at__isnull=True, problem__isnull=True),
-                name="durable_schedule_due",
+                name="durable_schedule_next",
             ),
         ]
         constraints = [

@@ -177,7 +177,7 @@ def test_workers_pick_up_a_direct_update_of_the_times_of_a_schedule(report):
     schedules.set("nightly", report, cron=HOURLY)
     Scheduler("default").run_once()
     Schedule.objects.filter(pk="nightly").update(cron="0 0 1 1 *", zone="Asia/Tokyo")
-    assert MaintenanceTimer("default").next_due().schedule == 0
+    assert MaintenanceTimer("default").next_due().schedule <= 0
     Scheduler("default").run_once()
     assert f"{Schedule.objects.get().next_at:%m-%d %H:%M}" == "12-31 15:00"
 
@@ -307,7 +307,7 @@ def test_a_schedule_that_the_code_dropped_can_be_deleted_before_that(report):
 
 def test_a_worker_may_leave_schedules_to_others(report):
     schedules.set("nightly", report, cron=HOURLY)
-    assert MaintenanceTimer("default").next_due().schedule == 0
+    assert MaintenanceTimer("default").next_due().schedule <= 0
     assert MaintenanceTimer("default", schedules=False).next_due().schedule is None
 
 

@@ -9,11 +9,11 @@ import pytest
 from django.db import connection
 from django.db.models.functions import Now
 
-from django_durable import Status, control
+from django_durable import Status, control, schedules, workflow
 from django_durable.claims import cursors
 from django_durable.claims.claimer import Claimer
 from django_durable.maintenance.recovery import Recovery
-from django_durable.models import Queue, Turn, WorkflowStatus
+from django_durable.models import Queue, Schedule, Turn, WorkflowStatus
 from django_durable.worker.services.maintenance import MaintenanceTimer
 from tests.benchmarks.pinned import end
 from tests.claims.test_when_to_use_cursors import old_horizon
@@ -150,3 +150,16 @@ def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers(m
         with record_reads() as reads:
             assert set(Recovery("default", lease=0).run_once().run_ids) == set(orphaned)
     assert max(reads)[0] < 100, max(reads)
+
+
+def test_a_new_schedule_is_found_at_once_and_a_late_one_by_the_full_pass(work, clock):
+    job = workflow(name="job", schedulable=True)(lambda: None)
+    work()
+    for name in ("new", "late"):
+        schedules.set(name, job, every=86400)
+    Schedule.objects.filter(name="late").update(starts_after=Now() - timedelta(hours=1))
+    work()
+    assert Schedule.objects.get(next_at=None).name == "late"
+    clock.now += FULL_PASS_INTERVAL
+    work()
+    assert not Schedule.objects.filter(next_at=None).exists()

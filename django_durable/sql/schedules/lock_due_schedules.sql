@@ -1,6 +1,6 @@
 -- Lock the schedules whose next occurrence is due or has not been computed yet.
 -- A worker skips a schedule that its code does not declare, or whose workflow its code does not mark as schedulable.
---   indexes    durable_schedule_due
+--   indexes    durable_schedule_next
 --   planner    no sorts
 --   locks      FOR UPDATE SKIP LOCKED, the most overdue first
 --   returns    the columns of schedules.firing.DueSchedule; times are in UTC, as some projects read naive datetimes
@@ -10,7 +10,9 @@ SELECT
     s.starts_after AT TIME ZONE 'UTC', statement_timestamp() AT TIME ZONE 'UTC'
 FROM (
     SELECT * FROM (
-        SELECT * FROM durable_schedule AS s WHERE s.next_at IS NULL AND {{schedule_is_ours}} FOR UPDATE SKIP LOCKED
+        SELECT * FROM durable_schedule AS s
+        WHERE s.next_at IS NULL AND s.starts_after >= {{cursor_time lookback}} AND {{schedule_is_ours}}
+        FOR UPDATE SKIP LOCKED
     ) AS new
     UNION ALL
     SELECT * FROM (

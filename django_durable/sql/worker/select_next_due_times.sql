@@ -1,6 +1,6 @@
 -- Read the seconds until each kind of timer is next due; negative if it is overdue.
 --   indexes    durable_due, durable_deadline, durable_expiry, the first entry of each; durable_wake_into_line;
---              durable_schedule_due; durable_turn_changed
+--              durable_schedule_next; durable_turn_changed
 --   planner    no sorts, long-lived
 --   locks      nothing
 --   returns    seconds to the next delayed run, deadline, expiry, wake that requeues a run, and schedule; null if none
@@ -34,7 +34,12 @@ SELECT
          LIMIT 1
      ) AS first),
     least(
-        (SELECT 0::float8 FROM durable_schedule AS s WHERE s.next_at IS NULL AND {{schedule_is_ours}} LIMIT 1),
+        -- A new or changed schedule has been due since that change.
+        (SELECT least(extract(epoch FROM s.starts_after - statement_timestamp())::float8, 0)
+         FROM durable_schedule AS s
+         WHERE s.next_at IS NULL AND s.starts_after >= {{cursor_time schedule}} AND {{schedule_is_ours}}
+         ORDER BY s.next_at NULLS FIRST, s.starts_after
+         LIMIT 1),
         (SELECT extract(epoch FROM s.next_at - statement_timestamp())::float8
          FROM durable_schedule AS s
          WHERE s.next_at BETWEEN {{cursor_time schedule}} AND {{horizon}} AND {{schedule_is_ours}}
