@@ -36,7 +36,7 @@ from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread, OutageLog
-from django_durable.worker.services.heartbeat import Heartbeat, Registration
+from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.maintenance import (
     MaintenanceTimer,
@@ -199,9 +199,16 @@ class WorkerThreads:
         jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
         jobs += [ReleaseUnstarted(self.slots), DisconnectIdleProcesses()]
         pause = lease / PAUSES_PER_LEASE
-        yield thread("heartbeat", *jobs, longest_pause=pause, on_outage=self._heartbeat_interrupted)
+        yield thread(
+            "heartbeat",
+            *jobs,
+            longest_pause=pause,
+            needs_connection=True,
+            on_outage=self._heartbeat_interrupted,
+        )
         jobs = [self.write_and_claim, self.served_queues, self.poller.notifier, self.poller.stray_runs]
-        yield thread("poller", *jobs, longest_pause=1.0)
+        jobs += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
+        yield thread("poller", *jobs, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
             jobs = [
                 *([SyncSchedules(using)] if self.options.schedules else []),

@@ -10,7 +10,8 @@ from django.db import connection
 
 from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
-from tests.lifecycle.workers import are_all, database_url, until
+from django_durable.models import Executor
+from tests.lifecycle.workers import LEASE, are_all, database_url, until
 from tests.support.sizes import size
 from tests.testapp.hosted_workflows import acall, call, read_marks
 from tests.testapp.lifecycle_workflows import (
@@ -149,6 +150,37 @@ def test_a_run_does_not_wait_for_a_connection_that_it_holds_itself(start, url, t
         assert len(read_marks(tmp_path / name)) == 1
     run = retrieve(count_loops.enqueue().id)
     assert run.result(timeout=MINUTE) == [1, run.id]
+
+
+def disconnect_heartbeat():
+    with connection.cursor() as cursor:
+        cursor.execute(
+            "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = %s AND query LIKE %s",
+            [ROLE, 'UPDATE "durable_executor"%'],
+        )
+        return cursor.fetchall()
+
+
+def wait_for_renewals():
+    since = Executor.objects.get().heartbeat_at
+    until(lambda: (Executor.objects.get().heartbeat_at - since).total_seconds() > LEASE)
+
+
+@pytest.mark.parametrize("url", [50], indirect=True)
+def test_a_worker_keeps_its_runs_while_its_heartbeat_has_no_connection(start, url, tmp_path):
+    start(DATABASE_URL=url)
+    run = call.enqueue("hold_connection", str(file := tmp_path / "held"))
+    until(lambda: read_marks(file))
+    allow_connections(0)
+    until(disconnect_heartbeat)
+    wait_for_renewals()
+
+    allow_connections(3)  # The listener and the maintenance thread must make room.
+    call.enqueue("count", str(tmp_path / "later"))
+    until(lambda: read_marks(tmp_path / "later"))
+    (tmp_path / "held.go").touch()
+    run.result(timeout=MINUTE)
+    assert len(read_marks(file)) == 1
 
 
 def test_a_wait_for_the_pool_is_reported_and_ends_at_a_cancel_or_a_timeout(start, tmp_path):

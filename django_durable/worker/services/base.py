@@ -8,6 +8,7 @@ import random
 import threading
 import time
 from collections.abc import Callable, Hashable
+from contextlib import ExitStack
 from functools import partial
 
 from django.db import InterfaceError, OperationalError, connections
@@ -22,6 +23,7 @@ from django_durable.database.connections import (
     cut,
     discard_connection,
     is_connection_wanted,
+    requesting_connection,
 )
 from django_durable.database.errors import ErrorKind
 from django_durable.exceptions.messages import first_line
@@ -148,6 +150,7 @@ class JobThread:
     `start` and `stop` may be called in any order, any number of times. A job that raises is retried after a
     back-off, and each kind of error is logged once. A lost connection is closed, so the retry reconnects.
     With `shares_connection`, the thread closes its connection between rounds while a run is waiting for one.
+    With `needs_connection`, it asks the other threads to close theirs while the server has none for it.
     """
 
     def __init__(
@@ -159,6 +162,7 @@ class JobThread:
         longest_pause: float = BACKOFF.longest,
         interrupt: Callable[[], None] = lambda: None,
         shares_connection: bool = False,
+        needs_connection: bool = False,
         on_outage: Callable[[], None] = lambda: None,
     ) -> None:
         self.name = name
@@ -171,6 +175,8 @@ class JobThread:
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._shares_connection = shares_connection
+        self._needs_connection = needs_connection
+        self._request: ExitStack | None = None
         self._on_outage = on_outage
         self._wakeup = Wakeup()
         self._lock = threading.Lock()
@@ -258,7 +264,14 @@ class JobThread:
                 self._tick(timer)
         if self._shares_connection and is_connection_wanted():
             close_connection(self.using)
+        if self._request is not None and connections[self.using].connection is not None:
+            self._withdraw_request()
         self.rounds += 1
+
+    def _withdraw_request(self) -> None:
+        if self._request is not None:
+            self._request.close()
+            self._request = None
 
     def _tick(self, timer: JobTimer) -> None:
         with self._lock:
@@ -284,9 +297,17 @@ class JobThread:
             self._on_outage()
         if is_outage or isinstance(error, OperationalError | InterfaceError):
             discard_connection(self.using)
+        if (
+            self._needs_connection
+            and self._request is None
+            and errors.is_connection_shortage(error.__cause__)
+        ):
+            self._request = ExitStack()
+            self._request.enter_context(requesting_connection())
         return self._backoff.delay(timer.failure_log.failures)
 
     def _finish(self) -> None:
+        self._withdraw_request()
         for timer in self._timers:
             try:
                 self._finish_job(timer.job)

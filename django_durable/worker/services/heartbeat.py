@@ -120,6 +120,14 @@ class Heartbeat(Job):
         self._met_outage = False
         return executor
 
+    def renew_if_disconnected(self) -> None:
+        """Renew the lease on the caller's connection if the heartbeat's own thread can't reach the database.
+
+        This keeps the worker's runs, but doesn't allow more claims, because that thread also watches them.
+        """
+        if self._met_outage and (executor := self._executor) is not None and self.can_write():
+            self._renew(executor)
+
     def touch_file(self) -> None:
         """Tell a liveness probe that the worker is working, or waiting for the database."""
         if self.beat_file is None or self.is_stuck():
@@ -147,6 +155,22 @@ class Heartbeat(Job):
         except Error as error:
             self._met_outage |= is_in_time and is_unavailable(error)
             raise
+
+
+class BackupHeartbeat(Job):
+    """Keeps a busy worker's lease from another thread, when its runs have taken the last connections."""
+
+    name = "backup heartbeat"
+
+    def __init__(self, heartbeat: Heartbeat, interval: float, has_runs: Callable[[], bool]) -> None:
+        self._heartbeat = heartbeat
+        self._interval = interval
+        self._has_runs = has_runs
+
+    def tick(self) -> float:
+        if self._has_runs():
+            self._heartbeat.renew_if_disconnected()
+        return self._interval
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
