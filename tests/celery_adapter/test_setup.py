@@ -13,6 +13,7 @@ from celery.schedules import crontab, schedule
 from django.apps import apps
 from django.core.checks import run_checks
 from django.core.management import call_command
+from kombu import Exchange, Queue
 from kombu.common import Broadcast
 
 from django_durable import retrieve, schedules
@@ -115,6 +116,27 @@ def test_only_the_moved_queues_leave_the_broker(new_app):
     assert not WorkflowStatus.objects.filter(pk=left.id).exists()
     with app.connection() as connection:
         assert connection.default_channel.basic_get("reports", no_ack=True).headers["id"] == left.id
+
+
+@pytest.mark.parametrize("moved", [["feeds", "images"], ["celery"]])
+@pytest.mark.parametrize(
+    ("options", "queue"),
+    [
+        ({"exchange": "media", "routing_key": "image"}, "images"),  # as retry() sends it
+        ({"exchange": Exchange("news", "topic"), "routing_key": "feed.rss"}, "feeds"),
+        ({"queue": "feeds", "routing_key": "feed.rss"}, "feeds"),
+        ({"exchange": "billing", "routing_key": "invoice"}, None),
+        ({"routing_key": "image"}, "celery"),
+    ],
+)
+def test_a_routing_key_decides_whether_a_task_has_moved(new_app, moved, options, queue):
+    app = new_app(gradual.Celery, broker_transport=None, broker_url="memory://", durable_queues=moved)
+    app.conf.task_queues = [
+        Queue("feeds", Exchange("news", "topic"), "feed.#"),
+        Queue("images", Exchange("media"), "image"),
+    ]
+    app.send_task("echo", [1], **options)
+    assert [run.queue for run in WorkflowStatus.objects.all()] == ([queue] if queue in moved else [])
 
 
 def test_celery_can_look_for_tasks_in_this_package_without_django_tasks():

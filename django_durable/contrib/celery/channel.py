@@ -6,7 +6,7 @@ import logging
 from collections import deque
 from collections.abc import Iterator
 from dataclasses import dataclass
-from functools import cache
+from functools import cache, partial
 from queue import Empty
 from typing import Any, NoReturn
 
@@ -16,6 +16,7 @@ from kombu.transport.virtual.base import queue_declare_ok_t
 
 from django_durable.contrib.celery import remote, runs
 from django_durable.contrib.celery.blocking import allow_on_event_loop
+from django_durable.contrib.celery.context import keep_trying
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.project import get_app
 
@@ -60,7 +61,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: Any) -> None:
         if "task" in message["headers"]:
             message["properties"]["delivery_info"].update(exchange=exchange, routing_key=routing_key)
-            for queue in self._find_queues(exchange, routing_key):
+            for queue in self.find_queues(exchange, routing_key):
                 runs.send(Message.from_kombu(message, queue))
         elif exchange == get_app().control.mailbox.exchange.name:
             self._execute_command(message)
@@ -69,7 +70,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         else:
             raise NotImplementedError(NOT_A_TASK)
 
-    def _find_queues(self, exchange: str, routing_key: str) -> list[str]:
+    def find_queues(self, exchange: str, routing_key: str) -> list[str]:
         if not exchange:
             return [routing_key]
         for queue in list(get_app().amqp.queues.values()):  # With a broker, the workers declare them.
@@ -85,7 +86,7 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def _execute_command(self, message: dict[str, Any]) -> None:
         content_type = message["content-type"]  # This process has just encoded the command.
         command = loads(message["body"], content_type, message["content-encoding"], accept=[content_type])
-        replies = remote.execute(command)
+        replies = keep_trying(partial(remote.execute, command))
         if reply_to := command.get("reply_to"):
             queue = "{routing_key}.{exchange}".format(**reply_to)
             _replies[queue] = deque()

@@ -22,13 +22,32 @@ class AMQP(amqp.AMQP):  # type: ignore[misc]
         send = super().send_task_message
 
         def send_to_its_queue(producer: Any, name: str, message: Any, **options: Any) -> Any:
-            queue = options.get("queue")
-            if getattr(queue, "name", queue) not in get_moved_queues(self.app):
+            if not self._has_moved(options.get("queue"), options.get("exchange"), options.get("routing_key")):
                 return send(producer, name, message, **options)
             with kombu.Connection(transport=TRANSPORT) as connection:
                 return send(self.Producer(connection), name, message, **options)
 
         return send_to_its_queue
+
+    def _has_moved(self, queue: Any, exchange: Any, routing_key: str | None) -> bool:
+        """Return whether a message goes to PostgreSQL.
+
+        Its exchange and routing key override its queue, which is merely the default one in a retry.
+        """
+        moved = get_moved_queues(self.app)
+        if not exchange and getattr(queue, "exchange", None) and queue.exchange.type != "direct":
+            exchange = queue.exchange
+        if routing_key and (name := getattr(exchange, "name", exchange)):
+            with kombu.Connection(transport=TRANSPORT) as connection:
+                try:
+                    sides = {
+                        each in moved for each in connection.default_channel.find_queues(name, routing_key)
+                    }
+                except (LookupError, NotImplementedError):  # a broadcast, or a queue of another service
+                    return False
+            if len(sides) == 1:
+                return sides.pop()
+        return getattr(queue, "name", queue) in moved
 
 
 class Control(control.Control):  # type: ignore[misc]
