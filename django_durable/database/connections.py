@@ -132,6 +132,15 @@ def discard_connection(using: str) -> None:
     _discard(connections[using])
 
 
+def discard_if_lost(using: str) -> bool:
+    """Discard a connection that has died outside a transaction. Return whether there was one."""
+    connection = connections[using]
+    is_lost = connection.autocommit and bool(getattr(connection.connection, "closed", False))
+    if is_lost:
+        _discard(connection)
+    return is_lost
+
+
 def _discard(connection: BaseDatabaseWrapper) -> None:
     with suppress(Error, AttributeError):
         connection.connection.close()

@@ -2,9 +2,13 @@
 
 from __future__ import annotations
 
+from datetime import timedelta
+
 import pytest
 from celery import chord, group
+from celery.app.defaults import DEFAULTS
 from celery.exceptions import ChordError
+from django.utils import timezone
 
 from django_durable import control, retrieve
 from django_durable.testing import drain
@@ -104,3 +108,14 @@ def test_a_replacement_that_would_be_rolled_back_fails_the_task():
     drain()
     with pytest.raises(RuntimeError, match="outside atomic"):
         result.get()
+
+
+@pytest.mark.skipif("result_chord_expires" not in DEFAULTS, reason="Celery 5.7 added the setting.")
+def test_a_finished_chord_is_kept_for_result_chord_expires(new_app):
+    from django_durable.contrib.celery.models import Chord
+
+    app = new_app(result_chord_expires=3600)
+    result = chord([app.signature("add", (1, 1))], app.signature("total"), app=app).delay()
+    drain()
+    assert result.get() == 2
+    assert timedelta(minutes=30) < Chord.objects.get().expires_at - timezone.now() <= timedelta(hours=1)

@@ -246,7 +246,9 @@ def test_terminating_with_a_signal_for_the_task_causes_a_warning(app, task, capl
 @pytest.mark.parametrize("effect", ["ship", "refund"])
 @pytest.mark.parametrize("ending", ["leave", "commit", "rollback"])
 def test_an_outcome_survives_a_transaction_that_the_task_leaves_open(task, once, ending, effect):
-    @task()
+    hooks = []
+
+    @task(on_success=lambda *_: hooks.append("ship"), on_failure=lambda *_: hooks.append("refund"))
     def charge():
         transaction.set_autocommit(False)
         calls.append("charge")
@@ -256,7 +258,7 @@ def test_an_outcome_survives_a_transaction_that_the_task_leaves_open(task, once,
         once(signals.task_postrun, getattr(transaction, ending))
     result = place_order(charge)
     call_command("run_queues", "--burst", "--slots=1")
-    assert calls == ["charge", effect]
+    assert (calls, hooks) == (["charge", effect], [effect])
     assert get_states(result) == (("SUCCESS", "SUCCESS") if effect == "ship" else ("FAILURE", "ERROR"))
 
 
@@ -392,10 +394,53 @@ def test_an_expected_error_is_logged_as_information(task, caplog, throws):
 
 
 @commits
+def test_a_long_lived_caller_reconnects(app):
+    lose_connection()
+    assert app.control.ping() == []
+    for signature, value in [(add.s(1, 1), 2), (add.s(1, 2), 3), (chord([add.s(2, 2)], total.s()), 4)]:
+        lose_connection()
+        result = signature.delay()
+        drain()
+        lose_connection()
+        assert result.get() == value
+
+
+@commits
+def test_a_caller_does_not_send_a_task_whose_transaction_is_lost():
+    with transaction.atomic():
+        lose_connection()
+        with pytest.raises(OperationalError):
+            echo.delay("lost")
+        transaction.set_rollback(True)
+    assert not control.list_workflows()
+
+
+@commits
+def test_a_caller_does_not_send_a_task_twice_if_the_response_is_lost():
+    def lose_response(execute, *query):
+        if not calls:
+            calls.append(execute(*query))
+            lose_connection()
+        return execute(*query)
+
+    echo.delay("creates the queue")
+    with connection.execute_wrapper(lose_response), pytest.raises(OperationalError):
+        echo.delay("once")
+    assert len(control.list_workflows()) == 2
+
+
+@commits
 def test_a_caller_can_ask_the_backend_to_reconnect(new_app):
     result = new_app(result_backend_always_retry=True).AsyncResult("unknown")
-    lose_connection()
-    assert result.state == "PENDING"
+    queries = count()
+
+    def lose_two(execute, *query):
+        if next(queries) < 2:
+            lose_connection()
+        return execute(*query)
+
+    with connection.execute_wrapper(lose_two):
+        assert result.state == "PENDING"
 
 
 @commits

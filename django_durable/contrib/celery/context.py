@@ -50,6 +50,7 @@ class Attempt:
     is_concluding: bool = False  # whether the task's own code has ended
     outcome: Ending | BaseException | None = None
     uncommitted: Callable[[], None] | None = None  # its write, if that joined a transaction of the task's
+    uncommitted_reports: list[Callable[[], object]] = field(default_factory=list)  # likewise, for a failure
 
     @property
     def has_opened_transaction(self) -> bool:
@@ -93,11 +94,22 @@ def is_interruption(error: BaseException) -> bool:
     return isinstance(error, TransactionLost) or integration.is_transient(error)
 
 
+def recover_connection(error: BaseException) -> bool:
+    """Discard a caller's lost connections after an error. Return whether its query can be repeated.
+
+    Django does that only between requests, which a process such as `celery beat` doesn't have.
+    """
+    if not integration.is_transient(error) or is_in_transaction():
+        return False
+    lost = [alias for alias in get_aliases() if integration.discard_if_lost(alias)]
+    return bool(lost)
+
+
 def keep_trying(action: Callable[[], R]) -> R:
     """Call `action`. During an attempt, repeat it after an outage, so that the task doesn't fail of that.
 
     The task's time limits are paused meanwhile. Inside a transaction the error is raised, because only the
-    whole transaction can be repeated.
+    whole transaction can be repeated. Outside an attempt, it is repeated once, on a new connection.
     """
     return integration.call_package_code(_keep_trying, action)
 
@@ -109,6 +121,8 @@ def _keep_trying(action: Callable[[], R]) -> R:
             try:
                 return action()
             except Exception as error:
+                if attempt is None and recover_connection(error) and not failures:
+                    continue
                 if attempt is None or not is_interruption(error) or is_in_transaction():
                     raise
                 if not failures:

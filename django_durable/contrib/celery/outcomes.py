@@ -67,12 +67,12 @@ def commit(
 def confirm(attempt: Attempt) -> None:
     """Keep an outcome that was written in a transaction that the task had left open.
 
-    The task's hooks may have committed that transaction, and otherwise it is rolled back. A success is then
-    written again, and a failure is left to `attempts.handle_error`.
+    The task's hooks may have committed that transaction, and otherwise it is rolled back. The outcome is then
+    written again, with its result and the tasks that follow it, but the hooks aren't called again.
     """
     if attempt.uncommitted is not None:
         integration.call_package_code(integration.reset_connections)
-        if isinstance(attempt.outcome, dict):
+        if isinstance(attempt.outcome, dict) or attempt.uncommitted_reports:
             keep_trying(attempt.uncommitted)
 
 
@@ -111,7 +111,7 @@ def commit_failure(attempt: Attempt, error: BaseException) -> None:
     attempt.is_concluding = True
     if type(attempt.task.backend) is TaskBackend:  # Nothing else would delete the note.
         note_unreported(attempt)
-    commit(attempt, error)
+    commit(attempt, error, writes=attempt.uncommitted_reports)
 
 
 def note_unreported(attempt: Attempt) -> None:
@@ -169,8 +169,10 @@ class TaskBackend(Proxy):  # type: ignore[misc]
             _commit_success(attempt, backend, result, request, store_result and not request.ignore_result)
 
     def mark_as_failure(self, *args: Any, **kwargs: Any) -> None:
-        keep_trying(partial(self._get_current_object().mark_as_failure, *args, **kwargs))
-        if _find_attempt(kwargs.get("request")) is not None:
+        keep_trying(report := partial(self._get_current_object().mark_as_failure, *args, **kwargs))
+        if (attempt := _find_attempt(kwargs.get("request"))) is not None:
+            if attempt.uncommitted is not None:
+                attempt.uncommitted_reports.append(report)
             run = integration.get_run_context().run
             forget_unreported(run.follows or run.id)
 

@@ -15,12 +15,19 @@ from celery.app.task import Context
 from celery.exceptions import SoftTimeLimitExceeded, WorkerLostError
 from celery.utils.functional import maybe_list
 from celery.utils.time import maybe_timedelta
-from django.db import connections, transaction
+from django.db import Error, connections, transaction
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
 from django_durable import continue_as_new, control, integration, sleep, step, workflow
 from django_durable.contrib.celery import attempts, limits, outcomes, pool, revocations
-from django_durable.contrib.celery.context import Attempt, Ending, current_attempt, executing, keep_trying
+from django_durable.contrib.celery.context import (
+    Attempt,
+    Ending,
+    current_attempt,
+    executing,
+    keep_trying,
+    recover_connection,
+)
 from django_durable.contrib.celery.messages import HIGHEST_PRIORITY, Message, clamp_priority
 from django_durable.contrib.celery.project import get_app
 from django_durable.decorators import Enqueuer, Step, Workflow
@@ -32,7 +39,7 @@ from django_durable.exceptions import (
     WorkflowIDInUse,
     WorkflowParked,
 )
-from django_durable.models import Queue
+from django_durable.models import Queue, WorkflowStatus
 from django_durable.workflows.calls.handle import Handle
 
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
@@ -48,7 +55,7 @@ def send(message: Message) -> None:
     """Enqueue a message that Celery has published, or leave that to the attempt that sends it."""
     attempt = current_attempt.get()
     if attempt is None:
-        enqueue(message, None)
+        _enqueue_for_caller(message)
     elif message.is_retry_of(attempt.message):
         message.copy_descriptions(attempt.message)
         attempt.retry = message  # The run takes it over, so it survives a rollback of the task's transaction.
@@ -58,6 +65,18 @@ def send(message: Message) -> None:
         attempt.held.append(partial(enqueue, message, attempt.key, integration.insert_run))
     else:
         keep_trying(partial(enqueue, message, attempt.key))
+
+
+def _enqueue_for_caller(message: Message) -> None:
+    """Reconnect if necessary, as a broker's client does, but never send a task twice."""
+    try:
+        enqueue(message, None)
+    except Error as error:
+        if not recover_connection(error):
+            raise
+        if WorkflowStatus.objects.using(get_database(message.queue)).filter(pk=message.id).exists():
+            raise  # Either only the response was lost, or the caller reuses an id.
+        enqueue(message, None)
 
 
 def enqueue(message: Message, sender: str | None, insert: Callable[..., object] = Enqueuer.enqueue) -> str:
