@@ -16,7 +16,12 @@ from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.run import Deferred
-from django_durable.database.connections import discard_connection, discard_if_lost, reset_connections
+from django_durable.database.connections import (
+    discard_connection,
+    discard_if_lost,
+    discard_unusable_transactions,
+    reset_connections,
+)
 from django_durable.database.errors import is_own_timeout, is_unavailable
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.retry import (
@@ -79,6 +84,7 @@ __all__ = [
     "default_locale",
     "discard_connection",
     "discard_if_lost",
+    "discard_unusable_transactions",
     "encode_error",
     "fetch",
     "get_run_context",

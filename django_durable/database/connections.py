@@ -34,7 +34,7 @@ from django.db.backends.signals import connection_created
 from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.database.errors import is_connection_lost, is_connection_shortage
-from django_durable.database.prepared import IDLE
+from django_durable.database.prepared import IDLE, IN_ERROR
 from django_durable.database.sessions import Session, as_string, changes_session
 from django_durable.database.wrappers import is_own_query
 from django_durable.exceptions.messages import first_line
@@ -386,6 +386,14 @@ class _KeptConnection:
             return False
         return self.connection.autocommit and not self._is_left_in_transaction()
 
+    @property
+    def has_unusable_transaction(self) -> bool:
+        """Whether its transaction has failed, or was begun in SQL, so that Django doesn't know about it."""
+        if self.session is None or (raw := self.connection.connection).closed:
+            return False
+        status = raw.pgconn.transaction_status
+        return status == IN_ERROR or self.connection.needs_rollback or (status != IDLE and raw.autocommit)
+
     def close(self) -> None:
         if self._is_left_in_transaction():
             self.abandon()
@@ -551,6 +559,13 @@ def discard_lost_connections() -> None:
     for kept in _list_open():
         if kept.session is not None and kept.connection.connection.closed:
             _discard(kept.connection)
+
+
+def discard_unusable_transactions() -> None:
+    """Roll back the transactions that finished code has left, if nothing more can be written in them."""
+    for kept in _list_open():
+        if kept.has_unusable_transaction:
+            kept.close()
 
 
 def reset_connections() -> None:

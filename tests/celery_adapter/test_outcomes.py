@@ -262,6 +262,24 @@ def test_an_outcome_survives_a_transaction_that_the_task_leaves_open(task, once,
     assert get_states(result) == (("SUCCESS", "SUCCESS") if effect == "ship" else ("FAILURE", "ERROR"))
 
 
+@commits
+@pytest.mark.slow
+def test_a_failed_or_raw_transaction_does_not_change_the_outcome(task):
+    @task()
+    def load(statement, fails):
+        transaction.set_autocommit(statement.startswith("BEGIN"))
+        with suppress(DataError):
+            connection.cursor().execute(statement)
+        if fails:
+            raise KeyError
+
+    statements = ["SELECT 1 / 0", "BEGIN", "BEGIN; SELECT 1 / 0"]
+    good, bad = ([load.delay(each, fails) for each in statements] for fails in (False, True))
+    call_command("run_queues", "--burst", "--slots=1")
+    assert {get_states(each) for each in good} == {("SUCCESS", "SUCCESS")}
+    assert {type(each.result) for each in bad} == {KeyError}
+
+
 @pytest.mark.parametrize("effect", ["ship", "refund"])
 def test_a_task_can_have_a_read_only_backend(app, task, effect):
     @task(base=Hooked, backend=property(lambda self: app.backend))

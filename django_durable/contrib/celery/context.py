@@ -56,6 +56,11 @@ class Attempt:
     def has_opened_transaction(self) -> bool:
         return not self.began_in_transaction and _transaction_on.get() is None and is_in_transaction()
 
+    def begin_concluding(self) -> None:
+        """Prepare to write the outcome, now that the task's own code has ended."""
+        self.is_concluding = True
+        integration.call_package_code(integration.discard_unusable_transactions)
+
 
 current_attempt: ContextVar[Attempt | None] = ContextVar("durable_celery_attempt", default=None)
 _transaction_on: ContextVar[str | None] = ContextVar("durable_celery_transaction", default=None)

@@ -93,7 +93,7 @@ def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, st
     if not (store_result or writes or request.chord or request.errbacks):
         attempt.outcome = ending  # Nothing depends on it, so the worker records it in its next batch.
         return
-    attempt.is_concluding = True
+    attempt.begin_concluding()
     context = integration.get_run_context()
     if isinstance(backend, Backend) and get_results_alias() == context.using:
         if store_result:
@@ -108,7 +108,7 @@ def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, st
 
 
 def commit_failure(attempt: Attempt, error: BaseException) -> None:
-    attempt.is_concluding = True
+    attempt.begin_concluding()
     if type(attempt.task.backend) is TaskBackend:  # Nothing else would delete the note.
         note_unreported(attempt)
     commit(attempt, error, writes=attempt.uncommitted_reports)
@@ -178,7 +178,7 @@ class TaskBackend(Proxy):  # type: ignore[misc]
 
     def mark_as_retry(self, *args: Any, **kwargs: Any) -> Any:
         if (attempt := _find_attempt(kwargs.get("request"))) is not None:
-            attempt.is_concluding = True
+            attempt.begin_concluding()
         return _store_if_owned(partial(self._get_current_object().mark_as_retry, *args, **kwargs))
 
     def store_result(self, *args: Any, **kwargs: Any) -> Any:
