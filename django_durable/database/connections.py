@@ -392,7 +392,9 @@ class _KeptConnection:
         if self.session is None or (raw := self.connection.connection).closed:
             return False
         status = raw.pgconn.transaction_status
-        return status == IN_ERROR or self.connection.needs_rollback or (status != IDLE and raw.autocommit)
+        return bool(
+            status == IN_ERROR or self.connection.needs_rollback or (status != IDLE and raw.autocommit)
+        )
 
     def close(self) -> None:
         if self._is_left_in_transaction():

@@ -90,6 +90,12 @@ def receive_signals():
     return ballast
 
 
+def nap_with_own_alarm():
+    signal.signal(signal.SIGALRM, lambda *_: None)
+    signal.alarm(1000)
+    nap()
+
+
 def log_now_and_later():
     logging.getLogger("shop").warning("during the call")
     threading.Timer(0.1, logging.getLogger("shop").warning, ["after the call"]).start()
@@ -150,6 +156,11 @@ def test_a_handler_for_alarms_outlasts_its_call_but_one_for_stop_signals_does_no
     call("install_handlers")
     call("get_pid", soft_timeout=LONGEST)
     assert call("receive_signals") == ["alarm"]
+
+
+def test_a_soft_timeout_interrupts_code_that_sets_its_own_alarm(call):
+    with pytest.raises(StepTimeout):
+        call("nap_with_own_alarm", soft_timeout=0.2)
 
 
 def test_a_process_is_replaced_after_a_limit_or_a_crash(call):

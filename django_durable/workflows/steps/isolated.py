@@ -257,8 +257,9 @@ class ProcessCall:
         self._context = enclosing_workflow()
         self._process = pool.borrow(target.limits)
         self._replies: dict[int, bytes] = {}  # the last payload of each kind
-        self._due = math.inf
-        self._seconds_left: list[float] = []  # at each pause of the timeout that hasn't ended
+        self._began = math.inf  # when the timeouts began to count; infinite while they don't
+        self._soft_timeout = target.limits.soft_timeout or math.inf  # infinite once it has been signalled
+        self._seconds_used: list[float] = []  # at each pause of the timeouts that hasn't ended
         self._connection_waits: list[ExitStack] = []
         self._aside: ExitStack | None = None  # None unless the call has ever left its slot
 
@@ -288,13 +289,18 @@ class ProcessCall:
         """Handle messages until one of these arrives or the process exits. Return False at the time limit."""
         process = self._process
         while not process.has_exited:
-            if (message := process.receive(min(self._due - time.monotonic(), CHECK_INTERVAL))) is not None:
+            if time.monotonic() >= self._began + self._soft_timeout:
+                self._soft_timeout = math.inf
+                process.report_soft_timeout()
+            due = self._began + (self.target.limits.timeout or math.inf)
+            seconds = min(due, self._began + self._soft_timeout) - time.monotonic()
+            if (message := process.receive(min(seconds, CHECK_INTERVAL))) is not None:
                 self._handle(message)
                 if message.kind in kinds:
                     break
             elif not process.has_exited:
                 self._check()
-                if time.monotonic() >= self._due and not process.is_sending_result:
+                if time.monotonic() >= due and not process.is_sending_result:
                     return False
                 if process.is_reused:  # Its connection takes the place of the slot's.
                     close_spare_connections()
@@ -306,7 +312,7 @@ class ProcessCall:
         match message.kind:
             case Kind.STARTED:
                 self._process.pid = int(message.payload)
-                self._due = time.monotonic() + (self.target.limits.timeout or math.inf)
+                self._began = time.monotonic()
             case Kind.WANTS_CONNECTION:
                 self._connection_waits.append(wait := ExitStack())
                 wait.enter_context(requesting_connection())
@@ -319,13 +325,13 @@ class ProcessCall:
             case Kind.WANTS_SLOT if self._aside is not None:
                 asked = time.monotonic()
                 self._aside.close()
-                self._due += time.monotonic() - asked  # The code isn't to blame for that wait.
+                self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
                 self._process.send(Message(Kind.HAS_SLOT))
             case Kind.PAUSES_TIMEOUT:
-                self._seconds_left.append(self._due - time.monotonic())
-                self._due = math.inf
-            case Kind.RESUMES_TIMEOUT if self._seconds_left:
-                self._due = time.monotonic() + self._seconds_left.pop()
+                self._seconds_used.append(time.monotonic() - self._began)
+                self._began = math.inf
+            case Kind.RESUMES_TIMEOUT if self._seconds_used:
+                self._began = time.monotonic() - self._seconds_used.pop()
 
     def _waiting_for(self, obstacle: Obstacle) -> AbstractContextManager[None]:
         return nullcontext() if self._context is None else self._context.waiting_for(obstacle)

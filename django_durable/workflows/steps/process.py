@@ -92,14 +92,11 @@ def pausing_timeouts() -> Iterator[None]:
     if (worker := _worker_link.get()) is None:
         yield
         return
-    alarm = signal.setitimer(signal.ITIMER_REAL, 0)
     worker.send(Kind.PAUSES_TIMEOUT)
     try:
         yield
     finally:
         worker.send(Kind.RESUMES_TIMEOUT)
-        if any(alarm):
-            signal.setitimer(signal.ITIMER_REAL, *alarm)
 
 
 def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
@@ -186,6 +183,7 @@ class CallServer:
         self._ignore_stop_signals()
         signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
         signal.signal(signal.SIGURG, self._leave_frozen_server)
+        signal.signal(signal.SIGVTALRM, lambda *_: None)  # A soft timeout may arrive outside the code.
         connection_created.connect(sessions.abort_queries_on_disconnect)
         hosting.adopt_thread(self._worker.guard_connection_wait)
         while not self._is_retiring:
@@ -269,8 +267,8 @@ class CallServer:
                 hosting.call_project_code(process_started.send_robust, None, isolated=False)
                 hosting.clean_up(None)
                 self._ignore_stop_signals()
-        self._worker.send(Kind.STARTED, b"%d" % os.getpid())
         started = time.monotonic()
+        self._worker.send(Kind.STARTED, b"%d" % os.getpid())
         if not self._is_reused:
             hosting.call_project_code(process_started.send_robust, None, isolated=True)
         return started
@@ -396,22 +394,34 @@ async def _await_with_soft_timeout(
 
 @contextmanager
 def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
-    """Raise the error in the block at the monotonic time `due`, leaving the database usable."""
+    """Raise the error in the block at the monotonic time `due`, leaving the database usable.
+
+    The worker sends a signal at that time, which leaves the process's only alarm to the code until then.
+    """
+
+    def postpone() -> None:
+        signal.signal(signal.SIGALRM, interrupt)
+        signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
 
     def interrupt(signum: int, frame: FrameType | None) -> None:
+        if _was_interrupted.is_set():
+            return
         # An exception in the middle of Django's bookkeeping could leave autocommit turned off.
         is_in_atomic_code = any(each.f_globals is vars(transaction) for each, _ in walk_stack(frame))
         if is_in_atomic_code and time.monotonic() < due + LONGEST_POSTPONEMENT:
-            signal.setitimer(signal.ITIMER_REAL, SHORTEST_ALARM)
+            postpone()
             return
         _was_interrupted.set()
         cancel_queries()
         raise error
 
-    previous = signal.signal(signal.SIGALRM, interrupt)
-    signal.setitimer(signal.ITIMER_REAL, max(due - time.monotonic(), SHORTEST_ALARM))
+    on_alarm = signal.signal(signal.SIGALRM, interrupt)  # until the code installs its own handler
+    previous = signal.signal(signal.SIGVTALRM, interrupt)
     try:
+        if time.monotonic() >= due:  # The signal may have come already.
+            postpone()
         yield
     finally:
+        signal.signal(signal.SIGVTALRM, previous)
         signal.setitimer(signal.ITIMER_REAL, 0)
-        signal.signal(signal.SIGALRM, previous or signal.SIG_DFL)
+        signal.signal(signal.SIGALRM, on_alarm or signal.SIG_DFL)

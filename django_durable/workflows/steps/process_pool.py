@@ -117,6 +117,12 @@ class TaskProcess:
                 self._logs.sendall(Message(Kind.FAILOVER, pickle.dumps((using, instant))).encode())
                 os.kill(self.pid, signal.SIGURG)
 
+    def report_soft_timeout(self) -> None:
+        """Interrupt the call, with a signal that its code is unlikely to use."""
+        if self.pid is not None:
+            with suppress(ProcessLookupError):  # It has just exited.
+                os.kill(self.pid, signal.SIGVTALRM)
+
     def ask_to_exit(self) -> None:
         with suppress(OSError):  # It has already exited.
             self._channel.shutdown(socket.SHUT_WR)
