@@ -22,8 +22,9 @@ from django_durable.database.connections import (
     discard_unusable_transactions,
     reset_connections,
 )
-from django_durable.database.errors import is_own_timeout, is_unavailable
+from django_durable.database.errors import get_sqlstate, is_own_timeout, is_unavailable
 from django_durable.database.locks import retry_while_locked
+from django_durable.database.prepared import MISSING
 from django_durable.database.retry import (
     OUTAGE_BACKOFF,
     is_conflict,
@@ -137,7 +138,8 @@ def is_repeated(error: BaseException) -> bool:
 
 def is_transient(error: BaseException) -> bool:
     """Return whether the same database work may succeed later."""
-    return is_unavailable(error) or is_conflict(error) or is_own_timeout(error)
+    has_lost_plans = get_sqlstate(error) == MISSING  # as after a task's DISCARD ALL
+    return is_unavailable(error) or is_conflict(error) or is_own_timeout(error) or has_lost_plans
 
 
 def read_error(run_id: str) -> BaseException | None:

@@ -291,6 +291,20 @@ def test_a_task_can_have_a_read_only_backend(app, task, effect):
     assert calls[2:] == [effect]
 
 
+@commits
+def test_a_task_may_discard_the_prepared_statements(task):
+    @task()
+    def charge():
+        calls.append("charge")
+        if len(calls) == 3:  # By now, the adapter's statements have been prepared.
+            connection.cursor().execute("DEALLOCATE ALL")
+
+    for _ in range(3):
+        place_order(charge)
+    drain()
+    assert calls == ["charge"] * 3 + ["ship"] * 3
+
+
 def test_a_stored_success_is_never_overwritten(task):
     @task(bind=True)
     def early(self):
