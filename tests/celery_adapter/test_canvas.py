@@ -10,7 +10,7 @@ from celery.app.defaults import DEFAULTS
 from celery.exceptions import ChordError
 from django.utils import timezone
 
-from django_durable import control, retrieve
+from django_durable import control
 from django_durable.testing import drain
 from tests.celery_adapter.project import (
     add,
@@ -93,13 +93,6 @@ def test_a_cancelled_member_fails_its_chord():
     control.cancel(result.parent.results[0].id)
     drain()
     assert (type(result.result), calls) == (ChordError, [])
-
-
-def test_a_task_can_be_revoked_before_its_chain_has_sent_it():
-    result = (echo.s(1) | echo.s()).delay()
-    result.revoke()
-    drain()
-    assert (calls, result.state, retrieve(result.id).status) == ([1], "REVOKED", "CANCELLED")
 
 
 @pytest.mark.django_db(transaction=True)

@@ -187,16 +187,6 @@ def test_a_soft_time_limit_does_not_fail_a_task_that_has_returned():
     assert (calls, result.get()) == ([1, "interrupted"], 1)
 
 
-def test_a_result_that_cannot_be_stored_does_not_continue_the_chain(task):
-    @task()
-    def charge():
-        return object()
-
-    result = place_order(charge)
-    drain()
-    assert (calls, get_states(result)) == (["refund"], ("FAILURE", "ERROR"))
-
-
 @pytest.mark.parametrize("ending", ["return", "raise", "retry"])
 def test_a_terminated_task_stays_revoked_although_its_code_runs_on(app, task, ending):
     @task(bind=True)

@@ -18,6 +18,7 @@ from tests.stack.processes import Process, until
 IS_CELERY = "REDIS" in os.environ
 CELERY = "-m celery --app app worker --without-gossip --without-mingle --prefetch-multiplier 1 --concurrency"
 ADAPTER = "-m django run_queues --preload --slots"
+RUN_STATUSES = {"SUCCESS": "SUCCESS", "FAILURE": "ERROR", "REVOKED": "CANCELLED"}
 
 
 @contextmanager
@@ -92,4 +93,12 @@ def compare():
 
 def read_state(task_id):
     meta = app.backend.get_task_meta(task_id, cache=False)
+    # A task that was replaced or never sent gets its result from other tasks.
+    run = (
+        None
+        if IS_CELERY or task_id.startswith("replace/")
+        else WorkflowStatus.objects.filter(pk=task_id).first()
+    )
+    if run is not None and meta["status"] in RUN_STATUSES:
+        assert run.status == RUN_STATUSES[meta["status"]], (task_id, run.status, meta)
     return f"{meta['status']} {describe(meta['result'])}"
