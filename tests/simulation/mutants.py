@@ -286,7 +286,7 @@ MUTANTS = {
         in_python(faults, "_has_undos", lambda *_: False), "undone because of a deploy", ("deploy",)
     ),
     "broken-replay-starts-undo": Mutant(
-        in_python(outcome, "find_mismatch", lambda *_: None), "undone because of a deploy", ("deploy",)
+        in_python(outcome, "find_mismatch", lambda *_, **__: None), "undone because of a deploy", ("deploy",)
     ),
     "no-retry-after-rollback": Mutant(
         in_python(outcome, "SHORTEST_DEFERRAL", outcome.LONGEST_DEFERRAL),
