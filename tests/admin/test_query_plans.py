@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import re
 from datetime import timedelta
 
 import pytest
@@ -145,6 +146,21 @@ def test_the_runs_of_a_row_are_found_through_their_index(admin_client):
             assert "durable_about" in plan, plan
             assert "Seq Scan on durable_workflow_status" not in plan, plan
             assert "durable_created" not in plan, plan
+
+
+@pytest.mark.parametrize("term", ["text:nothing-like-it", "argument:number=5"])
+@pytest.mark.usefixtures("new_tables")
+def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypatch, term):
+    monkeypatch.setattr(changelist, "MAX_ROWS", 100)  # The planner must not hope to fill the list early.
+    with connection.cursor() as cursor:
+        cursor.execute(MANY_SUCCEEDED.replace("20000", "50000"))
+        cursor.execute("ANALYZE durable_workflow_status")
+    with CaptureQueriesContext(connection) as asked:
+        admin_client.get(LIST, {"q": term})
+    [plan] = [explain(query["sql"]) for query in asked if " LIKE " in query["sql"]]
+    assert (
+        max(map(int, re.findall(r"Rows Removed by Filter: (\d+)", plan))) <= filters_module.MAX_SEARCHED + 1
+    ), plan
 
 
 def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():

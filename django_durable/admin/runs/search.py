@@ -74,8 +74,11 @@ def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) 
         )
         for adapter in adapters
     ]
-    lacks_text = ~Q(Contains(Left("input", SEARCHED_CHARACTERS), text))
-    return Q(Case(When(lacks_text, then=False), *messages, default=in_call, output_field=BooleanField()))
+    # Outside the CASE, this also tells the planner that few runs match, so that it doesn't read all by age.
+    contains_text = Q(Contains(Left("input", SEARCHED_CHARACTERS), text))
+    return contains_text & (
+        Q(Case(*messages, default=in_call, output_field=BooleanField())) if messages else in_call
+    )
 
 
 def _extract(pattern: str) -> Func:
