@@ -11,6 +11,7 @@ import threading
 import time
 import traceback
 from collections.abc import Awaitable, Callable
+from contextlib import nullcontext
 from functools import partial
 from typing import Any
 
@@ -29,6 +30,8 @@ from django_durable.workflows.runtime import hosting, threads
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import sync_bodies, warn_about_unawaited_calls, watch_connections
 from django_durable.workflows.runtime.tasks import tasks_as_branches
+
+NO_REFERENCES = nullcontext(())
 
 # Hooks through which tests crash a run when its body has ended. They get the body's error, if it raised one,
 # and may set `broken_by`.
@@ -146,8 +149,9 @@ class Body:
 
     def _decode(self) -> Call:
         run = self.context.run
+        is_plain = serializer.is_plain_text(run.input, run.serialization)
         try:
-            with collect_references() as references:
+            with NO_REFERENCES if is_plain else collect_references() as references:
                 args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
             if not self.context.is_dry_run:
                 self._check_call(args, kwargs)
