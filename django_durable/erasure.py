@@ -136,11 +136,11 @@ def _delete_unless_held(
         holders, for_undo = find_holders(set(expand_row_keys(cascade)), using)
         about = WorkflowStatus.objects.using(using).filter(is_about(cascade), pk__in=holders)
         found = PersonalRuns(keys, [*ids, *about.values_list("pk", flat=True)], caller, using)
-        holders |= found.find_key_holders(pks)
+        by_key = found.find_key_holders(pks) - {caller}
         own = found.runs.keys() - found.spared
         # The caller has asked for the delete, and may be waiting for it.
-        kept |= dict.fromkeys(holders - own - {caller}, Kept.HOLDER.value)
-        kept |= dict.fromkeys(for_undo & own, Kept.UNFINISHED.value)
+        kept |= dict.fromkeys((holders | by_key) - own - {caller}, Kept.HOLDER.value)
+        kept |= dict.fromkeys((for_undo | by_key) & own, Kept.UNFINISHED.value)
     if not kept:
         # The delete may cascade to other rows, whose runs are cancelled by the same rules.
         with deleted_rows.sparing(

@@ -180,12 +180,17 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the spared runs that are about one of these rows, and could load it by its primary key."""
+        """Return the runs that are about one of these rows, and may still load it by its primary key.
+
+        A run that isn't spared is cancelled, so only its undo counts.
+        """
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _is_unpaid(run)]
         # An undo or a handler reads the payloads of the run that it follows.
         in_use = {each for run in live for each in (run.pk, run.headers.get(FOLLOWS_HEADER))}
         holders = set()
-        for payload in _iter_payloads(list(self.spared & in_use), self.using):
+        for payload in _iter_payloads(list(self.runs.keys() & in_use), self.using):
+            if not (payload.run in self.spared or payload.is_for_undo):
+                continue
             about = expand_row_keys(read_row_keys(self.runs[payload.run].headers))
             wanted = {_as_scalar(pks[key]) for key in about if key in pks}
             text = serializer.convert_to_json(payload.text, payload.tag) or ""

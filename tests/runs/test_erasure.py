@@ -386,3 +386,15 @@ def test_someone_elses_handler_can_still_load_the_person(ada, bob):
     run.cancel()
     assert finish(erase(ada))["row_deleted"]
     assert seen == [name]
+
+
+def test_an_undo_can_still_load_the_person_by_id(ada, refunds):
+    @step
+    def refund(customer_id):
+        refunds.append(Customer.objects.get(pk=customer_id))
+
+    charge = step(name="charge", undo=refund)(lambda customer_id: None)
+    workflow(name="buy")(lambda pk: [charge(pk), recv("go")]).using(about=ada).enqueue(ada.pk)
+    drain()
+    assert finish(erase(ada)) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert len(refunds) == 1

@@ -202,6 +202,7 @@ def _report_ending(run: Handle, idempotency_key: str = "") -> None:
         was_resumed = any(each["event"] == "resume" for each in run.record.activity or ())
         if isinstance(error, WorkflowCancelled) and not was_resumed:
             # The cancel came too late, during the task's hooks. A replay ends the run with its outcome.
+            # That is tried only once, because the outcome may itself cancel the run.
             control.resume(run)
             return
         if key is None:
