@@ -24,7 +24,7 @@ from contextvars import copy_context
 from functools import partial
 from itertools import count
 from typing import Any
-from weakref import WeakSet
+from weakref import WeakKeyDictionary, WeakSet
 
 from django.core.exceptions import ImproperlyConfigured
 from django.db import Error, connections
@@ -66,6 +66,7 @@ _waiting_since: dict[object, float] = {}  # an entry for each wait for a connect
 _disrupted_at: dict[str, float] = {}  # by alias
 _stale: WeakSet[Error] = WeakSet()
 _kept: WeakSet[_KeptConnection] = WeakSet()  # of all threads
+_unkept: WeakKeyDictionary[BaseDatabaseWrapper, threading.Thread] = WeakKeyDictionary()  # with their threads
 _inherited: list[Any] = []  # the connections of a parent process; psycopg warns if one is freed while open
 
 
@@ -204,7 +205,9 @@ def _count_connection(sender: object, connection: BaseDatabaseWrapper, **_: obje
     counted.opened += 1
     counted.last = connection
     kept = _here.kept.get(connection.alias)
-    if _here.guard is not None and (kept is None or kept.connection is not connection):
+    if _here.guard is None:
+        _unkept[connection] = threading.current_thread()
+    elif kept is None or kept.connection is not connection:
         _here.strays.append(connection)
 
 
@@ -272,6 +275,16 @@ def get_oldest_request() -> float | None:
     return min(_waiting_since.copy().values(), default=None)
 
 
+def close_orphaned_connections() -> None:
+    """Close the connections of threads that have ended. An idle process might never garbage-collect them."""
+    for reference in _unkept.keyrefs():  # Unlike iteration, this is safe while other threads connect.
+        if (connection := reference()) is None or connection.allow_thread_sharing:
+            continue
+        if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None):
+            connection.inc_thread_sharing()
+            _discard(connection)
+
+
 class _Wait(ExitStack):
     """One thread's wait for a connection. It doesn't begin until `check()` is first called."""
 
@@ -292,6 +305,7 @@ class _Wait(ExitStack):
             self._is_logged, extra = True, {"event": "connection_wait", "database": self._using}
             logger.warning(SHORTAGE, self._using, reason, extra=extra)
         lend_connections()  # This thread's other databases may share the limit.
+        close_orphaned_connections()
         self._check()
 
 
@@ -309,6 +323,22 @@ def _connect_when_free(connect: Callable[[], Any], using: str, pool: Any, guard:
                 reason = first_line(error)
             wait.check(reason)
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
+
+
+def wait_for_two_connections(using: str) -> None:
+    """Wait until the server has room for this thread, and for another one that its code starts.
+
+    The package can't make that other thread wait, so this thread does before it repeats the code.
+    """
+    import psycopg
+
+    def connect_twice() -> None:
+        with psycopg.connect(**compat.get_connection_params(connections[using])):
+            try_connecting(using)
+
+    if _here.guard is not None:
+        with suppress(psycopg.OperationalError):  # The server is down, which the caller finds out next.
+            _connect_when_free(connect_twice, using, None, _here.guard)
 
 
 def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: _Wait) -> Any:
@@ -523,6 +553,7 @@ def keep_connections(guard: WaitGuard) -> None:
 def _forget_in_fork() -> None:
     """Make a process that the code has forked open its own connections, as it would if none were kept."""
     _waiting_since.clear()
+    _unkept.clear()  # Their threads seem to have ended, but the parent process still uses them.
     for kept in _list_open():
         if kept.is_spare and not kept.is_pooled:
             _inherited.append(kept.connection.connection)

@@ -29,12 +29,14 @@ from django_durable.database.connections import (
     is_disrupted_since,
     is_stale,
     requesting_connection,
+    wait_for_two_connections,
 )
 from django_durable.database.errors import (
     ErrorKind,
     classify_error,
     get_sqlstate,
     is_connection_lost,
+    is_connection_shortage,
     is_own_error,
     is_own_timeout,
     is_unavailable,
@@ -166,6 +168,7 @@ class UserCodeRetryState(RetryState):
         self._lost_at = math.inf
 
     def after_outage(self, error: BaseException) -> float | None:
+        wait_out_shortage(error, self.using)
         if wait_for_database(self.using):
             return 0.0
         is_widespread = is_own_error(error, ErrorKind.SERVER_FULL) or is_disrupted_since(
@@ -242,7 +245,10 @@ def is_outage(error: BaseException, using: str) -> bool:
         case ErrorKind.READ_ONLY:
             return _is_read_only(using)
         case ErrorKind.CONNECTION_LOST:
-            return not _is_from_another_server(error, connections[using]) and has_lost_connection(using)
+            if _is_from_another_server(error, connections[using]):
+                return False
+            # A thread that the code has started can be refused while this one has a connection.
+            return is_connection_shortage(error.__cause__) or has_lost_connection(using)
     return False
 
 
@@ -286,6 +292,13 @@ def is_reachable(using: str) -> bool:
         logger.warning("Database %r is unreachable: %s", using, error)
     discard_connection(using)  # Even a connection that was terminated right after it was opened stays broken.
     return False
+
+
+def wait_out_shortage(error: BaseException, using: str) -> None:
+    """If user code has failed for lack of a free connection, wait until it is worth repeating."""
+    if is_connection_shortage(error.__cause__):
+        discard_connection(using)
+        wait_for_two_connections(using)
 
 
 def wait_for_database(using: str) -> bool:

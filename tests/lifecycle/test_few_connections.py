@@ -6,7 +6,7 @@ from collections.abc import Iterator
 from urllib.parse import urlsplit, urlunsplit
 
 import pytest
-from django.db import connection
+from django.db import OperationalError, connection
 
 from django_durable import Status, control, health, retrieve
 from django_durable.exceptions import StepTimeout
@@ -134,6 +134,30 @@ def test_code_waits_at_its_query_until_it_gets_a_connection_or_must_stop(start, 
 
     assert {run.result(timeout=MINUTE) for run in waiting} == {0}
     assert {len(read_marks(file)) for file in files} == {1}
+
+
+@pytest.mark.parametrize("isolated", [False, "reuse"])
+@pytest.mark.parametrize("url", [50], indirect=True)
+def test_code_whose_own_thread_was_refused_is_repeated_once_there_is_room(start, url, tmp_path, isolated):
+    start("--no-listen", "--no-maintenance", DATABASE_URL=url)
+    echo.enqueue().result(timeout=MINUTE)
+    allow_connections(3)  # The worker needs two, and the step itself takes the third.
+    run = call.enqueue("count_here_and_on_own_thread", str(file := tmp_path / "marks"), isolated=isolated)
+    until(lambda: read_marks(file))
+    until(lambda: "database connection" in str(health.problems(max_age=0.5)))
+
+    allow_connections(50)
+
+    assert run.result(timeout=MINUTE) == 0
+    assert len(read_marks(file)) == 2
+
+
+@pytest.mark.parametrize("url", [10], indirect=True)
+def test_code_whose_threads_need_more_connections_than_exist_fails_in_the_end(start, url, tmp_path):
+    start("--no-listen", "--no-maintenance", DATABASE_URL=url)
+    with pytest.raises(OperationalError, match="too many connections"):
+        call.enqueue("count_on_too_many_threads", str(tmp_path / "marks")).result(timeout=MINUTE)
+    assert call.enqueue("count", str(tmp_path / "next")).result(timeout=MINUTE) == 0
 
 
 @pytest.mark.parametrize("url", [50], indirect=True)

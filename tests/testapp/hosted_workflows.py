@@ -3,8 +3,11 @@
 from __future__ import annotations
 
 import asyncio
+import gc
 import os
+import threading
 import time
+from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
 from django.db import close_old_connections, connection, connections
@@ -50,6 +53,28 @@ async def count_on_thread(file):
 def count_on_own_thread(file):
     mark(file)
     return asyncio.run(asyncio.to_thread(Ledger.objects.count))
+
+
+@step
+def count_here_and_on_own_thread(file):
+    return Ledger.objects.count() + count_on_own_thread(file)
+
+
+@step
+def count_on_too_many_threads(file):
+    """Like most code that starts threads, this doesn't close their connections."""
+
+    def count():
+        started.wait()
+        return Ledger.objects.count()
+
+    mark(file)
+    started = threading.Barrier(12)
+    with ThreadPoolExecutor(started.parties) as threads:
+        counts = [threads.submit(count) for _ in range(started.parties)]
+        wait(counts)
+        gc.collect()  # As in a long step, the connections reach the generation that is rarely collected.
+    return sum(each.result() for each in counts)
 
 
 @step

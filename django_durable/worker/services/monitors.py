@@ -28,7 +28,12 @@ from psycopg import Connection
 from django_durable import compat
 from django_durable.core import formats
 from django_durable.database import statements
-from django_durable.database.connections import IDLE_CHECK_INTERVAL, cut, is_connection_wanted
+from django_durable.database.connections import (
+    IDLE_CHECK_INTERVAL,
+    close_orphaned_connections,
+    cut,
+    is_connection_wanted,
+)
 from django_durable.database.locks import report_lock
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
@@ -153,13 +158,14 @@ class ReleaseUnstarted(Job):
 
 
 class DisconnectIdleProcesses(Job):
-    """Makes idle task processes close their connections while a run is waiting for one."""
+    """Closes the connections of idle task processes and of ended threads while a run is waiting for one."""
 
     name = "idle processes"
 
     def tick(self) -> float:
         if is_connection_wanted():
             process_pool.disconnect_idle()
+            close_orphaned_connections()
         return IDLE_CHECK_INTERVAL
 
 

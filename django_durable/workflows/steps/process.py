@@ -35,6 +35,7 @@ from django_durable.database.connections import (
     cancel_queries,
     close_all,
     close_idle_connections,
+    close_orphaned_connections,
     close_spare_connections,
     cut_kept_connections,
     discard_connection,
@@ -43,7 +44,7 @@ from django_durable.database.connections import (
     refresh_connections,
     requesting_connection,
 )
-from django_durable.database.retry import is_reachable
+from django_durable.database.retry import is_reachable, wait_out_shortage
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
@@ -194,6 +195,7 @@ class CallServer:
                     self._adopt(pickle.loads(payload))
                 case Kind.DISCONNECT, _:
                     close_all()
+                    close_orphaned_connections()
                 case None:
                     close_idle_connections(expects_run=True)
 
@@ -316,6 +318,7 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
     result = IsolatedResult(error=serializer.encode_error(error), fault=fault)
     if fault is Fault.CODE:
         return result
+    wait_out_shortage(cause, call.using)
     discard_connection(call.using)
     return result._replace(is_database_away=not is_reachable(call.using))
 
