@@ -230,9 +230,8 @@ def is_locked(error: BaseException) -> bool:
 def is_outage(error: BaseException, using: str) -> bool:
     """Return whether the server is full or read-only, or this thread lost its connection to `using`.
 
-    An error that user code created, or that was replayed, has no driver error as its cause and does not
-    count. Django reconnects when an atomic block loses its connection, so a replaced connection counts as
-    lost.
+    An error that user code created has no driver error as its cause and does not count. Django reconnects
+    when an atomic block loses its connection, so a replaced connection counts as lost.
     """
     if is_stale(error):
         return True

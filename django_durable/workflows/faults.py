@@ -19,7 +19,7 @@ from django_durable import exceptions
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
 from django_durable.database.connections import is_stale
-from django_durable.database.errors import is_own_timeout
+from django_durable.database.errors import is_connection_lost, is_own_timeout
 from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.exceptions.causes import walk_causes
 from django_durable.payloads import serializer
@@ -68,6 +68,8 @@ def blame(
         return Verdict(Fault.DEPLOY, cause)
     causes = _list_causes(error)
     for cause in causes:
+        if is_recorded(cause) and is_connection_lost(cause):
+            continue  # Only the thread or process that had the connection could judge it, and has done so.
         if isinstance(cause, exceptions.WorkerStopping) or is_outage(cause, using):
             return Verdict(Fault.INFRASTRUCTURE, cause)
     # The worker itself is behind these two, so they overrule even Fail.

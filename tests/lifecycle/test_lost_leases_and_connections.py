@@ -6,10 +6,12 @@ import signal
 from functools import partial
 
 import pytest
+from django.db import OperationalError
 
 from django_durable import Status
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from tests.lifecycle.workers import WorkerProcess, are_all, hits, open_gate, terminate_backends, until
+from tests.testapp.hosted_workflows import acall, call, read_marks
 from tests.testapp.lifecycle_workflows import gated, gated_books, six_steps
 from tests.testapp.models import Ledger, Probe
 
@@ -120,3 +122,17 @@ def _has_traces(count: int) -> bool:
 def _last_words(worker: WorkerProcess) -> str:
     assert worker.stop() == 0
     return worker.lines
+
+
+@pytest.mark.parametrize(("name", "calls"), [("connect_to_missing_database", 1), ("end_own_connection", 5)])
+def test_isolation_does_not_change_how_often_a_connection_error_repeats_a_step(start, tmp_path, name, calls):
+    start()
+    runs = [
+        body.enqueue(name, str(tmp_path / f"calls-{body.name}-{mode}"), isolated=mode)
+        for body in (call, acall)
+        for mode in (False, True, "reuse")
+    ]
+    for run in runs:
+        with pytest.raises(OperationalError):
+            run.result(timeout=60)
+    assert [len(read_marks(file)) for file in tmp_path.glob("calls-*")] == [calls] * len(runs)

@@ -89,6 +89,21 @@ def count_in_each_database(file):
 
 
 @step
+def connect_to_missing_database(file):
+    mark(file)
+    other = connection.copy("missing")
+    other.settings_dict["NAME"] = "no_such_database"
+    other.ensure_connection()
+
+
+@step
+def end_own_connection(file):
+    mark(file)
+    with connection.cursor() as cursor:
+        cursor.execute("SELECT pg_terminate_backend(pg_backend_pid())")
+
+
+@step
 def lock_and_close(key):
     with connection.cursor() as cursor:
         cursor.execute("SELECT pg_advisory_lock(%s)", [key])

@@ -29,6 +29,7 @@ from django_durable.database.connections import (
     close_spare_connections,
     get_last_disruption,
     get_oldest_request,
+    is_disrupted_since,
     lend_connections,
     requesting_connection,
 )
@@ -184,17 +185,19 @@ class ProcessEnding(NamedTuple):
 def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
     """Make the call, and repeat it after an interruption without counting an attempt.
 
-    The code itself may be the cause, unless the database is unreachable. It gets at most MAX_LOSSES such
-    calls. A worker that is stopping leaves the run to another one instead. `check` raises an exception
-    once the call is no longer wanted.
+    The code itself may be the cause, unless the database is unreachable or the worker has lost its connection
+    too. It gets at most MAX_LOSSES such calls. A worker that is stopping leaves the run to another one
+    instead. `check` raises an exception once the call is no longer wanted.
     """
-    context, calls, lost = enclosing_workflow(), 0, 0
+    context, calls, lost, lost_at = enclosing_workflow(), 0, 0, math.inf
     while True:
         ending = ProcessCall(target, check).run(pickled)
+        if context is not None and is_disrupted_since(lost_at, context.using):
+            lost = 0
         lost += ending.result is None or not ending.result.is_database_away
         if not ending.is_interrupted or lost >= MAX_LOSSES:
             return ending
-        calls += 1
+        calls, lost_at = calls + 1, time.monotonic()
         pause = LOSS_BACKOFF.delay(calls)
         logger.warning("%s %s; retrying in %.1f s", target.title, ending.interruption, pause)
         with requesting_connection():
