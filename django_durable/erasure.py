@@ -69,7 +69,7 @@ def erase(
 def erase_runs(keys: list[str], caller: str | None, report: Report, pause: float = FIRST_PAUSE) -> Report:
     report, unfinished = _sweep(keys, caller, report)
     api.set_event("report", report)
-    if report["row_deleted"] and not _list_pending(report["kept"]):
+    if _is_complete(report):
         return report
     has_ended = False
     if unfinished:
@@ -85,6 +85,16 @@ def _sweep(keys: list[str], caller: str | None, report: Report) -> tuple[Report,
     """Erase what can be erased now. Return the new report, and the unfinished runs to wait for."""
     if parse_row_key(keys[0]) is None:
         raise UnknownModel(keys[0].partition(":")[0])
+    report, before = _sweep_once(keys, caller, report)
+    if _is_complete(report):
+        return report, []
+    # A run that ends during a pass may have held it up, but isn't among the unfinished ones afterwards.
+    # The second pass makes up for that. A run that ends during that one is in `before`, and ends the wait.
+    report, after = _sweep_once(keys, caller, report)
+    return report, sorted({*before, *after})
+
+
+def _sweep_once(keys: list[str], caller: str | None, report: Report) -> tuple[Report, list[str]]:
     ids, erased, unfinished = _list_pending(report["kept"]), report["erased"], []
     row = None if report["row_deleted"] else find_row(keys[0])
     holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
@@ -106,6 +116,10 @@ def _erase_in(
 ) -> tuple[PersonalRuns, int]:
     found = PersonalRuns(keys, ids, caller, using)
     return found, found.erase()
+
+
+def _is_complete(report: Report) -> bool:
+    return report["row_deleted"] and not _list_pending(report["kept"])
 
 
 def _list_pending(kept: dict[str, str]) -> list[str]:
