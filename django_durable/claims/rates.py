@@ -37,6 +37,7 @@ from django_durable.planner.ordering import StoppedBy
 # Only this many partitions and keys are checked, in queue order. The rest wait for the queue's polling
 # interval.
 MAX_CHECKED = 100
+MAX_LATENCY = 5.0  # seconds that a query may take to reach the server; beyond that, the next poll takes over
 MAX_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a request's cost is bounded.
 FAR_BACK_DELAY = 2.0  # the least seconds until such a waiter asks again, unless it is moved up
 TIE_BREAK = 0.00001
@@ -90,11 +91,11 @@ oldest_waiters = OldestWaiters()
 
 
 def seconds_to_next_start(
-    queue: str, limits: QueueLimits, stopped: StoppedBy, ago: float, using: str
+    queue: str, limits: QueueLimits, stopped: StoppedBy, began: float, using: str
 ) -> float | None:
     """Return the seconds until a rate limit that stopped a claim allows a start; None if none stopped it.
 
-    The claim began `ago` seconds ago. The result is 0 or less if capacity has become free since then.
+    The claim `began` at that monotonic time. The result is 0 or less if capacity has become free since then.
     """
     rates = rates_by_bucket(queue, limits, stopped.partitions[:MAX_CHECKED], of_queue=stopped.queue)
     keys = stopped.limit_keys[:MAX_CHECKED]
@@ -105,10 +106,12 @@ def seconds_to_next_start(
         "starts": [rate.limit for _, rate in rates],
         "seconds": [rate.period.total_seconds() for _, rate in rates],
         "keys": SEPARATOR.join(keys),
-        "ago": ago,
+        "ago": time.monotonic() - began + MAX_LATENCY,
     }
-    ((seconds,),) = statements.fetch("select_next_start_time", params, using)
-    return None if seconds is None else float(seconds)
+    rows = statements.fetch("select_next_start_time", params, using)
+    # Measure this after the query, or a limit that became free while it was being sent would be overlooked.
+    ago = time.monotonic() - began
+    return min((float(seconds) for (seconds,) in rows if seconds > -ago), default=None)
 
 
 def take_start(request: StartRequest, using: str) -> Answer:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import time
 from collections import Counter
 from uuid import uuid4
 
@@ -77,9 +78,8 @@ def test_the_starts_of_a_matching_key_are_kept_for_the_window_and_tell_the_next_
     shift(1800)
     Pruner("default", {}).run_once()
     stopped = Claimer(uuid4(), "default").claim("default", 5).stopped_by
-    assert seconds_to_next_start("default", QueueLimits(), stopped, 0, "default") == pytest.approx(
-        1800, abs=60
-    )
+    seconds = seconds_to_next_start("default", QueueLimits(), stopped, time.monotonic(), "default")
+    assert seconds == pytest.approx(1800, abs=60)
     shift(2000)
     Pruner("default", {}).run_once()
     assert (RateStart.objects.count(), drain()) == (0, 2)

@@ -26,7 +26,7 @@ from django_durable import (
     step,
     workflow,
 )
-from django_durable.database import notifications
+from django_durable.database import notifications, statements
 from django_durable.models import Limit, Queue, Schedule
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.services import maintenance, poller, timing
@@ -195,6 +195,18 @@ def test_a_run_proceeds_when_a_rate_allows_it(done, job, scope):
     }
     targets[scope].enqueue_many([((), {})] * ROUNDS)
     repeat(done)
+
+
+def test_a_run_proceeds_if_its_rate_allows_it_while_the_worker_asks_when(done, job, monkeypatch):
+    def fetch_over_slow_network(name, *args, fetch=statements.fetch, **kwargs):
+        if name == "select_next_start_time":
+            time.sleep(0.2)
+        return fetch(name, *args, **kwargs)
+
+    monkeypatch.setattr(statements, "fetch", fetch_over_slow_network)
+    Queue.objects.set("rated", rate_limit=1, rate_period=0.1)
+    for _ in job.using(queue="rated").enqueue_many([((), {})] * 10):
+        done.get(timeout=LONGEST)
 
 
 def test_a_schedule_starts_its_run(done, job):

@@ -1,9 +1,9 @@
--- Compute the seconds until the first of the exhausted rate limits allows another start.
--- A limit of N starts allows one when the Nth most recent start leaves its window. The claim began `ago` seconds ago;
--- if a window was full then and has capacity now, the result is 0 or less.
+-- Compute the seconds until each exhausted rate limit allows another start.
+-- A limit of N starts allows one when the Nth most recent start leaves its window. If a window was full `ago` seconds
+-- ago and has capacity now, its result is 0 or less.
 --   indexes    durable_limit_pkey, durable_limit_patterns; durable_rate_window, read backwards over N starts per limit
 --   locks      nothing
---   returns    seconds; null if none of the limits was exhausted
+--   returns    seconds, for each limit that was exhausted
 WITH given AS MATERIALIZED (
     SELECT own.bucket, own.starts, own.seconds
     FROM unnest(%(buckets)s::text[], %(starts)s::int[], %(seconds)s::float8[]) AS own (bucket, starts, seconds)
@@ -12,7 +12,7 @@ WITH given AS MATERIALIZED (
     FROM unnest(string_to_array(%(keys)s, E'\x1f')) AS met (key)
     JOIN LATERAL ({{limit_of_key met.key}}) AS l ON l.max_starts IS NOT NULL
 )
-SELECT min(given.seconds - extract(epoch FROM statement_timestamp() - last.started_at)::float8)
+SELECT given.seconds - extract(epoch FROM statement_timestamp() - last.started_at)::float8
 FROM given
 CROSS JOIN LATERAL (
     SELECT s.started_at

@@ -264,9 +264,7 @@ class Poller:
             self._queues = states
         limits = claimer.hints[queue].limits
         if result.has_rates and state.stopped_by is not None and limits is not None:
-            seconds = seconds_to_next_start(
-                queue, limits, state.stopped_by, time.monotonic() - began, claimer.using
-            )
+            seconds = seconds_to_next_start(queue, limits, state.stopped_by, began, claimer.using)
             if seconds is not None:
                 state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
