@@ -239,6 +239,11 @@ def get_pool(connection: BaseDatabaseWrapper) -> Any:
     return connection.pool  # type: ignore[attr-defined]
 
 
+def has_used_server_cursor(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether `QuerySet.iterator()` has ever opened a cursor on this PostgreSQL connection."""
+    return bool(connection._named_cursor_idx)  # type: ignore[attr-defined]
+
+
 def wrap_database_errors(connection: BaseDatabaseWrapper) -> AbstractContextManager[None]:
     """Turn the driver's exceptions into Django's during the block."""
     return connection.wrap_database_errors

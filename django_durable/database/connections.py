@@ -33,7 +33,7 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database.errors import is_connection_lost, is_connection_shortage
+from django_durable.database.errors import is_connection_lost, is_connection_shortage, is_pool_shortage
 from django_durable.database.prepared import IDLE, IN_ERROR
 from django_durable.database.sessions import Session, as_string, changes_session
 from django_durable.database.wrappers import is_own_query
@@ -278,8 +278,10 @@ def get_oldest_request() -> float | None:
 def close_orphaned_connections() -> None:
     """Close the connections of threads that have ended. An idle process might never garbage-collect them."""
     for reference in _unkept.keyrefs():  # Unlike iteration, this is safe while other threads connect.
-        if (connection := reference()) is None or connection.allow_thread_sharing:
+        if (connection := reference()) is None or connection.vendor != "postgresql":
             continue
+        if connection.allow_thread_sharing or compat.has_used_server_cursor(connection):
+            continue  # Another thread may still use it.
         if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None):
             connection.inc_thread_sharing()
             _discard(connection)
@@ -325,20 +327,34 @@ def _connect_when_free(connect: Callable[[], Any], using: str, pool: Any, guard:
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
 
 
-def wait_for_two_connections(using: str) -> None:
-    """Wait until the server has room for this thread, and for another one that its code starts.
+def wait_for_two_connections(using: str, pool: Any) -> None:
+    """Wait until the pool, or else the server, has room for this thread and for one that its code starts.
 
     The package can't make that other thread wait, so this thread does before it repeats the code.
     """
+    if _here.guard is None:
+        return
+    close_spare_connections()
+    with _Wait(using, _here.guard) as wait:
+        for failures in count(1):
+            if _has_room_for_two(using, pool):
+                return
+            wait.check("its code starts a thread that needs a second one")
+            time.sleep(SHORTAGE_BACKOFF.delay(failures))
+
+
+def _has_room_for_two(using: str, pool: Any) -> bool:
     import psycopg
 
-    def connect_twice() -> None:
+    if pool is not None:
+        stats = pool.get_stats()
+        return bool(stats["pool_max"] - stats["pool_size"] + stats["pool_available"] > 1)
+    try:
         with psycopg.connect(**compat.get_connection_params(connections[using])):
             try_connecting(using)
-
-    if _here.guard is not None:
-        with suppress(psycopg.OperationalError):  # The server is down, which the caller finds out next.
-            _connect_when_free(connect_twice, using, None, _here.guard)
+    except psycopg.OperationalError as error:
+        return not is_connection_shortage(error)  # The repeated code will report any other error.
+    return True
 
 
 def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: _Wait) -> Any:
@@ -366,7 +382,7 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: _Wait) -> Any:
 def _is_shortage(error: Exception, using: str) -> bool:
     import psycopg
 
-    if type(error).__name__ in ("PoolTimeout", "TooManyRequests"):  # psycopg_pool is optional.
+    if is_pool_shortage(error):
         try:
             try_connecting(using)  # A pool also times out if its server is down.
         except psycopg.Error as refusal:

@@ -118,6 +118,11 @@ def is_connection_shortage(error: BaseException | None) -> bool:
     return is_refusal and NO_FREE_CONNECTION.search(str(error)) is not None
 
 
+def is_pool_shortage(error: BaseException | None) -> bool:
+    """Return whether this is psycopg's error for a pool that has no connection to give."""
+    return type(error).__name__ in ("PoolTimeout", "TooManyRequests")  # psycopg_pool is optional.
+
+
 def is_read_only(error: BaseException) -> bool:
     """Return whether a write failed because the transaction, session or server is read-only."""
     return classify_error(error) is ErrorKind.READ_ONLY

@@ -39,6 +39,7 @@ from django_durable.database.errors import (
     is_connection_shortage,
     is_own_error,
     is_own_timeout,
+    is_pool_shortage,
     is_unavailable,
 )
 from django_durable.exceptions.causes import walk_causes
@@ -168,7 +169,6 @@ class UserCodeRetryState(RetryState):
         self._lost_at = math.inf
 
     def after_outage(self, error: BaseException) -> float | None:
-        wait_out_shortage(error, self.using)
         if wait_for_database(self.using):
             return 0.0
         is_widespread = is_own_error(error, ErrorKind.SERVER_FULL) or is_disrupted_since(
@@ -247,7 +247,7 @@ def is_outage(error: BaseException, using: str) -> bool:
             if _is_from_another_server(error, connections[using]):
                 return False
             # A thread that the code has started can be refused while this one has a connection.
-            return is_connection_shortage(error.__cause__) or has_lost_connection(using)
+            return _is_shortage(error, using) or has_lost_connection(using)
     return False
 
 
@@ -255,6 +255,12 @@ def remember_outage(error: BaseException, using: str) -> None:
     """Cache `is_outage` for the causes of an error, before it goes to a thread with another connection."""
     for cause in filter(is_unavailable, walk_causes(error)):
         _outages[cause] = is_outage(cause, using)
+
+
+def _is_shortage(error: BaseException, using: str) -> bool:
+    if is_pool_shortage(error.__cause__):  # It doesn't say which pool it comes from.
+        return compat.get_pool(connections[using]) is not None
+    return is_connection_shortage(error.__cause__)
 
 
 def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
@@ -295,9 +301,9 @@ def is_reachable(using: str) -> bool:
 
 def wait_out_shortage(error: BaseException, using: str) -> None:
     """If user code has failed for lack of a free connection, wait until it is worth repeating."""
-    if is_connection_shortage(error.__cause__):
-        discard_connection(using)
-        wait_for_two_connections(using)
+    if _is_shortage(error, using):
+        pool = compat.get_pool(connections[using]) if is_pool_shortage(error.__cause__) else None
+        wait_for_two_connections(using, pool)
 
 
 def wait_for_database(using: str) -> bool:

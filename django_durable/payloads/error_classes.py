@@ -38,8 +38,17 @@ from django_durable.payloads.classes import (
 )
 from django_durable.payloads.supported_types import EXACT
 
+REPORTED_OUTAGE = "__durable_outage__"  # see `faults.report_outage()`
 # "obj" is the object on which an AttributeError occurred.
-NOT_STATE = {"__notes__", "__durable_traceback__", "__durable_message__", "__dict__", "__weakref__", "obj"}
+NOT_STATE = {
+    "__notes__",
+    "__durable_traceback__",
+    "__durable_message__",
+    REPORTED_OUTAGE,
+    "__dict__",
+    "__weakref__",
+    "obj",
+}
 # If these attributes are set, the traceback module looks for a spelling to suggest. To do so, it imports the
 # module that an ImportError names (Python 3.12), or reads the file that a SyntaxError names (3.14).
 SUGGESTION_HINTS = {ImportError: "name_from", SyntaxError: "_metadata"}

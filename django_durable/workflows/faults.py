@@ -19,12 +19,12 @@ from django_durable import exceptions
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
 from django_durable.database.connections import is_stale
-from django_durable.database.errors import is_connection_lost, is_own_timeout
+from django_durable.database.errors import is_own_timeout
 from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.exceptions.causes import walk_causes
 from django_durable.payloads import serializer
 from django_durable.payloads.classes import get_class_path
-from django_durable.payloads.error_classes import is_class_missing
+from django_durable.payloads.error_classes import REPORTED_OUTAGE, is_class_missing
 from django_durable.payloads.errors import is_recorded
 from django_durable.registry import workflows
 from django_durable.workflows.replay.fit import Fit
@@ -68,9 +68,12 @@ def blame(
         return Verdict(Fault.DEPLOY, cause)
     causes = _list_causes(error)
     for cause in causes:
-        if is_recorded(cause) and is_connection_lost(cause):
-            continue  # Only the thread or process that had the connection could judge it, and has done so.
-        if isinstance(cause, exceptions.WorkerStopping) or is_outage(cause, using):
+        if REPORTED_OUTAGE in vars(cause):
+            return Verdict(Fault.INFRASTRUCTURE, vars(cause)[REPORTED_OUTAGE])
+        # This thread's connection says nothing about an error from the history or from another process.
+        if isinstance(cause, exceptions.WorkerStopping) or (
+            not is_recorded(cause) and is_outage(cause, using)
+        ):
             return Verdict(Fault.INFRASTRUCTURE, cause)
     # The worker itself is behind these two, so they overrule even Fail.
     for cause in filter(is_stale, walk_causes(error)):
@@ -83,14 +86,16 @@ def blame(
     return Verdict(Fault.CODE, error)
 
 
-def blame_process(reported: Fault | None, *, has_started: bool, was_signalled: bool) -> Fault:
-    """Return whose fault it is that an isolated call failed.
+def report_outage(error: BaseException, cause: BaseException) -> None:
+    """Attach to the error of an isolated call the outage that `blame()` has found in its process."""
+    vars(error)[REPORTED_OUTAGE] = cause
 
-    `reported` is the verdict on its error in its own process, or None if that process died.
-    """
+
+def blame_process(*, has_started: bool, was_signalled: bool) -> Fault:
+    """Return whether the worker or the code is at fault for how the process of a failed call has ended."""
     if not has_started or was_signalled:  # The programs of the code have probably died of the stop signal.
         return Fault.INFRASTRUCTURE
-    return reported or Fault.CODE
+    return Fault.CODE
 
 
 def find_deploy_error(error: BaseException, run: Run) -> BaseException | None:
@@ -171,7 +176,9 @@ def _list_causes(error: BaseException) -> list[BaseException]:
     happened, so it excuses nothing that goes wrong while the body handles it.
     """
     causes = walk_causes(error, lambda each: isinstance(each, exceptions.ControlFlow) or is_recorded(each))
-    return [each for each in causes if each is error or not is_recorded(each)]
+    return [
+        each for each in causes if each is error or not is_recorded(each) or REPORTED_OUTAGE in vars(each)
+    ]
 
 
 def _has_undos(workflow_id: str, using: str) -> bool:

@@ -29,7 +29,7 @@ from django_durable.core.run import (
 )
 from django_durable.core.validators import check_duration
 from django_durable.database.locks import retry_while_locked
-from django_durable.database.retry import retry_on_outage, transaction
+from django_durable.database.retry import retry_on_outage, transaction, wait_out_shortage
 from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
@@ -46,7 +46,7 @@ from django_durable.workflows.faults import (
     find_mismatch,
     must_wait_for_deploy,
 )
-from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.guards import warn_once
 from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
 
@@ -103,10 +103,11 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     if fault is Fault.INFRASTRUCTURE:
         if context.stopping is not None and context.stopping.is_set():
             return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
-        if (delay := context.lost_connections.after_outage(cause)) is not None:
-            time.sleep(delay)
-            check_writable(context, cause)
-            return None
+        try:
+            if _wait_out(context, cause):
+                return None
+        except exceptions.DeadlinePassed as passed:
+            error = passed
     elif is_in_arguments:
         return Failed(serializer.encode_error(error), error)
     outcome = _handle_error(error, body)
@@ -117,6 +118,17 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
         if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
             raise mismatch from error
     return outcome
+
+
+def _wait_out(context: WorkflowContext, outage: BaseException) -> bool:
+    """Wait until the body can be called again. Return False if it has caused too many outages itself."""
+    with running_workflow(context):  # A wait for a connection is then reported, and ends at a cancel.
+        if (delay := context.lost_connections.after_outage(outage)) is None:
+            return False
+        time.sleep(delay)
+        check_writable(context, outage)
+        wait_out_shortage(outage, context.using)
+    return True
 
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:

@@ -89,6 +89,7 @@ class Execution:
         self.started_at: float | None = None  # on the monotonic clock; None if it isn't running
         self.is_stopped = self._is_cancelled = self._has_crashed = False
         self.context: WorkflowContext | None = None
+        self.last_context: WorkflowContext | None = None  # outlasts its body, for the wait after an outage
         self._task: asyncio.Task[Any] | None = None
         self._seconds = 0.0
         self._sentry_scope: Any = None
@@ -109,7 +110,7 @@ class Execution:
     def stop(self) -> None:
         """Make the body's durable calls raise Superseded, and cancel it if it is async. Thread-safe."""
         self.is_stopped = True
-        context, task = self.context, self._task
+        context, task = self.last_context, self._task
         if context is not None:
             context.broken_by = context.broken_by or Superseded(self.fence)
         if task is not None:
@@ -118,6 +119,7 @@ class Execution:
 
     def end(self, crash: BaseException | None = None) -> None:
         """Stop the clock. If the execution crashed without an outcome, report that at once."""
+        self.last_context = None
         if self.started_at is not None:
             self._seconds, self.started_at = time.monotonic() - self.started_at, None
         if crash is not None:
@@ -292,7 +294,7 @@ class Runner:
             context.batches_children = previous.batches_children and not is_rejected
         context.due, context.stopping, context.in_worker = execution.due, self.stopping, self.in_worker
         context.endings = self._endings if execution.has_spare_slot else None
-        execution.context = context
+        execution.context = execution.last_context = context
         return context
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:

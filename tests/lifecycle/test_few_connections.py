@@ -13,7 +13,7 @@ from django_durable.exceptions import StepTimeout
 from django_durable.models import Executor
 from tests.lifecycle.workers import LEASE, are_all, database_url, until
 from tests.support.sizes import size
-from tests.testapp.hosted_workflows import acall, call, read_marks
+from tests.testapp.hosted_workflows import acall, call, call_in_body, read_marks
 from tests.testapp.lifecycle_workflows import (
     books,
     iterates_and_awaits,
@@ -21,7 +21,7 @@ from tests.testapp.lifecycle_workflows import (
     queries_then_awaits,
     queries_then_isolates,
 )
-from tests.testapp.models import Probe
+from tests.testapp.models import Ledger, Probe
 from tests.testapp.workflows import echo
 
 ROLE = "durable_few_connections"
@@ -150,6 +150,33 @@ def test_code_whose_own_thread_was_refused_is_repeated_once_there_is_room(start,
 
     assert run.result(timeout=MINUTE) == 0
     assert len(read_marks(file)) == 2
+
+
+@pytest.mark.parametrize("url", [50], indirect=True)
+def test_the_wait_before_a_body_is_repeated_is_reported_and_ends_at_a_cancel(start, url, tmp_path):
+    start("--no-listen", "--no-maintenance", DATABASE_URL=url)
+    echo.enqueue().result(timeout=MINUTE)
+    allow_connections(0)
+    run = call_in_body.enqueue("count_on_own_thread", str(tmp_path / "marks"))
+    until(lambda: "database connection" in str(health.problems(max_age=0.5)))
+    run.cancel()
+    until(lambda: run.record.executor_id is None)
+    assert len(read_marks(tmp_path / "marks")) == 1
+
+
+@pytest.mark.parametrize("url", [50], indirect=True)
+def test_a_shortage_spares_the_connection_of_an_ended_thread_whose_iterator_is_in_use(start, url, tmp_path):
+    Ledger.objects.bulk_create(Ledger() for _ in range(3))
+    start(DATABASE_URL=url)
+    run = call.enqueue("continue_iterator_of_thread", str(file := tmp_path / "marks"))
+    until(lambda: read_marks(file))
+    allow_connections(0)
+    call.enqueue("count", str(tmp_path / "other"), isolated=True)
+    until(lambda: "database connection" in str(health.problems(max_age=2)))
+    allow_connections(50)
+    (tmp_path / "marks.go").touch()
+    assert run.result(timeout=MINUTE) == 3
+    assert len(read_marks(file)) == 1
 
 
 @pytest.mark.parametrize("url", [10], indirect=True)

@@ -97,6 +97,22 @@ def connect_to_missing_database(file):
 
 
 @step
+def exhaust_server_memory(file):
+    mark(file)
+    with connection.cursor() as cursor:
+        cursor.execute("DO $$ BEGIN RAISE out_of_memory; END $$")
+
+
+@step
+def continue_iterator_of_thread(file):
+    rows = Ledger.objects.iterator(chunk_size=1)
+    with ThreadPoolExecutor(1) as thread:
+        first = thread.submit(next, rows).result()
+    wait_for_file(file)
+    return len([first, *rows])
+
+
+@step
 def end_own_connection(file):
     mark(file)
     with connection.cursor() as cursor:
@@ -126,6 +142,12 @@ def wait_for_file(file):
 @workflow
 def call(name, file, **options):
     return globals()[name].using(**options)(file)
+
+
+@workflow
+def call_in_body(name, file):
+    """Call a step's plain function, as a task would."""
+    return globals()[name].__wrapped__(file)
 
 
 @workflow

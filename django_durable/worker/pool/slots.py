@@ -348,7 +348,7 @@ class Slots:
         waits = [
             (since, obstacle, execution.run.id)
             for execution in executions
-            if (context := execution.context) is not None
+            if (context := execution.last_context) is not None
             for obstacle, since in context.obstacles.copy()
         ]
         if self.is_spent and executions:

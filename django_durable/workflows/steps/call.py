@@ -187,6 +187,8 @@ class RecordedStepCall(StepCall):
                 if self.step.limit_key is not None:  # The wait for the next start may suspend the run.
                     self._record_attempts(until=0.0)
             check_run(context)
+            if delay is not None:
+                retry.wait_out_shortage(cause, context.using)
             return delay is not None
         if fault is Fault.CODE or (delay := retries.after_conflict(cause)) is None:
             retries.conflicts = 0

@@ -14,7 +14,6 @@ from django_durable.core.run import Run
 from django_durable.database.tenants import Tenants
 from django_durable.exceptions import SoftTimeout
 from django_durable.registry import Limits
-from django_durable.workflows.faults import Fault
 from django_durable.workflows.runtime.context import StepContext
 
 HEADER = struct.Struct("!BQ")
@@ -133,12 +132,11 @@ class IsolatedCall(NamedTuple):
 
 
 class IsolatedResult(NamedTuple):
-    """The output of the process. `error` is serialized."""
+    """The output of the process. `error` and `outage` are serialized."""
 
     value: Any = None
     error: str | None = None
     # The class, args and attributes of an exception that must arrive as itself, such as Snooze.
     raised: tuple[type[BaseException], tuple[Any, ...], dict[str, Any]] | None = None
     is_out_of_memory: bool = False
-    fault: Fault | None = None  # the verdict on `error`, which only this process's connection can give
-    is_database_away: bool = False  # whether the process also failed to reconnect after the outage
+    outage: str | None = None  # the cause of `error` if that is an outage, which only this process can tell

@@ -29,7 +29,6 @@ from django_durable.database.connections import (
     close_spare_connections,
     get_last_disruption,
     get_oldest_request,
-    is_disrupted_since,
     lend_connections,
     requesting_connection,
 )
@@ -38,7 +37,7 @@ from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Limits, StepDeclaration
-from django_durable.workflows.faults import Fault, blame_process
+from django_durable.workflows.faults import Fault, blame_process, report_outage
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_draining, is_eager, record_loss
@@ -51,7 +50,6 @@ from django_durable.workflows.steps.supervision import Exit
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8
-NO_CONNECTION = "could not connect to the database, or lost its connection"
 SIGNALLED = "failed after a stop signal had reached all of its processes"
 NO_FORK_SERVER = (
     "has no process, because the fork server could not load the project or was killed (its error is in the "
@@ -153,7 +151,10 @@ def _unpack(target: Target, ending: ProcessEnding) -> Any:
         vars(exception).update(attributes)
         raise exception
     if result.error is not None:
-        raise serializer.decode_error(result.error, in_body=True)
+        error = serializer.decode_error(result.error, in_body=True)
+        if result.outage is not None:
+            report_outage(error, serializer.decode_error(result.outage, in_body=True))
+        raise error
     return result.value
 
 
@@ -170,8 +171,7 @@ class ProcessEnding(NamedTuple):
     def is_interrupted(self) -> bool:
         if self.result is not None and self.result.error is None:
             return False
-        reported = None if self.result is None else self.result.fault
-        fault = blame_process(reported, has_started=self.has_started, was_signalled=self.was_signalled)
+        fault = blame_process(has_started=self.has_started, was_signalled=self.was_signalled)
         return fault is Fault.INFRASTRUCTURE
 
     @property
@@ -179,25 +179,21 @@ class ProcessEnding(NamedTuple):
         """What happened to a call that was interrupted, for messages."""
         if not self.has_started:
             return NOT_STARTED if self.was_forked else NO_FORK_SERVER
-        return SIGNALLED if self.was_signalled else NO_CONNECTION
+        return SIGNALLED
 
 
 def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
-    """Make the call, and repeat it after an interruption without counting an attempt.
+    """Make the call, and repeat it without counting an attempt if its process didn't start or was stopped.
 
-    The code itself may be the cause, unless the database is unreachable or the worker has lost its connection
-    too. It gets at most MAX_LOSSES such calls. A worker that is stopping leaves the run to another one
-    instead. `check` raises an exception once the call is no longer wanted.
+    The code itself may be the cause, so it gets at most MAX_LOSSES calls. A worker that is stopping leaves
+    the run to another one instead. `check` raises an exception once the call is no longer wanted.
     """
-    context, calls, lost, lost_at = enclosing_workflow(), 0, 0, math.inf
+    context, calls = enclosing_workflow(), 0
     while True:
         ending = ProcessCall(target, check).run(pickled)
-        if context is not None and is_disrupted_since(lost_at, context.using):
-            lost = 0
-        lost += ending.result is None or not ending.result.is_database_away
-        if not ending.is_interrupted or lost >= MAX_LOSSES:
+        calls += 1
+        if not ending.is_interrupted or calls >= MAX_LOSSES:
             return ending
-        calls, lost_at = calls + 1, time.monotonic()
         pause = LOSS_BACKOFF.delay(calls)
         logger.warning("%s %s; retrying in %.1f s", target.title, ending.interruption, pause)
         with requesting_connection():

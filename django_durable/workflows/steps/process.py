@@ -44,7 +44,6 @@ from django_durable.database.connections import (
     refresh_connections,
     requesting_connection,
 )
-from django_durable.database.retry import is_reachable, wait_out_shortage
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer
@@ -315,12 +314,11 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
         error = cause  # A wrapper would arrive without it.
     if isinstance(error, ControlFlow) or fault is Fault.DEPLOY:
         return IsolatedResult(raised=(type(error), error.args, vars(error)))
-    result = IsolatedResult(error=serializer.encode_error(error), fault=fault)
+    result = IsolatedResult(error=serializer.encode_error(error))
     if fault is Fault.CODE:
         return result
-    wait_out_shortage(cause, call.using)
     discard_connection(call.using)
-    return result._replace(is_database_away=not is_reachable(call.using))
+    return result._replace(outage=serializer.encode_error(cause))
 
 
 def _call_in_context(

@@ -417,7 +417,7 @@ def ends_its_connection(path):
 def test_an_isolated_step_that_keeps_ending_its_own_connection_fails_after_a_few_tries(
     run, tmp_path, monkeypatch
 ):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.LOSS_BACKOFF", Backoff(0, 0))
+    monkeypatch.setattr("django_durable.database.retry.LOSS_BACKOFF", Backoff(0, 0))
 
     @workflow
     def body():
