@@ -282,7 +282,7 @@ def close_orphaned_connections() -> None:
             continue
         if connection.allow_thread_sharing or compat.has_used_server_cursor(connection):
             continue  # Another thread may still use it.
-        if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None):
+        if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None) is not None:
             connection.inc_thread_sharing()
             _discard(connection)
 

@@ -148,19 +148,18 @@ def test_the_runs_of_a_row_are_found_through_their_index(admin_client):
             assert "durable_created" not in plan, plan
 
 
-@pytest.mark.parametrize("term", ["text:nothing-like-it", "argument:number=5"])
+@pytest.mark.parametrize("term", ["text:nothing-like-it", "text:zq", "argument:number=5"])
 @pytest.mark.usefixtures("new_tables")
 def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypatch, term):
-    monkeypatch.setattr(changelist, "MAX_ROWS", 100)  # The planner must not hope to fill the list early.
+    monkeypatch.setattr(changelist, "MAX_ROWS", 10)  # This tempts the planner to read all runs by age.
     with connection.cursor() as cursor:
         cursor.execute(MANY_SUCCEEDED.replace("20000", "50000"))
         cursor.execute("ANALYZE durable_workflow_status")
     with CaptureQueriesContext(connection) as asked:
         admin_client.get(LIST, {"q": term})
-    [plan] = [explain(query["sql"]) for query in asked if " LIKE " in query["sql"]]
-    assert (
-        max(map(int, re.findall(r"Rows Removed by Filter: (\d+)", plan))) <= filters_module.MAX_SEARCHED + 1
-    ), plan
+    plans = "\n".join(explain(query["sql"]) for query in asked if " LIKE " in query["sql"])
+    removed = sum(map(int, re.findall(r"Rows Removed by Filter: (\d+)", plans)))
+    assert 0 < removed <= filters_module.MAX_SEARCHED + 1, plans
 
 
 def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():

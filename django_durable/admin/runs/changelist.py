@@ -16,7 +16,7 @@ from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ORDER_VAR
 from django.core.paginator import Paginator
-from django.db.models import DateTimeField, F, QuerySet
+from django.db.models import DateTimeField, F, Q, QuerySet
 from django.db.models.fields.json import KeyTransform
 from django.db.models.functions import Left
 from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
@@ -48,6 +48,7 @@ from django_durable.admin.display import (
 from django_durable.admin.runs.actions import COMMANDS, RunCommand, find_next_command
 from django_durable.admin.runs.filters import (
     FILTERS,
+    NOT_ENDED,
     RANGE_FILTERS,
     SPANS,
     STATUS_NAMES,
@@ -134,8 +135,20 @@ class BoundedPaginator(Pages):
 
     @cached_property
     def ids(self) -> list[str]:
+        ids: list[str] = []
+        for rows in self._split_by_age():
+            ids += rows.values_list("pk", flat=True)[: MAX_ROWS + 1 - len(ids)]
+        return ids
+
+    def _split_by_age(self) -> list[QuerySet[Any]]:
+        """Separate the recent runs of a limited scan from its older, unfinished ones.
+
+        Asked for both at once, PostgreSQL may read all runs by age, in the hope of filling the list early.
+        """
         rows: Any = self.object_list
-        return list(rows.values_list("pk", flat=True)[: MAX_ROWS + 1])
+        if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):
+            return [rows]
+        return [rows.filter(is_recent=True), rows.filter(NOT_ENDED, is_recent=False)]
 
     @cached_property
     def tally(self) -> Tally:
@@ -172,6 +185,8 @@ class BoundedList(RowLinks):
         self.since = instant(self.chosen.filters.get("since", ""))
         self.shown_search = self.chosen.filters.get("q", "")
         self.may_search_payloads = may_search_payloads(request)
+        if self.since is not None:
+            rows = rows.alias(is_recent=Q(created_at__gte=self.since))  # for the paginator
         return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
