@@ -7,7 +7,7 @@ import signal
 
 from django_durable import Status
 from django_durable.models import Executor, WorkflowStatus
-from tests.lifecycle.workers import are_all, open_gate, until
+from tests.lifecycle.workers import LONGEST, are_all, open_gate, until
 from tests.testapp.lifecycle_workflows import gated, six_steps
 from tests.testapp.models import Probe
 
@@ -38,7 +38,7 @@ def test_a_killed_child_is_replaced_and_its_work_taken_over(start):
 def test_child_processes_that_reach_max_tasks_are_replaced(start):
     six_steps.enqueue_many([((), {})] * 12)
     parent = start("--processes=2", "--slots=1", "--max-tasks=3")
-    until(are_all(Status.SUCCESS))
+    until(are_all(Status.SUCCESS), 3 * LONGEST)  # Each replacement has to load Django first.
     parent.says("exited normally")
     assert parent.stop() == 0
 
