@@ -21,6 +21,7 @@ from contextvars import Context, Token
 from itertools import dropwhile, islice, pairwise
 from multiprocessing import spawn
 from pathlib import Path
+from traceback import walk_tb
 from types import CellType, FrameType, MethodType
 from typing import Any, NamedTuple
 
@@ -237,6 +238,14 @@ def get_connection_params(connection: BaseDatabaseWrapper) -> dict[str, Any]:
 def get_pool(connection: BaseDatabaseWrapper) -> Any:
     """Return the psycopg pool of a PostgreSQL connection, or None if it has none."""
     return connection.pool  # type: ignore[attr-defined]
+
+
+def find_raising_pool(error: BaseException) -> Any:
+    """Return the psycopg pool that raised an error, or None. Only the traceback identifies it."""
+    for frame, _ in walk_tb(error.__traceback__):
+        if get_module_name(frame) == "psycopg_pool.pool":
+            return frame.f_locals.get("self")
+    return None
 
 
 def has_used_server_cursor(connection: BaseDatabaseWrapper) -> bool:

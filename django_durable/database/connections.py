@@ -33,7 +33,7 @@ from django.db.backends.signals import connection_created
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database.errors import is_connection_lost, is_connection_shortage, is_pool_shortage
+from django_durable.database.errors import is_connection_lost, is_connection_shortage, is_pool_error
 from django_durable.database.prepared import IDLE, IN_ERROR
 from django_durable.database.sessions import Session, as_string, changes_session
 from django_durable.database.wrappers import is_own_query
@@ -320,7 +320,9 @@ def _connect_when_free(connect: Callable[[], Any], using: str, pool: Any, guard:
             try:
                 return connect() if pool is None else _take_from_pool(connect, pool, wait)
             except Exception as error:
-                if not _is_shortage(error, using):
+                if not is_connection_shortage(error):
+                    raise
+                if is_pool_error(error) and _is_server_down(using):  # That also makes a pool time out.
                     raise
                 reason = first_line(error)
             wait.check(reason)
@@ -379,16 +381,14 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: _Wait) -> Any:
     return taken.result()
 
 
-def _is_shortage(error: Exception, using: str) -> bool:
+def _is_server_down(using: str) -> bool:
     import psycopg
 
-    if is_pool_shortage(error):
-        try:
-            try_connecting(using)  # A pool also times out if its server is down.
-        except psycopg.Error as refusal:
-            return is_connection_shortage(refusal)
-        return True
-    return is_connection_shortage(error)
+    try:
+        try_connecting(using)
+    except psycopg.Error as refusal:
+        return not is_connection_shortage(refusal)
+    return False
 
 
 # Keeping connections between runs

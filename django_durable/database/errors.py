@@ -1,7 +1,8 @@
 """Classifies PostgreSQL's error codes, for example as a lost connection or a bad statement.
 
 The first two characters of a code are its class. KINDS lists classes with their usual meaning, and the
-individual codes that differ from their class. Any other code means a bad statement.
+individual codes that differ from their class. Any other code means a bad statement. An error that ends the
+session is a lost connection, because poolers use arbitrary codes for their outages.
 """
 
 from __future__ import annotations
@@ -66,10 +67,11 @@ KINDS = {
     "XX": ErrorKind.BAD_VALUE,  # internal errors, corrupted rows and indexes
 }
 
-# libpq gives no code for a refused connection, so these messages of PostgreSQL and PgBouncer stand for 53300.
+# libpq gives no code for a refused connection, so these messages of PostgreSQL and poolers stand for 53300.
 NO_FREE_CONNECTION = re.compile(
     "too many (?:clients|connections)|remaining connection slots|no more connections|connections exceeded"
-    # PostgreSQL translates them into the language of lc_messages.
+    "|[Mm]ax (?:clients|client connections|pools count) reached"  # Supavisor, the pooler of Supabase
+    # PostgreSQL translates its messages into the language of lc_messages.
     "|zu viele Verbindungen|verbleibenden Verbindungen"
     "|demasiad[oa]s (?:clientes|conexiones)|conexiones restantes"
     "|trop de (?:clients|connexions)|connexions? restants"
@@ -99,7 +101,11 @@ def classify_error(error: BaseException) -> ErrorKind | None:
         return None
     code = raised.sqlstate
     if code is not None:
-        return KINDS.get(code) or KINDS.get(code[:2], ErrorKind.BAD_STATEMENT)
+        kind = KINDS.get(code) or KINDS.get(code[:2], ErrorKind.BAD_STATEMENT)
+        if kind in (ErrorKind.SERVER_FULL, ErrorKind.CONFLICT):
+            return kind  # These are retried too, even if a replica has ended the session with one.
+        severity = raised.diag.severity_nonlocalized or raised.diag.severity
+        return ErrorKind.CONNECTION_LOST if severity in ("FATAL", "PANIC") else kind
     # The error comes from the driver itself, which either has no connection or cannot send a value.
     is_lost = isinstance(raised, psycopg.OperationalError | psycopg.InterfaceError)
     return ErrorKind.CONNECTION_LOST if is_lost else ErrorKind.BAD_VALUE
@@ -111,14 +117,16 @@ def is_connection_lost(error: BaseException) -> bool:
 
 
 def is_connection_shortage(error: BaseException | None) -> bool:
-    """Return whether this is the driver's error for a server that has no free connection."""
+    """Return whether this is the driver's error for a server, pooler or pool that has no free connection."""
     import psycopg
 
+    if is_pool_error(error):
+        return True
     is_refusal = isinstance(error, psycopg.OperationalError) and error.pgconn is not None
     return is_refusal and NO_FREE_CONNECTION.search(str(error)) is not None
 
 
-def is_pool_shortage(error: BaseException | None) -> bool:
+def is_pool_error(error: BaseException | None) -> bool:
     """Return whether this is psycopg's error for a pool that has no connection to give."""
     return type(error).__name__ in ("PoolTimeout", "TooManyRequests")  # psycopg_pool is optional.
 

@@ -39,7 +39,7 @@ from django_durable.database.errors import (
     is_connection_shortage,
     is_own_error,
     is_own_timeout,
-    is_pool_shortage,
+    is_pool_error,
     is_unavailable,
 )
 from django_durable.exceptions.causes import walk_causes
@@ -247,7 +247,7 @@ def is_outage(error: BaseException, using: str) -> bool:
             if _is_from_another_server(error, connections[using]):
                 return False
             # A thread that the code has started can be refused while this one has a connection.
-            return _is_shortage(error, using) or has_lost_connection(using)
+            return is_connection_shortage(error.__cause__) or has_lost_connection(using)
     return False
 
 
@@ -257,14 +257,11 @@ def remember_outage(error: BaseException, using: str) -> None:
         _outages[cause] = is_outage(cause, using)
 
 
-def _is_shortage(error: BaseException, using: str) -> bool:
-    if is_pool_shortage(error.__cause__):  # It doesn't say which pool it comes from.
-        return compat.get_pool(connections[using]) is not None
-    return is_connection_shortage(error.__cause__)
-
-
 def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
     """Return whether the error comes from an attempt to connect to another server or database."""
+    if error.__cause__ is not None and is_pool_error(error.__cause__):
+        own_pool = compat.get_pool(connection)
+        return own_pool is None or compat.find_raising_pool(error.__cause__) not in (own_pool, None)
     pgconn = getattr(error.__cause__, "pgconn", None)
     if pgconn is None:
         return False
@@ -301,8 +298,8 @@ def is_reachable(using: str) -> bool:
 
 def wait_out_shortage(error: BaseException, using: str) -> None:
     """If user code has failed for lack of a free connection, wait until it is worth repeating."""
-    if _is_shortage(error, using):
-        pool = compat.get_pool(connections[using]) if is_pool_shortage(error.__cause__) else None
+    if is_connection_shortage(error.__cause__):
+        pool = compat.get_pool(connections[using]) if is_pool_error(error.__cause__) else None
         wait_for_two_connections(using, pool)
 
 

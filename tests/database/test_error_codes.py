@@ -72,6 +72,22 @@ def test_the_code_decides_the_meaning_whatever_exception_class_the_driver_uses()
     assert classify_error(raised("25P03", InternalError)) is ErrorKind.CONNECTION_LOST
 
 
+@pytest.mark.parametrize(
+    ("code", "severity", "kind"),
+    [
+        ("XX000", b"FATAL", ErrorKind.CONNECTION_LOST),
+        ("XX000", b"PANIC", ErrorKind.CONNECTION_LOST),
+        ("26000", b"FATAL", ErrorKind.CONNECTION_LOST),
+        ("XX000", b"ERROR", ErrorKind.BAD_VALUE),
+        ("40001", b"FATAL", ErrorKind.CONFLICT),
+    ],
+)
+def test_an_error_that_ends_the_session_is_not_blamed_on_the_statement(code, severity, kind):
+    error = InternalError()
+    error.__cause__ = psycopg.errors.lookup(code)(info={psycopg.pq.DiagnosticField.SEVERITY: severity})
+    assert classify_error(error) is kind
+
+
 def test_the_code_is_read_from_the_error_of_the_driver_and_from_djangos():
     assert get_sqlstate(psycopg.errors.DiskFull()) == get_sqlstate(raised("53100")) == "53100"
 
@@ -100,6 +116,11 @@ def test_an_error_that_a_project_raised_from_one_of_the_driver_is_the_projects()
         ("zu viele Verbindungen von Rolle »shop«", True),
         ("désolé, trop de clients sont déjà connectés", True),
         ("現在クライアント数が多すぎます", True),
+        ("Max client connections reached", True),
+        ("(EMAXCONN) max client connections reached, limit: 200", True),
+        ("MaxClientsInSessionMode: max clients reached", True),
+        ("Max pools count reached", True),
+        ("Tenant or user not found", False),
         ("the database system is starting up", False),
     ],
 )
