@@ -5,6 +5,9 @@ process costs more than a short run. `refresh_connections()` precedes each run, 
 follows it. If no connection is free, the code waits at the query that needs one, and the other threads close
 theirs as soon as they can.
 
+With CONN_MAX_AGE = 0, a run expects a new connection, so `connection_created` is sent again when it first
+uses a kept one. With other values, the signal is only repeated after a reset has undone its receivers' work.
+
 Django reconnects by itself when an atomic block loses its connection. A loss is therefore recognized by
 counting: the thread has connected more often than the deliberate closes in this module account for.
 """
@@ -201,10 +204,12 @@ def _get_count(using: str) -> _ConnectionCount:
 def _count_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if connection not in connections.all(initialized_only=True):
         return  # The project has opened a second connection with this alias.
+    kept = _here.kept.get(connection.alias)
+    if kept is not None and kept.is_repeating_set_up:
+        return
     counted = _get_count(connection.alias)
     counted.opened += 1
     counted.last = connection
-    kept = _here.kept.get(connection.alias)
     if _here.guard is None:
         _unkept[connection] = threading.current_thread()
     elif kept is None or kept.connection is not connection:
@@ -401,12 +406,17 @@ class _KeptConnection:
         self.connection = connection
         self.has_queried = False  # in the current run
         self.idle_since = math.inf
+        self.needs_set_up = False  # whether the receivers are called at its next use
+        self.is_repeating_set_up = False
         self._open = _here.open
         self._session: Session | None = None
         self._is_changed = False  # whether it has changes that no `Session` can undo
+        self._has_custom_backend = False  # whether the backend sets more than the time zone and the role
         connection.connect = partial(self._connect, connection.connect)
         if connection.vendor == "postgresql":
             connection.get_new_connection = partial(self._open_session, connection.get_new_connection, guard)
+            connection.init_connection_state = partial(self._initialize, connection.init_connection_state)
+            connection.ensure_connection = partial(self._ensure_set_up, connection.ensure_connection)
             if self.is_pooled:
                 connection.close = partial(self._return_to_pool, connection.close)
         compat.add_execute_wrapper(connection, self._watch_query)
@@ -453,19 +463,25 @@ class _KeptConnection:
         # If the worker has lost its own connection, this one may be dead too, without a sign on its socket.
         if _is_ended_by_server(connection) or is_disrupted_since(self.idle_since, connection.alias):
             _discard(connection)
+        needs_set_up = self.needs_set_up
+        self.needs_set_up = False  # Django's check would call the receivers, outside the run's context.
         connection.close_if_unusable_or_obsolete()
+        self.needs_set_up = needs_set_up
 
     def reset(self) -> None:
         connection, session = self.connection, self.session
         compat.clear_query_log(connection)
+        self.needs_set_up = False
         if self._is_changed or self._is_left_in_transaction():
             self.abandon()
         elif self.is_pooled or is_connection_wanted():
             self.close()
-        elif session is not None and not session.reset():
-            _discard(connection)
-        elif self.has_queried:
-            connection.close_if_unusable_or_obsolete()
+        else:
+            if session is not None:
+                self._reset_session(session)
+            if self.has_queried:
+                connection.close_if_unusable_or_obsolete()
+        self.needs_set_up = self.is_short_lived
         self.has_queried, self.idle_since = False, time.monotonic()
         if connection.connection is None:
             self._open.discard(self)
@@ -487,7 +503,58 @@ class _KeptConnection:
         expected = (IDLE, level, None, connection.settings_dict["AUTOCOMMIT"])
         return (raw.pgconn.transaction_status, raw.isolation_level, raw.read_only, raw.autocommit) != expected
 
+    def _reset_session(self, session: Session) -> None:
+        had_custom_set_up = session.has_custom_set_up
+        is_reusable = session.reset()
+        if session.is_shared:  # The project's other clients rely on the receivers' settings too.
+            wants_set_up = not session.is_changed_permanently and not self.connection.connection.closed
+        else:
+            wants_set_up = is_reusable and not self.is_short_lived
+        if had_custom_set_up and not session.has_custom_set_up and wants_set_up:
+            self._repeat_set_up(session)
+        if not is_reusable:
+            _discard(self.connection)
+
+    def _ensure_set_up(self, ensure_connection: Callable[[], None]) -> None:
+        ensure_connection()
+        if not self.needs_set_up or (session := self.session) is None:
+            return
+        self.needs_set_up = False
+        # The receivers may have been called already, outside this run's context.
+        is_reusable = session.reset() if session.has_custom_set_up else True
+        if is_reusable:
+            self._repeat_set_up(session)
+        else:
+            self.close()
+        ensure_connection()
+
+    def _repeat_set_up(self, session: Session) -> None:
+        """Let Django and the receivers set up the kept connection, as they would a new one."""
+        connection = self.connection
+        self.is_repeating_set_up = True
+        session.begin_set_up()
+        try:
+            with compat.wrap_database_errors(connection):
+                if self._has_custom_backend:
+                    connection.init_connection_state()
+                connection_created.send(sender=type(connection), connection=connection)
+        except BaseException:
+            self.abandon()  # It is only partly set up.
+            raise
+        finally:
+            self.is_repeating_set_up = False
+        if self.session is session:
+            session.end_set_up()
+
+    def _initialize(self, init_connection_state: Callable[[], None]) -> None:
+        session = self.session
+        assert session is not None, "Django has just opened the connection"
+        session.prepare_reset(self.connection)
+        init_connection_state()
+        self._has_custom_backend = session.has_custom_set_up
+
     def _connect(self, connect: Callable[[], None]) -> None:
+        self.needs_set_up = False
         self._open.add(self)
         self.has_queried, self.idle_since = True, math.inf
         try:
@@ -497,14 +564,16 @@ class _KeptConnection:
             raise
         self._is_changed = False
         if self._session is not None:
-            self._session.end_set_up(is_pooled=self.is_pooled)
-        if self.is_short_lived:
-            compat.ignore_max_age(self.connection)
+            self._session.end_set_up()
+            if self.is_short_lived:
+                compat.ignore_max_age(self.connection)
 
     def _open_session(self, connect: Callable[[Any], Any], guard: WaitGuard, params: Any) -> Any:
         pool = compat.get_pool(self.connection)
         raw = _connect_when_free(partial(connect, params), self.connection.alias, pool, guard)
-        self._session = Session.of(raw, has_tenants=has_tenants(self.connection))
+        self._session = Session.of(
+            raw, has_tenants=has_tenants(self.connection), is_short_lived=self.is_short_lived
+        )
         self._session.begin_set_up()
         return raw
 
@@ -601,6 +670,16 @@ def refresh_connections() -> None:
             kept.refresh()
     for alias in _here.counts:
         forget_losses(alias)
+
+
+def expire_set_up() -> None:
+    """Have the receivers called again in the context that a run is about to restore.
+
+    The package may have used a connection before, for example to read the run's history.
+    """
+    for kept in _list_open():
+        if kept.is_short_lived and kept.is_spare:
+            kept.needs_set_up = True
 
 
 def discard_lost_connections() -> None:

@@ -1,8 +1,8 @@
 """Sets up PostgreSQL sessions, and undoes what the project's code does to one that the worker keeps.
 
 After a run has used a session, one round trip resets it. That does what DISCARD ALL would, but keeps the
-prepared statements. It then repeats the statements that were sent while connecting, such as those of the
-receivers of `connection_created`. These are recorded because PostgreSQL can't list custom settings.
+prepared statements, and restores the time zone and role of the Django settings. It also undoes the work of
+the receivers of `connection_created`, so the owner of the connection has to call those again.
 
 Behind a pooler, other clients may share the session. Only its settings are reset there. If it has locks or
 temporary tables, the connection is closed, which leaves them to the pooler.
@@ -21,7 +21,7 @@ from weakref import WeakKeyDictionary, WeakSet, proxy
 
 from django.db import DataError
 
-from django_durable import sql
+from django_durable import compat, sql
 from django_durable.database.prepared import IDLE, IN_ERROR
 
 if TYPE_CHECKING:
@@ -46,6 +46,8 @@ _SESSION_CHANGE = re.compile(
 )
 # A reset can't undo these statements, or they invalidate the package's own prepared statements.
 _PERMANENT_CHANGE = re.compile(r"\b(?:prepare|discard|load)\s", re.IGNORECASE)
+# Once a custom setting has been set, even locally, a reset leaves it empty instead of undefined.
+_CUSTOM_SETTING = re.compile(r'set\s+(?:(?:local|session)\s+)?"?\w+"?\.|set_config\b', re.IGNORECASE)
 # Statements of the kind that the ORM sends. Any other may call a function that changes the role or the path.
 _DATA_ACCESS = re.compile(
     r'(?:(?:INSERT|UPDATE|DELETE|SAVEPOINT|RELEASE|ROLLBACK) |SELECT (?=.*? FROM "))[^;]*', re.DOTALL
@@ -76,26 +78,32 @@ class Access(NamedTuple):
 class Session:
     """Tracks what the project's code has done with one psycopg connection since its last reset."""
 
-    def __init__(self, raw: Connection[Any], *, has_tenants: bool) -> None:
+    def __init__(self, raw: Connection[Any], *, has_tenants: bool, is_short_lived: bool) -> None:
         self.opened_at = time.monotonic()
         self.is_used = False
         self.is_changed = False  # whether the code may depend on the state of this session
+        self.is_changed_permanently = False
+        self.is_shared = False  # whether it is behind a pooler
+        self.has_custom_set_up = False  # whether a receiver or a custom backend has sent statements
         self.may_have_other_access = False
         self._raw: Connection[Any] = proxy(raw)  # A strong reference would keep it alive in `_sessions`.
         self._has_tenants = has_tenants
+        self._is_short_lived = is_short_lived  # whether each run expects a new session
         self._cursor_class: Any = raw.cursor_factory
         self._cursors: WeakSet[Any] = WeakSet()
-        self._is_changed_permanently = False
-        self._is_shared = False
         self._is_package_active = False
-        self._set_up: list[str] | None = None  # collects the statements that are sent while connecting
-        self._access: Access | None = None
-        self._reset_script = b""
+        self._is_setting_up = False
+        self._default_access: Access | None = None
+        self._access: Access | None = None  # as the receivers have left it
+        self._django_statements: set[str] = set()
+        self._reset_statements: list[str] = []
 
     @classmethod
-    def of(cls, raw: Connection[Any], *, has_tenants: bool) -> Session:
+    def of(cls, raw: Connection[Any], *, has_tenants: bool, is_short_lived: bool) -> Session:
         """Return the session of a connection. A pool hands out the same connection many times."""
-        return _sessions.get(raw) or _sessions.setdefault(raw, cls(raw, has_tenants=has_tenants))
+        if raw not in _sessions:
+            _sessions[raw] = cls(raw, has_tenants=has_tenants, is_short_lived=is_short_lived)
+        return _sessions[raw]
 
     @property
     def has_open_cursors(self) -> bool:
@@ -104,69 +112,106 @@ class Session:
     def begin_set_up(self) -> None:
         """Start to observe all cursors, including those that bypass Django's execute wrappers."""
         self._raw.cursor_factory = _build_observed_cursor(self._cursor_class)
-        self._set_up = []
+        self._is_setting_up = True
 
-    def end_set_up(self, *, is_pooled: bool) -> None:
-        """Make the present state the one that a reset restores."""
-        # Django sets up a pooled connection again each time it is handed out.
-        set_up, self._set_up = [] if is_pooled else self._set_up or [], None
-        if self._reset_script or not self._raw.autocommit:
+    def prepare_reset(self, connection: Any) -> None:
+        """Build the reset. Call this before Django initializes the connection and calls the receivers."""
+        restoring = []
+        if connection.timezone_name:
+            template = connection.ops.set_time_zone_sql()
+            self._django_statements.add(template)
+            restoring.append(_bind(template, [connection.timezone_name], self._raw))
+        if role := connection.settings_dict["OPTIONS"].get("assume_role"):
+            set_role = _bind("SET ROLE %s", [role], self._raw)  # as Django spells it
+            self._django_statements.add(set_role)
+            restoring.append(set_role)
+        if self._reset_statements or (description := self._describe()) is None:
             return
+        pid, settings, access = description
+        self.is_shared = pid != self._raw.info.backend_pid
+        self._default_access = access._replace(role=role or access.role)
+        # A pool or a custom backend has made these settings, unless other clients use the session too.
+        if settings and not self.is_shared and settings not in restoring:
+            restoring.insert(0, settings)
+        names = RESET_SETTINGS if self.is_shared else RESET_SETTINGS + RELEASE_OBJECTS
+        self._reset_statements = [*map(sql.load, names), *restoring]
+
+    def end_set_up(self) -> None:
+        """Attribute further statements to the run, and note the role and search path that it starts with."""
+        self._is_setting_up = False
+        self._access = self._default_access
+        if self.has_custom_set_up and (description := self._describe()) is not None:
+            _, _, self._access = description
+
+    def _describe(self) -> tuple[int, str, Access] | None:
+        """Return the server's process id, a statement that restores the current settings, and the access."""
+        if not self._raw.autocommit:
+            return None
         if (result := self._send(sql.load("select_session_settings").encode())) is None:
-            return  # The server only resembles PostgreSQL, or the role may not read its settings.
+            return None  # The server only resembles PostgreSQL, or the role may not read its settings.
         encoding = self._raw.info.encoding
         pid, settings, *access = [
             (result.get_value(0, column) or b"").decode(encoding) for column in range(result.nfields)
         ]
-        self._access, self._is_shared = Access(*access), int(pid) != self._raw.info.backend_pid
-        if settings not in set_up:  # Usually Django has only set the time zone, with the same statement.
-            set_up.insert(0, settings)
-        if self._is_shared:
-            script = [*map(sql.load, RESET_SETTINGS), *set_up, sql.load("select_session_leftovers")]
-        else:
-            script = [*map(sql.load, RESET_SETTINGS + RELEASE_OBJECTS), *set_up]
-        self._reset_script = "\n;".join(filter(None, script)).encode(encoding)
+        return int(pid), settings, Access(*access)
+
+    def apply_own_setting(self, statement: str) -> None:
+        """Apply a setting that the package needs, and make each reset restore it."""
+        if statement in self._reset_statements:
+            return
+        with self.for_package():
+            self._raw.execute(statement)
+        if self._reset_statements:
+            self._reset_statements.append(statement)
 
     def stop_observing(self) -> None:
         self._raw.cursor_factory = self._cursor_class
 
     def observe_cursor(self, cursor: Any) -> None:
-        if self._set_up is None and not self._is_package_active:
+        if not self._is_setting_up and not self._is_package_active:
             self.is_used = True
             self._cursors.add(cursor)
 
-    def observe_statement(self, query: Any, params: Any) -> None:
+    def observe_statement(self, query: Any) -> None:
         if self._is_package_active:
             return
         text = as_string(query, self._raw)
-        if self._set_up is not None:
-            from psycopg import ClientCursor
-
-            if not text.lstrip().upper().startswith("PREPARE"):  # Prepared statements survive a reset.
-                self._set_up.append(ClientCursor(self._raw).mogrify(query, params))
-            return
-        self.is_used = True
+        self.is_used |= not self._is_setting_up
         if self._has_tenants and TENANT_SWITCH.fullmatch(text):
             return  # django-tenants sets the path again whenever it is needed, and includes "public".
-        if changes_session(text):
-            self.is_changed = self.may_have_other_access = True
-            self._is_changed_permanently |= _PERMANENT_CHANGE.search(text) is not None
-        elif not _DATA_ACCESS.fullmatch(text):
+        if self._is_setting_up and text in self._django_statements:
+            return
+        is_change = changes_session(text)
+        if is_change and _PERMANENT_CHANGE.search(text):
+            self.is_changed_permanently = True
+        if self._is_setting_up:
+            self.has_custom_set_up = True
+            self.is_used |= self._is_short_lived
+        elif not is_change and _DATA_ACCESS.fullmatch(text):
+            return
+        else:
+            self.is_changed |= is_change
             self.may_have_other_access = True
+        if self._is_short_lived and not self.is_shared and _CUSTOM_SETTING.search(text):
+            self.is_changed_permanently = True
 
     def reset(self) -> bool:
-        """Restore the session as it was set up. Return False if only a new connection can do that."""
+        """Undo what the run and the receivers have done. Return False if that takes a new connection."""
         if not self.is_used:
             return True
         was_changed = self.is_changed
         self.is_used = self.is_changed = self.may_have_other_access = False
         self._cursors.clear()
-        if not self._reset_script:
-            return not was_changed
-        result = self._send(self._reset_script)
-        if self._is_changed_permanently or (self._is_shared and was_changed):
+        if not self._reset_statements:
+            return not was_changed and not (self._is_short_lived and self.has_custom_set_up)
+        self.has_custom_set_up = False
+        script = self._reset_statements
+        if self.is_shared:
+            script = [*script, sql.load("select_session_leftovers")]
+        result = self._send("\n;".join(script).encode(self._raw.info.encoding))
+        if self.is_changed_permanently or (self.is_shared and was_changed):
             return False
-        return result is not None and not (self._is_shared and result.get_value(0, 0) == b"t")
+        return result is not None and not (self.is_shared and result.get_value(0, 0) == b"t")
 
     @contextmanager
     def for_package(self) -> Iterator[None]:
@@ -223,7 +268,7 @@ def _build_observed_cursor(base: Any) -> Any:
             self._session.observe_cursor(self)
 
         def execute(self, query: Any, params: Any = None, **options: Any) -> Any:
-            self._session.observe_statement(query, params)
+            self._session.observe_statement(query)
             return super().execute(query, params, **options)
 
     return ObservedCursor
@@ -235,6 +280,22 @@ def as_string(query: Any, raw: Connection[Any] | None = None) -> str:
     return str(query.as_string(raw) if hasattr(query, "as_string") else query)
 
 
+def _bind(statement: str, params: Any, raw: Connection[Any]) -> str:
+    from psycopg import ClientCursor
+
+    return ClientCursor(raw).mogrify(statement, params)
+
+
+def _apply_own_setting(connection: Any, name: str, params: Any = None) -> None:
+    raw = connection.connection
+    statement = _bind(sql.load(name), params, raw)
+    with compat.wrap_database_errors(connection):
+        if raw in _sessions:
+            _sessions[raw].apply_own_setting(statement)
+        else:
+            raw.execute(statement)
+
+
 def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
     """A receiver of `connection_created` for processes that may be killed.
 
@@ -242,8 +303,9 @@ def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
     """
     if connection.vendor == "postgresql" and connection.get_autocommit():
         # Servers on some systems, such as Windows, reject the setting.
-        with suppress(DataError), connection.cursor() as cursor:
-            cursor.execute(sql.load("set_connection_check"), {"pid": connection.connection.info.backend_pid})
+        with suppress(DataError):
+            pid = connection.connection.info.backend_pid
+            _apply_own_setting(connection, "set_connection_check", {"pid": pid})
 
 
 def set_interval_style(get_aliases: Callable[[], Container[str]], connection: Any, **_: object) -> None:
@@ -252,7 +314,6 @@ def set_interval_style(get_aliases: Callable[[], Container[str]], connection: An
         return
     style = connection.connection.info.parameter_status("IntervalStyle")
     if style not in (INTERVAL_STYLE, None) and connection.alias in get_aliases():
-        with connection.cursor() as cursor:
-            cursor.execute(sql.load("set_interval_style"))
+        _apply_own_setting(connection, "set_interval_style")
         if not connection.get_autocommit():
             connection.commit()  # Otherwise a rollback would undo the setting.

@@ -32,6 +32,7 @@ from django_durable.core.options import Options, Storage, Way, list_options
 from django_durable.core.run import Run
 from django_durable.core.validators import is_number
 from django_durable.database import tenants
+from django_durable.database.connections import expire_set_up
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted
@@ -215,9 +216,11 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
             stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
-        for path in settings().context if given else ():
-            if path in given:
-                stack.enter_context(hiding_own_queries(_load_hook(path).restored(given[path])))
+        hooks = [path for path in settings().context if path in given]
+        if hooks:
+            expire_set_up()
+        for path in hooks:
+            stack.enter_context(hiding_own_queries(_load_hook(path).restored(given[path])))
         yield
 
 

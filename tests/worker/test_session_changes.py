@@ -2,14 +2,20 @@
 
 from __future__ import annotations
 
+import random
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, contextmanager, suppress
+from contextvars import ContextVar
 from functools import partial
 
 import pytest
-from django.db import connection
+from asgiref.sync import sync_to_async
+from django.db import DatabaseError, connection
 from django.db.backends.signals import connection_created
 
-from django_durable import progress, step, workflow
+from django_durable import asleep, progress, sleep, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
+from tests.testapp.models import Ledger
 from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db(transaction=True)
@@ -42,8 +48,26 @@ def ask(statement):
         return list(cursor.fetchone()) if cursor.description else None
 
 
+@pytest.fixture(params=[0, None], ids="CONN_MAX_AGE={}".format)
+def max_age(request, monkeypatch):
+    monkeypatch.setitem(connection.settings_dict, "CONN_MAX_AGE", request.param)
+    return request.param
+
+
+without_persistence = pytest.mark.parametrize("max_age", [0], indirect=True)
+
+
 @pytest.fixture
-def in_slot():
+def add_receiver(request):
+    def add_receiver(receiver):
+        connection_created.connect(receiver)
+        request.addfinalizer(partial(connection_created.disconnect, receiver))
+
+    return add_receiver
+
+
+@pytest.fixture
+def in_slot(max_age):
     """Return a function that calls another as a step, in a new run of a worker with one slot."""
     functions = []
 
@@ -77,7 +101,7 @@ def test_each_run_gets_a_clean_session_on_the_same_connection(in_slot):
         assert in_slot(look) == clean, how
 
 
-def test_a_reset_keeps_what_receivers_have_set_up(in_slot, request):
+def test_each_run_gets_what_receivers_set_up(in_slot, request):
     def set_up(connection, **_):
         with connection.cursor() as cursor:
             cursor.execute("SELECT configure(%s, %s)", ["app.tenant", "100%"])
@@ -86,7 +110,7 @@ def test_a_reset_keeps_what_receivers_have_set_up(in_slot, request):
 
     connection_created.connect(set_up)
     request.addfinalizer(partial(connection_created.disconnect, set_up))
-    look = partial(ask, f"{STATE}, pg_backend_pid()")
+    look = partial(ask, STATE)  # A reset can't undo PREPARE, so each run gets a new connection.
     first = in_slot(look)
     in_slot(partial(ask, "SET app.tenant = acme; SET work_mem = '71MB'"))
     assert {"100%", "5MB"} <= set(first)
@@ -127,3 +151,110 @@ def test_the_package_works_under_another_role_or_path_and_leaves_them_in_place(i
         return [echo.enqueue().status, look() == before]
 
     assert in_slot(use_package, atomic=atomic) == ["ENQUEUED", True]
+
+
+tenant = ContextVar("tenant", default=None)
+
+
+class TenantHook:
+    def capture(self):
+        return tenant.get()
+
+    @contextmanager
+    def restored(self, value):
+        token = tenant.set(value)
+        try:
+            yield
+        finally:
+            tenant.reset(token)
+
+
+@pytest.fixture
+def as_tenant(settings, add_receiver):
+    """Let a receiver select the schema of the current tenant."""
+
+    def select_schema(connection, **_):
+        if tenant.get():
+            ask(f"SET search_path = {tenant.get()}, public")
+
+    settings.DURABLE = {**settings.DURABLE, "CONTEXT": [f"{__name__}.TenantHook"]}
+    add_receiver(select_schema)
+    return TenantHook().restored
+
+
+@without_persistence
+@pytest.mark.parametrize("seed", range(2))
+def test_runs_see_the_same_sessions_as_on_new_connections(as_tenant, in_slot, seed):
+    changes = [
+        *(change for change in CHANGES if not callable(change)),
+        "BEGIN; SET LOCAL app.user_id = 7; COMMIT",
+        "SELECT set_config('app.user_id', '8', false)",
+        "SET ROLE pg_monitor",
+        "SELECT pg_advisory_lock(7)",
+        "PREPARE answer AS SELECT 42",
+    ] * 2
+    state = f"{STATE}, current_setting('search_path'), current_setting('app.user_id', true)"
+
+    def job(change):
+        before = ask(state)
+        ask(change)
+        return [before, ask(state)]
+
+    def on_new_connection(name, change):
+        with as_tenant(name), closing(connection):
+            return job(change)
+
+    generator = random.Random(seed)
+    generator.shuffle(changes)
+    with ThreadPoolExecutor(1) as thread:
+        for change in changes:
+            name = generator.choice([None, "a", "b"])
+            expected = thread.submit(on_new_connection, name, change).result()
+            with as_tenant(name):
+                assert in_slot(partial(job, change)) == expected, change
+
+
+@without_persistence
+@pytest.mark.parametrize("is_async", [False, True])
+def test_receivers_see_the_context_of_a_run_that_wakes_up(as_tenant, in_slot, is_async):
+    def show_path():
+        return ask("SHOW search_path")
+
+    @workflow
+    def bill():
+        before = step(show_path)()
+        sleep(0.1)
+        return before + step(show_path)()
+
+    @step
+    async def ashow_path():
+        return await sync_to_async(show_path)()
+
+    @workflow
+    async def abill():
+        before = await ashow_path()
+        await asleep(0.1)
+        return before + await ashow_path()
+
+    for name in "abc":
+        with as_tenant(name):
+            run = (abill if is_async else bill).enqueue()
+        assert run.result(timeout=60) == [f"{name}, public"] * 2
+
+
+def test_runs_share_a_connection_whose_receiver_ignores_an_error(in_slot, add_receiver):
+    def tune(connection, **_):
+        with suppress(DatabaseError):
+            ask("SET setting_of_a_newer_server = 1")
+        ask("SET work_mem = '5MB'")
+
+    def read_and_change():
+        Ledger.objects.count()
+        seen = ask("SELECT current_setting('work_mem'), pg_backend_pid()")
+        ask("SET work_mem = '71MB'")
+        return seen
+
+    add_receiver(tune)
+    first = in_slot(read_and_change)
+    assert first[0] == "5MB"
+    assert [in_slot(read_and_change) for _ in range(3)] == [first] * 3
