@@ -1,7 +1,7 @@
 """Make a dump of runs in every status, of schedules and of tasks, in the tables of a release.
 
 In a worktree of the release, with this folder copied into its tests, and with the oldest PostgreSQL at hand:
-DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.4.0.sql
+DEVDB_BIN=system python -m tests.releases.fill tests/releases/stored-0.5.0.sql
 """
 
 from __future__ import annotations
@@ -216,6 +216,40 @@ def fill_encrypted() -> None:
         drain(QUEUE)
 
 
+def fill_erasure() -> None:
+    """An erasure that waits for an undo, which needs the person's row."""
+    from django_durable import control
+    from django_durable.erasure import erase
+    from django_durable.models import Queue
+    from django_durable.testing import drain, freeze
+    from tests.releases.stored_erasure import PAUSED_QUEUE, QUEUE, create_person, join
+
+    Queue.objects.set(QUEUE)
+    Queue.objects.set(PAUSED_QUEUE)
+    person = create_person()
+    join.using(queue=PAUSED_QUEUE, id="member").enqueue(person)
+    with freeze():
+        drain(PAUSED_QUEUE)
+        control.pause(PAUSED_QUEUE)
+        erase(person, queue=QUEUE)
+        drain(QUEUE)
+
+
+def fill_children() -> None:
+    """An async parent of five children, two of which have ended."""
+    from django_durable import send
+    from django_durable.models import Queue
+    from django_durable.testing import drain
+    from tests.releases.stored_children import QUEUE, collect
+
+    Queue.objects.set(QUEUE)
+    collect.using(queue=QUEUE, id="async parent").enqueue()
+    drain(QUEUE)
+    for name in "bd":
+        send(f"child {name}", None)
+    drain(QUEUE)
+
+
 def leave_in_flight(run: Any) -> None:
     """Kill the worker that runs it, in the middle of a step."""
     from django_durable import get_event
@@ -271,11 +305,15 @@ def main(argument: str) -> None:
 
     with override_settings(TASKS=TASKS):
         fill_schedules()
+        # This starts a worker, which would recover the run that fill() leaves in flight.
+        subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "lose"], check=True)
         fill()
     with override_settings(TASKS=TASKS, DURABLE=DURABLE):
         fill_features()
     fill_rows()
     fill_encrypted()
+    fill_erasure()
+    fill_children()
     subprocess.run([sys.executable, "-m", "tests.releases.celery_project", "begin"], check=True)
     Path(argument).write_text(dump())
 

@@ -11,7 +11,13 @@ import pytest
 
 from tests.meta.tree import PACKAGE, ROOT
 
-COMMITS = {"0.1.0": "23315f8", "0.2.0": "e46308a", "0.3.0": "a20076b9", "0.4.0": "1d85a676"}
+COMMITS = {
+    "0.1.0": "23315f8",
+    "0.2.0": "e46308a",
+    "0.3.0": "a20076b9",
+    "0.4.0": "1d85a676",
+    "0.5.0": "dae18aac",
+}
 PREVIOUS = "0.4.0"
 
 

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 from collections import Counter
 from collections.abc import Iterator
 from datetime import UTC, datetime, timedelta
@@ -19,7 +20,7 @@ from django_durable.models import Limit, Queue, Schedule
 from django_durable.registry import workflows
 from django_durable.schedules.declare import declared
 from django_durable.testing import drain, shift
-from tests.releases import stored_encrypted, stored_rows
+from tests.releases import stored_children, stored_encrypted, stored_erasure, stored_rows
 from tests.releases import stored_features as features
 from tests.releases.celery_project.scenario import check_finished, play
 from tests.releases.dumps import DUMPS, new_database, restored
@@ -46,6 +47,7 @@ STATUSES |= {"closed": "ENQUEUED", "limited 1": "SUCCESS", "limited 2": "ENQUEUE
 since_0_2 = pytest.mark.parametrize("migrated", DUMPS[1:], indirect=True, ids=lambda path: path.stem)
 since_0_3 = pytest.mark.parametrize("migrated", DUMPS[2:], indirect=True, ids=lambda path: path.stem)
 since_0_4 = pytest.mark.parametrize("migrated", DUMPS[3:], indirect=True, ids=lambda path: path.stem)
+since_0_5 = pytest.mark.parametrize("migrated", DUMPS[4:], indirect=True, ids=lambda path: path.stem)
 
 
 @pytest.fixture(scope="module", params=DUMPS, ids=lambda path: path.stem)
@@ -340,3 +342,38 @@ def test_an_encrypted_step_that_was_between_two_attempts_is_refunded_once(effect
 @since_0_4
 def test_stored_celery_retries_chains_and_chords_finish_and_repeat_no_task():
     check_finished(play("finish"))
+
+
+@since_0_5
+def test_a_stored_erasure_deletes_the_row_and_its_runs_after_their_undo(effects, settings):
+    settings.DURABLE = stored_encrypted.DURABLE  # A run that the erasure can't read may need the row.
+    person = stored_erasure.create_person()
+    (job,) = control.list_workflows(queue=stored_erasure.QUEUE)
+    assert (job.status, get_event(job.id, "report")["row_deleted"]) == ("WAITING", False)
+
+    control.unpause(stored_erasure.PAUSED_QUEUE)
+    drain(stored_erasure.PAUSED_QUEUE)
+    drain(stored_erasure.QUEUE)
+
+    assert retrieve(job.id).result_now == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert effects == ["unsubscribe 2"]
+    assert not Customer.objects.filter(pk=person.pk).exists()
+    assert control.list_workflows(queue=stored_erasure.PAUSED_QUEUE) == []
+
+
+@since_0_5
+def test_a_stored_celery_task_whose_process_was_killed_is_redelivered():
+    assert retrieve("celery redelivered").status == "ENQUEUED"
+    control.unpause("celery-redelivery")
+    assert json.loads(play("redeliver")) == ["SUCCESS", ["survivor", True, 0]]
+
+
+@since_0_5
+def test_a_stored_async_parent_collects_its_remaining_children(effects):
+    assert statuses("child b", "child d") == ["SUCCESS", "SUCCESS"]
+    for name in "cea":
+        assert retrieve("async parent").status == "WAITING"
+        send(f"child {name}", None)
+        drain(stored_children.QUEUE)
+    assert retrieve("async parent").result_now == ["end a", "end b", "end c", ["end d", "end e"]]
+    assert effects == ["end c", "end e", "end a"]

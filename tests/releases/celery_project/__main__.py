@@ -1,4 +1,7 @@
-"""`begin` leaves Celery tasks half done. `finish` completes them, and prints what happened as JSON."""
+"""`begin` leaves Celery tasks half done. `finish` completes them, and prints what happened as JSON.
+
+`lose` and `redeliver` do the same for a task whose process is killed.
+"""
 
 from __future__ import annotations
 
@@ -12,6 +15,7 @@ from django.core.management import call_command
 from django.db import connection
 from django.db.migrations.executor import MigrationExecutor
 
+from tests.releases.celery_project.redelivery import lose, redeliver
 from tests.releases.celery_project.tasks import app, append, append_on_retry, calls, decline
 
 NAMES = ("succeeded", "failed", "retrying", "chain", "chord", "revoked", "queued")
@@ -62,4 +66,4 @@ if __name__ == "__main__":
     # The command `migrate` would also delete the stored schedules, which this project doesn't declare.
     executor = MigrationExecutor(connection)
     executor.migrate(executor.loader.graph.leaf_nodes())
-    {"begin": begin, "finish": finish}[sys.argv[1]]()
+    {"begin": begin, "finish": finish, "lose": lose, "redeliver": redeliver}[sys.argv[1]]()

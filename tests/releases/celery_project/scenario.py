@@ -14,7 +14,7 @@ from tests.meta.tree import ROOT
 
 
 def play(half, folder=ROOT):
-    """Run "begin" or "finish" with the release in this folder, and return the output."""
+    """Run a command of `__main__.py` with the release in this folder, and return the output."""
     command = [sys.executable, "-m", "tests.releases.celery_project", half]
     environment = os.environ | {
         "DATABASE_URL": database_url(),
