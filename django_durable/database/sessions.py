@@ -57,6 +57,8 @@ TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
 
 RESET_SETTINGS = ("reset_settings", "reset_user", "reset_role")
 RELEASE_OBJECTS = ("close_cursors", "unlisten", "discard_temporary_tables", "release_advisory_locks")
+# A pooler tracks these for each client. It applies them with SET, so a reset would lose them.
+CLIENT_SETTINGS = ("application_name", "client_encoding", "DateStyle")
 INTERVAL_STYLE = "postgres"  # the only one that psycopg can parse
 
 _sessions: WeakKeyDictionary[Connection[Any], Session] = WeakKeyDictionary()
@@ -116,6 +118,8 @@ class Session:
 
     def prepare_reset(self, connection: Any) -> None:
         """Build the reset. Call this before Django initializes the connection and calls the receivers."""
+        if self._reset_statements:
+            return  # A pool has handed out this connection before.
         restoring = []
         if connection.timezone_name:
             template = connection.ops.set_time_zone_sql()
@@ -125,16 +129,28 @@ class Session:
             set_role = _bind("SET ROLE %s", [role], self._raw)  # as Django spells it
             self._django_statements.add(set_role)
             restoring.append(set_role)
-        if self._reset_statements or (description := self._describe()) is None:
+        client_settings = self._list_client_settings()
+        if (description := self._describe()) is None:
             return
         pid, settings, access = description
         self.is_shared = pid != self._raw.info.backend_pid
         self._default_access = access._replace(role=role or access.role)
-        # A pool or a custom backend has made these settings, unless other clients use the session too.
-        if settings and not self.is_shared and settings not in restoring:
+        if self.is_shared:  # Its current settings may be another client's.
+            restoring = client_settings + restoring
+        elif settings and settings not in restoring:  # A pool or a custom backend has made them.
             restoring.insert(0, settings)
         names = RESET_SETTINGS if self.is_shared else RESET_SETTINGS + RELEASE_OBJECTS
         self._reset_statements = [*map(sql.load, names), *restoring]
+
+    def _list_client_settings(self) -> list[str]:
+        """Return statements that restore this client's startup parameters, as confirmed at its login."""
+        info = self._raw.info
+        statements = []
+        for name in (*CLIENT_SETTINGS, *re.findall(r"(?:-c\s*|--)(\w+)=", info.options)):
+            if value := info.parameter_status(name):
+                params = {"name": name, "value": value}
+                statements.append(_bind(sql.load("set_session_setting"), params, self._raw))
+        return statements
 
     def end_set_up(self) -> None:
         """Attribute further statements to the run, and note the role and search path that it starts with."""
