@@ -104,7 +104,8 @@ def classify_error(error: BaseException) -> ErrorKind | None:
         kind = KINDS.get(code) or KINDS.get(code[:2], ErrorKind.BAD_STATEMENT)
         if kind in (ErrorKind.SERVER_FULL, ErrorKind.CONFLICT):
             return kind  # These are retried too, even if a replica has ended the session with one.
-        severity = raised.diag.severity_nonlocalized or raised.diag.severity
+        details = getattr(raised, "diag", None)  # A stored error, or one from another process, has none.
+        severity = None if details is None else details.severity_nonlocalized or details.severity
         return ErrorKind.CONNECTION_LOST if severity in ("FATAL", "PANIC") else kind
     # The error comes from the driver itself, which either has no connection or cannot send a value.
     is_lost = isinstance(raised, psycopg.OperationalError | psycopg.InterfaceError)

@@ -4,9 +4,10 @@ from __future__ import annotations
 
 import psycopg.errors
 import pytest
-from django.db import InternalError, OperationalError
+from django.db import DataError, InternalError, OperationalError, connection
 
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate, is_connection_shortage
+from django_durable.payloads import serializer
 
 CODES = sorted(
     code
@@ -86,6 +87,14 @@ def test_an_error_that_ends_the_session_is_not_blamed_on_the_statement(code, sev
     error = InternalError()
     error.__cause__ = psycopg.errors.lookup(code)(info={psycopg.pq.DiagnosticField.SEVERITY: severity})
     assert classify_error(error) is kind
+
+
+@pytest.mark.django_db
+def test_a_stored_error_is_classified_by_its_code():
+    with pytest.raises(DataError) as caught, connection.cursor() as cursor:
+        cursor.execute("SELECT 1 / 0")
+    stored = serializer.decode_error(serializer.encode_error(caught.value), in_body=True)
+    assert classify_error(stored) is ErrorKind.BAD_VALUE
 
 
 def test_the_code_is_read_from_the_error_of_the_driver_and_from_djangos():
