@@ -47,7 +47,13 @@ _SESSION_CHANGE = re.compile(
 # A reset can't undo these statements, or they invalidate the package's own prepared statements.
 _PERMANENT_CHANGE = re.compile(r"\b(?:prepare|discard|load)\s", re.IGNORECASE)
 # Once a custom setting has been set, even locally, a reset leaves it empty instead of undefined.
-_CUSTOM_SETTING = re.compile(r'set\s+(?:(?:local|session)\s+)?"?\w+"?\.|set_config\b', re.IGNORECASE)
+_CUSTOM_SETTING = re.compile(
+    r"""
+    set \s+ (?:(?:local|session)\s+)? "?\w+"?\.
+    | set_config\b (?!\s*\(\s*'\w+'\s*,)  # unless it names a built-in setting
+    """,
+    re.IGNORECASE | re.VERBOSE,
+)
 # Statements of the kind that the ORM sends. Any other may call a function that changes the role or the path.
 _DATA_ACCESS = re.compile(
     r'(?:(?:INSERT|UPDATE|DELETE|SAVEPOINT|RELEASE|ROLLBACK) |SELECT (?=.*? FROM "))[^;]*', re.DOTALL
