@@ -216,7 +216,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
             stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
-        hooks = [path for path in settings().context if path in given]
+        hooks = [path for path in settings().context if path in given] if given else []
         if hooks:
             expire_set_up()
         for path in hooks:
