@@ -20,6 +20,7 @@ import os
 import socket
 import threading
 import time
+from collections import defaultdict
 from collections.abc import Callable, Iterator
 from concurrent import futures
 from contextlib import AbstractContextManager, ExitStack, closing, contextmanager, nullcontext, suppress
@@ -56,7 +57,6 @@ logger = logging.getLogger("django_durable.outages")
 
 class _ThreadState(threading.local):
     def __init__(self) -> None:
-        self.counts: dict[str, _ConnectionCount] = {}
         self.guard: WaitGuard | None = None  # None unless the thread keeps its connections
         self.kept: dict[str, _KeptConnection] = {}
         self.open: set[_KeptConnection] = set()  # those that may be open
@@ -133,7 +133,7 @@ def close_before_fork() -> None:
 
 def discard_connection(using: str) -> None:
     """Close a connection that may be broken, in such a way that a pool can't reuse it."""
-    _discard(connections[using])
+    discard(connections[using])
 
 
 def discard_if_lost(using: str) -> bool:
@@ -141,11 +141,11 @@ def discard_if_lost(using: str) -> bool:
     connection = connections[using]
     is_lost = connection.autocommit and bool(getattr(connection.connection, "closed", False))
     if is_lost:
-        _discard(connection)
+        discard(connection)
     return is_lost
 
 
-def _discard(connection: BaseDatabaseWrapper) -> None:
+def discard(connection: BaseDatabaseWrapper) -> None:
     with suppress(Error, AttributeError):
         connection.connection.close()
     with suppress(Error):
@@ -197,37 +197,52 @@ class _ConnectionCount:
         self.last: BaseDatabaseWrapper | None = None  # cached, because Django's lookup is slow
 
 
-def _get_count(using: str) -> _ConnectionCount:
-    return _here.counts.get(using) or _here.counts.setdefault(using, _ConnectionCount())
+class _ThreadCounts(threading.local):
+    def __init__(self) -> None:
+        self.by_alias: dict[str, _ConnectionCount] = defaultdict(_ConnectionCount)
 
 
-def _count_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
+_counts = _ThreadCounts()
+
+
+def count_connection(connection: BaseDatabaseWrapper) -> None:
+    counted = _counts.by_alias[connection.alias]
+    counted.opened += 1
+    counted.last = connection
+
+
+def _track_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
     if connection not in connections.all(initialized_only=True):
         return  # The project has opened a second connection with this alias.
     kept = _here.kept.get(connection.alias)
     if kept is not None and kept.is_repeating_set_up:
         return
-    counted = _get_count(connection.alias)
-    counted.opened += 1
-    counted.last = connection
+    count_connection(connection)
     if _here.guard is None:
-        _unkept[connection] = threading.current_thread()
+        close_after_thread(connection)
     elif kept is None or kept.connection is not connection:
         _here.strays.append(connection)
 
 
-connection_created.connect(_count_connection, dispatch_uid="django_durable.database.connections")
+connection_created.connect(_track_connection, dispatch_uid="django_durable.database.connections")
 
 
 def forget_losses(using: str) -> None:
     """Mark the start of some work. From now on, a reconnect means that the connection was lost."""
-    counted = _get_count(using)
-    counted.expected = counted.opened + (counted.last is None or counted.last.connection is None)
+    counted = _counts.by_alias[using]
+    is_open = counted.last is not None and counted.last.connection is not None
+    counted.expected = counted.opened if is_open else counted.opened + 1
+
+
+def forget_all_losses() -> None:
+    for alias in _counts.by_alias:
+        forget_losses(alias)
 
 
 def has_lost_connection(using: str) -> bool:
     """Return whether this thread's connection is dead, or has been replaced since its work started."""
-    connection, counted = connections[using], _get_count(using)
+    connection = connections[using]
+    counted = _counts.by_alias[using]
     is_replaced = counted.opened > counted.expected and not connection.in_atomic_block
     return is_replaced or not _is_alive(connection)
 
@@ -236,6 +251,10 @@ def _is_alive(connection: BaseDatabaseWrapper) -> bool:
     raw = connection.connection
     # A failed transaction rejects queries, but its connection is alive.
     return raw is not None and (raw.info.transaction_status.name == "INERROR" or connection.is_usable())
+
+
+def mark_stale(error: Error) -> None:
+    _stale.add(error)
 
 
 def is_stale(error: BaseException) -> bool:
@@ -280,6 +299,11 @@ def get_oldest_request() -> float | None:
     return min(_waiting_since.copy().values(), default=None)
 
 
+def close_after_thread(connection: BaseDatabaseWrapper) -> None:
+    """Let `close_orphaned_connections()` close this thread's connection once the thread has ended."""
+    _unkept[connection] = threading.current_thread()
+
+
 def close_orphaned_connections() -> None:
     """Close the connections of threads that have ended. An idle process might never garbage-collect them."""
     for reference in _unkept.keyrefs():  # Unlike iteration, this is safe while other threads connect.
@@ -289,16 +313,26 @@ def close_orphaned_connections() -> None:
             continue  # Another thread may still use it.
         if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None) is not None:
             connection.inc_thread_sharing()
-            _discard(connection)
+            discard(connection)
 
 
-class _Wait(ExitStack):
+def _forget_threads_in_fork() -> None:
+    _waiting_since.clear()
+    _unkept.clear()  # Their threads seem to have ended, but the parent process still uses them.
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_forget_threads_in_fork)
+
+
+class ConnectionWait(ExitStack):
     """One thread's wait for a connection. It doesn't begin until `check()` is first called."""
 
-    def __init__(self, using: str, guard: WaitGuard) -> None:
+    def __init__(self, using: str, guard: WaitGuard, lend_connections: Callable[[], None]) -> None:
         super().__init__()
         self.began = time.monotonic()
-        self._using = using
+        self.using = using
+        self._lend_connections = lend_connections
         self._guard = guard
         self._check: Callable[[], None] | None = None
         self._is_logged = False
@@ -309,16 +343,17 @@ class _Wait(ExitStack):
             self.enter_context(requesting_connection(self.began))
             self._check = self.enter_context(self._guard())
         if not self._is_logged and time.monotonic() - self.began > LONG_WAIT:
-            self._is_logged, extra = True, {"event": "connection_wait", "database": self._using}
-            logger.warning(SHORTAGE, self._using, reason, extra=extra)
-        lend_connections()  # This thread's other databases may share the limit.
+            self._is_logged = True
+            extra = {"event": "connection_wait", "database": self.using}
+            logger.warning(SHORTAGE, self.using, reason, extra=extra)
+        self._lend_connections()  # This thread's other databases may share the limit.
         close_orphaned_connections()
         self._check()
 
 
-def _connect_when_free(connect: Callable[[], Any], using: str, pool: Any, guard: WaitGuard) -> Any:
+def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWait) -> Any:
     """Call `connect`, and repeat it for as long as the server or the pool has no free connection."""
-    with _Wait(using, guard) as wait:
+    with wait:
         if pool is None and wait.began - (get_oldest_request() or wait.began) > LONG_WAIT:
             time.sleep(SHORTAGE_BACKOFF.longest)  # Otherwise it would take back what it has just closed.
         for failures in count(1):
@@ -327,8 +362,8 @@ def _connect_when_free(connect: Callable[[], Any], using: str, pool: Any, guard:
             except Exception as error:
                 if not is_connection_shortage(error):
                     raise
-                if is_pool_error(error) and _is_server_down(using):  # That also makes a pool time out.
-                    raise
+                if is_pool_error(error) and _is_server_down(wait.using):
+                    raise  # An outage also makes a pool time out.
                 reason = first_line(error)
             wait.check(reason)
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
@@ -342,15 +377,15 @@ def wait_for_two_connections(using: str, pool: Any) -> None:
     if _here.guard is None:
         return
     close_spare_connections()
-    with _Wait(using, _here.guard) as wait:
+    with ConnectionWait(using, _here.guard, lend_connections) as wait:
         for failures in count(1):
-            if _has_room_for_two(using, pool):
+            if has_room_for_two(using, pool):
                 return
             wait.check("its code starts a thread that needs a second one")
             time.sleep(SHORTAGE_BACKOFF.delay(failures))
 
 
-def _has_room_for_two(using: str, pool: Any) -> bool:
+def has_room_for_two(using: str, pool: Any) -> bool:
     import psycopg
 
     if pool is not None:
@@ -364,7 +399,7 @@ def _has_room_for_two(using: str, pool: Any) -> bool:
     return True
 
 
-def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: _Wait) -> Any:
+def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait) -> Any:
     """Call `connect`. If the pool is empty, another thread does so, because nothing can interrupt that."""
     if pool.get_stats()["pool_available"]:
         return connect()
@@ -462,7 +497,7 @@ class _KeptConnection:
         connection = self.connection
         # If the worker has lost its own connection, this one may be dead too, without a sign on its socket.
         if _is_ended_by_server(connection) or is_disrupted_since(self.idle_since, connection.alias):
-            _discard(connection)
+            discard(connection)
         needs_set_up = self.needs_set_up
         self.needs_set_up = False  # Django's check would call the receivers, outside the run's context.
         connection.close_if_unusable_or_obsolete()
@@ -490,7 +525,7 @@ class _KeptConnection:
         """Discard the connection, even inside an atomic block. The server rolls back its transaction."""
         self._is_changed = False
         compat.leave_atomic_blocks(self.connection)
-        _discard(self.connection)
+        discard(self.connection)
 
     def _is_left_in_transaction(self) -> bool:
         """Return whether the code has left a transaction open, or has changed how the next one begins."""
@@ -513,7 +548,7 @@ class _KeptConnection:
         if had_custom_set_up and not session.has_custom_set_up and wants_set_up:
             self._repeat_set_up(session)
         if not is_reusable:
-            _discard(self.connection)
+            discard(self.connection)
 
     def _ensure_set_up(self, ensure_connection: Callable[[], None]) -> None:
         ensure_connection()
@@ -570,7 +605,8 @@ class _KeptConnection:
 
     def _open_session(self, connect: Callable[[Any], Any], guard: WaitGuard, params: Any) -> Any:
         pool = compat.get_pool(self.connection)
-        raw = _connect_when_free(partial(connect, params), self.connection.alias, pool, guard)
+        wait = ConnectionWait(self.connection.alias, guard, lend_connections)
+        raw = connect_when_free(partial(connect, params), pool, wait)
         self._session = Session.of(
             raw, has_tenants=has_tenants(self.connection), is_short_lived=self.is_short_lived
         )
@@ -603,10 +639,10 @@ class _KeptConnection:
         except Error as error:
             if is_first_use and is_connection_lost(error):
                 # It died silently while the worker kept it. That is not the run's fault, on any database.
-                _stale.add(error)
+                mark_stale(error)
                 self.has_queried = False  # If the error is ignored, the next one is an outage too.
                 if not self.connection.in_atomic_block:  # A block discards it, when its rollback fails.
-                    _discard(self.connection)
+                    discard(self.connection)
             raise
 
 
@@ -637,8 +673,6 @@ def keep_connections(guard: WaitGuard) -> None:
 
 def _forget_in_fork() -> None:
     """Make a process that the code has forked open its own connections, as it would if none were kept."""
-    _waiting_since.clear()
-    _unkept.clear()  # Their threads seem to have ended, but the parent process still uses them.
     for kept in _list_open():
         if kept.is_spare and not kept.is_pooled:
             _inherited.append(kept.connection.connection)
@@ -668,8 +702,7 @@ def refresh_connections() -> None:
     if _here.open:
         for kept in _list_open():
             kept.refresh()
-    for alias in _here.counts:
-        forget_losses(alias)
+    forget_all_losses()
 
 
 def expire_set_up() -> None:
@@ -686,7 +719,7 @@ def discard_lost_connections() -> None:
     """Discard the kept connections that have died in the middle of a run, so that it can reconnect."""
     for kept in _list_open():
         if kept.session is not None and kept.connection.connection.closed:
-            _discard(kept.connection)
+            discard(kept.connection)
 
 
 def discard_unusable_transactions() -> None:
@@ -706,7 +739,7 @@ def reset_connections() -> None:
             kept.abandon()
     while _here.strays and _here.guard is not None:
         compat.leave_atomic_blocks(stray := _here.strays.pop())
-        _discard(stray)
+        discard(stray)
         keep_connections(_here.guard)  # The code may have added a database, or replaced a connection object.
 
 
