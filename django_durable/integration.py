@@ -16,13 +16,9 @@ from django_durable.core.adapters import Dependents, PlainCall, adapters
 from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
 from django_durable.core.run import Deferred
-from django_durable.database.connections import (
-    discard_connection,
-    discard_if_lost,
-    discard_unusable_transactions,
-    reset_connections,
-)
+from django_durable.database.connections import discard_connection, discard_if_lost
 from django_durable.database.errors import get_sqlstate, is_own_timeout, is_unavailable
+from django_durable.database.kept import discard_unusable_transactions, reset_connections
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.prepared import MISSING
 from django_durable.database.retry import (

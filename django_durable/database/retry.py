@@ -22,15 +22,7 @@ from django.db.transaction import atomic
 from django_durable import compat
 from django_durable.core.retry import Backoff
 from django_durable.database import statements
-from django_durable.database.connections import (
-    discard_connection,
-    forget_losses,
-    has_lost_connection,
-    is_disrupted_since,
-    is_stale,
-    requesting_connection,
-    wait_for_two_connections,
-)
+from django_durable.database.connections import discard_connection
 from django_durable.database.errors import (
     ErrorKind,
     classify_error,
@@ -42,6 +34,9 @@ from django_durable.database.errors import (
     is_pool_error,
     is_unavailable,
 )
+from django_durable.database.kept import wait_for_two_connections
+from django_durable.database.losses import forget_losses, has_lost_connection, is_disrupted_since, is_stale
+from django_durable.database.shortages import requesting_connection
 from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
 

@@ -23,8 +23,9 @@ from django.db.transaction import TransactionManagementError
 from django.utils import timezone
 
 from django_durable import compat, sql
-from django_durable.database.connections import discard_connection, own_statements
+from django_durable.database.connections import discard_connection
 from django_durable.database.errors import mark_own_errors
+from django_durable.database.kept import own_statements
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
 from django_durable.sql import Planner
 

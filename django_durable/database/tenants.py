@@ -20,7 +20,8 @@ from django.db import connections
 from django.dispatch import receiver
 
 from django_durable import compat
-from django_durable.database.connections import has_tenants, replace_connection_object
+from django_durable.database.connections import replace_connection_object
+from django_durable.database.kept import has_tenants
 
 P = ParamSpec("P")
 R = TypeVar("R")

@@ -32,7 +32,7 @@ from django_durable.core.options import Options, Storage, Way, list_options
 from django_durable.core.run import Run
 from django_durable.core.validators import is_number
 from django_durable.database import tenants
-from django_durable.database.connections import expire_set_up
+from django_durable.database.kept import expire_set_up
 from django_durable.database.routing import DatabaseScope, require_queue_in, routed
 from django_durable.database.wrappers import hiding_own_queries
 from django_durable.exceptions.messages import quoted

@@ -28,7 +28,8 @@ from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
 from django_durable.database import routing
-from django_durable.database.connections import close_unless_in_transaction, record_disruption
+from django_durable.database.connections import close_unless_in_transaction
+from django_durable.database.losses import record_disruption
 from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, notify_workers
 from django_durable.exceptions.messages import excerpt
 from django_durable.maintenance.retention import Pruner

@@ -18,8 +18,8 @@ from django.core.exceptions import ObjectDoesNotExist
 from django_durable import exceptions
 from django_durable.core.header_keys import UNDO_HEADER
 from django_durable.core.run import Run
-from django_durable.database.connections import is_stale
 from django_durable.database.errors import is_own_timeout
+from django_durable.database.losses import is_stale
 from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.exceptions.causes import walk_causes
 from django_durable.payloads import serializer

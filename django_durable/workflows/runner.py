@@ -31,8 +31,8 @@ from django_durable.core.run import (
     Waiting,
 )
 from django_durable.database import routing
-from django_durable.database.connections import forget_losses
 from django_durable.database.locks import wait_for_write
+from django_durable.database.losses import forget_losses
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import Refused, Superseded, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope

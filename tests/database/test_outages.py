@@ -12,7 +12,7 @@ from django.db.backends.signals import connection_created
 
 from django_durable.core.retry import Backoff
 from django_durable.database import retry
-from django_durable.database.connections import forget_losses
+from django_durable.database.losses import forget_losses
 from django_durable.database.retry import is_conflict, is_outage, retry_on_outage
 from django_durable.models import Queue
 from tests.support.faults import fault

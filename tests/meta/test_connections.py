@@ -1,4 +1,4 @@
-"""Only `database/connections.py` opens and closes database connections."""
+"""Only the database layer opens and closes database connections."""
 
 from __future__ import annotations
 
@@ -7,7 +7,10 @@ import re
 
 from tests.meta.tree import PACKAGE, ROOT, modules
 
-OWNERS = {f"{PACKAGE}/database/connections.py", f"{PACKAGE}/compat.py"}
+OWNERS = {
+    f"{PACKAGE}/{name}.py"
+    for name in ("compat", "database/connections", "database/kept", "database/shortages")
+}
 OPENS_OR_CLOSES = re.compile(
     r"""
     (?: (?:connection|conn|raw|db) | connections\[.+\] ) \.(?:close|connect|finish)$

@@ -17,7 +17,7 @@ from psycopg import IsolationLevel
 
 from django_durable import Snooze, Status, control, sleep, step, workflow, workflow_id
 from django_durable.core.run import Run
-from django_durable.database.connections import requesting_connection
+from django_durable.database.shortages import requesting_connection
 from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.worker.pool import threads as pool_threads
@@ -336,7 +336,7 @@ def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house
     time.sleep(0.1)
     house.run(body)
     assert len(set(seen)) == 1
-    monkeypatch.setattr("django_durable.database.connections.MAX_IDLE", 0)
+    monkeypatch.setattr("django_durable.database.kept.MAX_IDLE", 0)
     alive = f"SELECT count(*) FROM pg_stat_activity WHERE pid = {seen[0]}"
     until = time.monotonic() + LONGEST
     while ask(alive):
@@ -346,7 +346,7 @@ def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house
 @slots
 def test_only_the_slot_that_ran_last_keeps_its_connection_and_takes_the_next_runs(house, monkeypatch):
     monkeypatch.setattr(pool_threads, "IDLE_CHECK_INTERVAL", 0.01)
-    monkeypatch.setattr("django_durable.database.connections.MAX_IDLE", 10 * LONGEST)
+    monkeypatch.setattr("django_durable.database.kept.MAX_IDLE", 10 * LONGEST)
     both, seen = threading.Barrier(2, timeout=LONGEST), []
     look = lambda: seen.append(ask("SELECT pg_backend_pid()"))  # noqa: E731
     declare(lambda: [look(), both.wait()]).enqueue_many([((), {})] * 2)

@@ -14,7 +14,7 @@ from contextlib import suppress
 from typing import Any
 
 from django_durable import compat
-from django_durable.database.connections import lend_connections
+from django_durable.database.kept import lend_connections
 from django_durable.runs.headers import default_context
 from django_durable.worker.pool.threads import SerialExecutor, ThreadPool
 from django_durable.workflows.replay.branches import CHECK_INTERVAL, cancelled_when

@@ -17,7 +17,7 @@ from django.db import Error
 from django_durable.core.header_keys import INTERRUPTIONS_HEADER
 from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
-from django_durable.database.connections import refresh_connections
+from django_durable.database.kept import refresh_connections
 from django_durable.database.locks import MAX_BLOCKED
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
 from django_durable.registry import workflows

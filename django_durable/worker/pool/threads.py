@@ -21,7 +21,7 @@ from django.db import connections
 
 from django_durable.core.run import Run
 from django_durable.database import locks, retry, tenants
-from django_durable.database.connections import (
+from django_durable.database.kept import (
     IDLE_CHECK_INTERVAL,
     close_idle_connections,
     close_spare_connections,

@@ -20,14 +20,10 @@ from django_durable import compat, sql
 from django_durable.conf import settings
 from django_durable.core.run import Run
 from django_durable.database import notifications, statements
-from django_durable.database.connections import (
-    discard_connection,
-    extra_connection,
-    get_driver_connection,
-    is_connection_wanted,
-)
+from django_durable.database.connections import discard_connection, extra_connection, get_driver_connection
 from django_durable.database.notifications import Throttle
 from django_durable.database.prepared import is_behind_pooler, server_process
+from django_durable.database.shortages import is_connection_wanted
 from django_durable.worker.services.base import Job
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back

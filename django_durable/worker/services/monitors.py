@@ -28,13 +28,10 @@ from psycopg import Connection
 from django_durable import compat
 from django_durable.core import formats
 from django_durable.database import statements
-from django_durable.database.connections import (
-    IDLE_CHECK_INTERVAL,
-    close_orphaned_connections,
-    cut,
-    is_connection_wanted,
-)
+from django_durable.database.connections import cut
+from django_durable.database.kept import IDLE_CHECK_INTERVAL
 from django_durable.database.locks import report_lock
+from django_durable.database.shortages import close_orphaned_connections, is_connection_wanted
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned

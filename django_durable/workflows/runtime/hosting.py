@@ -24,8 +24,7 @@ from django_durable import compat
 from django_durable.core.obstacles import Obstacle
 from django_durable.core.run import Run
 from django_durable.database import routing, tenants
-from django_durable.database.connections import (
-    WaitGuard,
+from django_durable.database.kept import (
     close_all,
     discard_lost_connections,
     has_open_connections,
@@ -36,6 +35,7 @@ from django_durable.database.connections import (
     share_with_context,
 )
 from django_durable.database.retry import remember_outage
+from django_durable.database.shortages import WaitGuard
 from django_durable.exceptions import DeadlinePassed, StepTimeout, Superseded
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, step_here

@@ -24,15 +24,10 @@ from asgiref.sync import sync_to_async
 from django_durable import exceptions
 from django_durable.core.obstacles import Obstacle
 from django_durable.database import locks, tenants
-from django_durable.database.connections import (
-    close_all,
-    close_spare_connections,
-    get_last_disruption,
-    get_oldest_request,
-    lend_connections,
-    requesting_connection,
-)
+from django_durable.database.kept import close_all, close_spare_connections, lend_connections
+from django_durable.database.losses import get_last_disruption
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
+from django_durable.database.shortages import get_oldest_request, requesting_connection
 from django_durable.instrumentation import capture_trace
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler

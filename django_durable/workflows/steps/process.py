@@ -29,21 +29,18 @@ from django_durable import compat
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.prefork import Recycling
 from django_durable.database import locks, routing, sessions, tenants
-from django_durable.database.connections import (
+from django_durable.database.connections import cancel_queries, discard_connection
+from django_durable.database.kept import (
     IDLE_CHECK_INTERVAL,
-    WaitGuard,
-    cancel_queries,
     close_all,
     close_idle_connections,
-    close_orphaned_connections,
     close_spare_connections,
     cut_kept_connections,
-    discard_connection,
     has_open_connections,
-    record_disruption,
     refresh_connections,
-    requesting_connection,
 )
+from django_durable.database.losses import record_disruption
+from django_durable.database.shortages import WaitGuard, close_orphaned_connections, requesting_connection
 from django_durable.exceptions import ControlFlow, SoftTimeout, StepNotLoaded, StepTimeout
 from django_durable.instrumentation import continue_trace, flush_telemetry
 from django_durable.payloads import serializer

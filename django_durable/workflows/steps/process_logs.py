@@ -14,7 +14,7 @@ from typing import Any
 
 from django_durable import compat
 from django_durable.database import tenants
-from django_durable.database.connections import close_all
+from django_durable.database.kept import close_all
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.payloads import serializer
 from django_durable.workflows.replay.branches import CHECK_INTERVAL

@@ -12,7 +12,8 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
-from django_durable.database.connections import WaitGuard, is_connection_wanted, lend_connections
+from django_durable.database.kept import lend_connections
+from django_durable.database.shortages import WaitGuard, is_connection_wanted
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow
 from django_durable.workflows.runtime.hosting import ClosingThreads

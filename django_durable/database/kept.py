@@ -1,0 +1,467 @@
+"""Keeps a thread's connections from one run to the next.
+
+A thread that executes runs keeps one connection to each database, because starting a server process costs
+more than a short run. `refresh_connections()` precedes each run, and `reset_connections()` follows it.
+
+With CONN_MAX_AGE = 0, a run expects a new connection, so `connection_created` is sent again when it first
+uses a kept one. With other values, the signal is only repeated after a reset has undone its receivers' work.
+"""
+
+from __future__ import annotations
+
+import logging
+import math
+import os
+import threading
+import time
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, contextmanager, nullcontext, suppress
+from functools import partial
+from itertools import count
+from typing import Any
+from weakref import WeakSet
+
+from django.core.exceptions import ImproperlyConfigured
+from django.db import Error, connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+from django.db.backends.signals import connection_created
+
+from django_durable import compat
+from django_durable.database.connections import (
+    cut,
+    discard,
+)
+from django_durable.database.errors import is_connection_lost
+from django_durable.database.losses import (
+    count_connection,
+    forget_all_losses,
+    forget_losses,
+    is_disrupted_since,
+    mark_stale,
+)
+from django_durable.database.prepared import IDLE, IN_ERROR
+from django_durable.database.sessions import Session, as_string, changes_session
+from django_durable.database.shortages import (
+    SHORTAGE_BACKOFF,
+    ConnectionWait,
+    WaitGuard,
+    close_after_thread,
+    connect_when_free,
+    has_room_for_two,
+    is_connection_wanted,
+)
+from django_durable.database.wrappers import is_own_query
+
+IDLE_CHECK_INTERVAL = 1.0  # seconds between an idle thread's checks for connections that it should close
+MAX_IDLE = 10.0  # seconds that a thread that expects a run keeps a connection with CONN_MAX_AGE = 0
+
+logger = logging.getLogger("django_durable.outages")
+
+
+class _ThreadState(threading.local):
+    def __init__(self) -> None:
+        self.guard: WaitGuard | None = None  # None unless the thread keeps its connections
+        self.kept: dict[str, _KeptConnection] = {}
+        self.open: set[_KeptConnection] = set()  # those that may be open
+        # Connection objects that Django has created for one context, because a run started an event loop.
+        self.strays: list[BaseDatabaseWrapper] = []
+
+
+_here = _ThreadState()
+_kept: WeakSet[_KeptConnection] = WeakSet()  # of all threads
+_inherited: list[Any] = []  # the connections of a parent process; psycopg warns if one is freed while open
+
+
+class _KeptConnection:
+    """One of Django's connection objects, on a thread that executes runs."""
+
+    def __init__(self, connection: Any, guard: WaitGuard) -> None:
+        self.connection = connection
+        self.has_queried = False  # in the current run
+        self.idle_since = math.inf
+        self.needs_set_up = False  # whether the receivers are called at its next use
+        self.is_repeating_set_up = False
+        self._open = _here.open
+        self._session: Session | None = None
+        self._is_changed = False  # whether it has changes that no `Session` can undo
+        self._has_custom_backend = False  # whether the backend sets more than the time zone and the role
+        connection.connect = partial(self._connect, connection.connect)
+        if connection.vendor == "postgresql":
+            connection.get_new_connection = partial(self._open_session, connection.get_new_connection, guard)
+            connection.init_connection_state = partial(self._initialize, connection.init_connection_state)
+            connection.ensure_connection = partial(self._ensure_set_up, connection.ensure_connection)
+            if self.is_pooled:
+                connection.close = partial(self._return_to_pool, connection.close)
+        compat.add_execute_wrapper(connection, self._watch_query)
+        _kept.add(self)
+
+    @property
+    def session(self) -> Session | None:
+        return None if self.connection.connection is None else self._session
+
+    @property
+    def is_pooled(self) -> bool:
+        return bool(self.connection.settings_dict["OPTIONS"].get("pool"))
+
+    @property
+    def is_short_lived(self) -> bool:
+        """Whether Django would open a new connection for each request."""
+        return self.connection.settings_dict["CONN_MAX_AGE"] == 0 and not self.is_pooled
+
+    @property
+    def is_spare(self) -> bool:
+        """Whether the run has no transaction, open cursor or session change on this connection."""
+        if (session := self.session) is None or session.is_changed or session.has_open_cursors:
+            return False
+        return self.connection.autocommit and not self._is_left_in_transaction()
+
+    @property
+    def has_unusable_transaction(self) -> bool:
+        """Whether its transaction has failed, or was begun in SQL, so that Django doesn't know about it."""
+        if self.session is None or (raw := self.connection.connection).closed:
+            return False
+        status = raw.pgconn.transaction_status
+        return bool(
+            status == IN_ERROR or self.connection.needs_rollback or (status != IDLE and raw.autocommit)
+        )
+
+    def close(self) -> None:
+        if self._is_left_in_transaction():
+            self.abandon()
+        self.connection.close()
+        forget_losses(self.connection.alias)
+
+    def refresh(self) -> None:
+        connection = self.connection
+        # If the worker has lost its own connection, this one may be dead too, without a sign on its socket.
+        if _is_ended_by_server(connection) or is_disrupted_since(self.idle_since, connection.alias):
+            discard(connection)
+        needs_set_up = self.needs_set_up
+        self.needs_set_up = False  # Django's check would call the receivers, outside the run's context.
+        connection.close_if_unusable_or_obsolete()
+        self.needs_set_up = needs_set_up
+
+    def reset(self) -> None:
+        connection, session = self.connection, self.session
+        compat.clear_query_log(connection)
+        self.needs_set_up = False
+        if self._is_changed or self._is_left_in_transaction():
+            self.abandon()
+        elif self.is_pooled or is_connection_wanted():
+            self.close()
+        else:
+            if session is not None:
+                self._reset_session(session)
+            if self.has_queried:
+                connection.close_if_unusable_or_obsolete()
+        self.needs_set_up = self.is_short_lived
+        self.has_queried, self.idle_since = False, time.monotonic()
+        if connection.connection is None:
+            self._open.discard(self)
+
+    def abandon(self) -> None:
+        """Discard the connection, even inside an atomic block. The server rolls back its transaction."""
+        self._is_changed = False
+        compat.leave_atomic_blocks(self.connection)
+        discard(self.connection)
+
+    def _is_left_in_transaction(self) -> bool:
+        """Return whether the code has left a transaction open, or has changed how the next one begins."""
+        connection = self.connection
+        if connection.in_atomic_block:
+            return True
+        if self.session is None or (raw := connection.connection).closed:
+            return False
+        level = connection.settings_dict["OPTIONS"].get("isolation_level")
+        expected = (IDLE, level, None, connection.settings_dict["AUTOCOMMIT"])
+        return (raw.pgconn.transaction_status, raw.isolation_level, raw.read_only, raw.autocommit) != expected
+
+    def _reset_session(self, session: Session) -> None:
+        had_custom_set_up = session.has_custom_set_up
+        is_reusable = session.reset()
+        if session.is_shared:  # The project's other clients rely on the receivers' settings too.
+            wants_set_up = not session.is_changed_permanently and not self.connection.connection.closed
+        else:
+            wants_set_up = is_reusable and not self.is_short_lived
+        if had_custom_set_up and not session.has_custom_set_up and wants_set_up:
+            self._repeat_set_up(session)
+        if not is_reusable:
+            discard(self.connection)
+
+    def _ensure_set_up(self, ensure_connection: Callable[[], None]) -> None:
+        ensure_connection()
+        if not self.needs_set_up or (session := self.session) is None:
+            return
+        self.needs_set_up = False
+        # The receivers may have been called already, outside this run's context.
+        is_reusable = session.reset() if session.has_custom_set_up else True
+        if is_reusable:
+            self._repeat_set_up(session)
+        else:
+            self.close()
+        ensure_connection()
+
+    def _repeat_set_up(self, session: Session) -> None:
+        """Let Django and the receivers set up the kept connection, as they would a new one."""
+        connection = self.connection
+        self.is_repeating_set_up = True
+        session.begin_set_up()
+        try:
+            with compat.wrap_database_errors(connection):
+                if self._has_custom_backend:
+                    connection.init_connection_state()
+                connection_created.send(sender=type(connection), connection=connection)
+        except BaseException:
+            self.abandon()  # It is only partly set up.
+            raise
+        finally:
+            self.is_repeating_set_up = False
+        if self.session is session:
+            session.end_set_up()
+
+    def _initialize(self, init_connection_state: Callable[[], None]) -> None:
+        session = self.session
+        assert session is not None, "Django has just opened the connection"
+        session.prepare_reset(self.connection)
+        init_connection_state()
+        self._has_custom_backend = session.has_custom_set_up
+
+    def _connect(self, connect: Callable[[], None]) -> None:
+        self.needs_set_up = False
+        self._open.add(self)
+        self.has_queried, self.idle_since = True, math.inf
+        try:
+            connect()
+        except BaseException:
+            self._is_changed = self.connection.connection is not None  # It is only partly set up.
+            raise
+        self._is_changed = False
+        if self._session is not None:
+            self._session.end_set_up()
+            if self.is_short_lived:
+                compat.ignore_max_age(self.connection)
+
+    def _open_session(self, connect: Callable[[Any], Any], guard: WaitGuard, params: Any) -> Any:
+        pool = compat.get_pool(self.connection)
+        wait = ConnectionWait(self.connection.alias, guard, lend_connections)
+        raw = connect_when_free(partial(connect, params), pool, wait)
+        self._session = Session.of(
+            raw, has_tenants=has_tenants(self.connection), is_short_lived=self.is_short_lived
+        )
+        self._session.begin_set_up()
+        return raw
+
+    def _return_to_pool(self, close: Callable[[], None]) -> None:
+        """Reset the session first, also if it is the code that closes the connection."""
+        if (session := self.session) is not None:
+            self.connection.validate_thread_sharing()
+            session.stop_observing()
+            if self._is_left_in_transaction() or not session.reset():
+                self.connection.connection.close()
+        close()
+
+    def _watch_query(
+        self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any
+    ) -> Any:
+        is_first_use, self.has_queried = not self.has_queried, True
+        session, cursor = self._session, context["cursor"].cursor
+        if session is None:
+            self._is_changed |= changes_session(as_string(sql))
+        elif hasattr(cursor, "name"):  # Server-side cursors don't come from the cursor factory.
+            session.observe_cursor(cursor)
+        try:
+            if session and session.may_have_other_access and '"durable_' in str(sql) and is_own_query(sql):
+                with own_statements(self.connection):
+                    return execute(sql, params, many, context)
+            return execute(sql, params, many, context)
+        except Error as error:
+            if is_first_use and is_connection_lost(error):
+                # It died silently while the worker kept it. That is not the run's fault, on any database.
+                mark_stale(error)
+                self.has_queried = False  # If the error is ignored, the next one is an outage too.
+                if not self.connection.in_atomic_block:  # A block discards it, when its rollback fails.
+                    discard(self.connection)
+            raise
+
+
+def has_tenants(connection: object) -> bool:
+    """Return whether the connection uses the database backend of django-tenants."""
+    return hasattr(connection, "set_tenant")
+
+
+def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
+    """Return whether the server has closed this idle connection, without blocking or sending anything."""
+    if connection.vendor == "postgresql":
+        try:
+            connection.connection.pgconn.consume_input()  # reads the server's last error message, if any
+            connection.connection.pgconn.consume_input()  # raises at the end of the stream
+        except connection.Database.OperationalError:  # type: ignore[attr-defined]
+            return True
+    return False
+
+
+def keep_connections(guard: WaitGuard) -> None:
+    """Keep this thread's connections between runs from now on, and make its code wait for a free one."""
+    _here.guard = guard
+    for alias in connections:
+        with suppress(ImproperlyConfigured):  # Its driver is missing, which only matters if a run uses it.
+            if alias not in _here.kept or _here.kept[alias].connection is not connections[alias]:
+                _here.kept[alias] = _KeptConnection(connections[alias], guard)
+
+
+def _forget_in_fork() -> None:
+    """Make a process that the code has forked open its own connections, as it would if none were kept."""
+    for kept in _list_open():
+        if kept.is_spare and not kept.is_pooled:
+            _inherited.append(kept.connection.connection)
+            kept.connection.connection = None
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_forget_in_fork)
+
+
+def share_with_context() -> None:
+    """Let the current context use the kept connections. Under a running loop, Django would open new ones."""
+    for alias, kept in _here.kept.items():
+        connections[alias] = kept.connection
+
+
+def _list_open() -> list[_KeptConnection]:
+    return [kept for kept in _here.open if kept.connection.connection is not None]
+
+
+def has_open_connections() -> bool:
+    return bool(_list_open())
+
+
+def refresh_connections() -> None:
+    """Close the kept connections that are broken or too old. Call this before each run."""
+    if _here.open:
+        for kept in _list_open():
+            kept.refresh()
+    forget_all_losses()
+
+
+def expire_set_up() -> None:
+    """Have the receivers called again in the context that a run is about to restore.
+
+    The package may have used a connection before, for example to read the run's history.
+    """
+    for kept in _list_open():
+        if kept.is_short_lived and kept.is_spare:
+            kept.needs_set_up = True
+
+
+def discard_lost_connections() -> None:
+    """Discard the kept connections that have died in the middle of a run, so that it can reconnect."""
+    for kept in _list_open():
+        if kept.session is not None and kept.connection.connection.closed:
+            discard(kept.connection)
+
+
+def discard_unusable_transactions() -> None:
+    """Roll back the transactions that finished code has left, if nothing more can be written in them."""
+    for kept in _list_open():
+        if kept.has_unusable_transaction:
+            kept.close()
+
+
+def reset_connections() -> None:
+    """Undo a run's changes to the kept connections. Call this after each run."""
+    for kept in list(_here.open):
+        try:
+            kept.reset()
+        except Exception:
+            logger.exception("Could not reset a connection to %r; closing it", kept.connection.alias)
+            kept.abandon()
+    while _here.strays and _here.guard is not None:
+        compat.leave_atomic_blocks(stray := _here.strays.pop())
+        discard(stray)
+        keep_connections(_here.guard)  # The code may have added a database, or replaced a connection object.
+
+
+def close_idle_connections(*, expects_run: bool) -> None:
+    """Close the connections that a thread must not keep while it has no run."""
+    refresh_connections()
+    for kept in _list_open():
+        is_needed = expects_run and time.monotonic() - kept.idle_since < MAX_IDLE
+        if is_connection_wanted() or (kept.is_short_lived and not is_needed):
+            kept.close()
+
+
+def lend_connections() -> None:
+    """Close the connections that a waiting run can spare, if they belong to a pool or others want one."""
+    for kept in _list_open():
+        if (is_connection_wanted() or kept.is_pooled) and kept.is_spare:
+            kept.close()
+
+
+def close_spare_connections() -> bool:
+    """Close all kept connections, or none if the run still needs one. Return whether they were closed."""
+    opened = _list_open()
+    if not all(kept.is_spare for kept in opened):
+        return False
+    for kept in opened:
+        kept.close()
+    return True
+
+
+def own_statements(connection: BaseDatabaseWrapper) -> AbstractContextManager[None]:
+    """Protect the package's statements in the block from a role or search path that the run has set."""
+    kept = _here.kept.get(connection.alias)
+    return nullcontext() if kept is None or kept.connection is not connection else _use_session(kept)
+
+
+@contextmanager
+def _use_session(kept: _KeptConnection) -> Iterator[None]:
+    kept.connection.ensure_connection()
+    assert kept.session is not None, "the package only uses PostgreSQL"
+    with compat.wrap_database_errors(kept.connection), kept.session.for_package():
+        yield
+
+
+def close_all() -> None:
+    """Close the connections of a thread or process that has finished its work."""
+    for kept in _list_open():
+        kept.close()
+    connections.close_all()
+
+
+def cut_kept_connections(using: str, opened_before: float) -> None:
+    """Cut the kept connections of all threads that were opened before a monotonic time."""
+    for kept in list(_kept):
+        if kept.connection.alias == using and (session := kept.session) and session.opened_at < opened_before:
+            cut(kept.connection.connection)
+
+
+def _track_connection(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None:
+    if connection not in connections.all(initialized_only=True):
+        return  # The project has opened a second connection with this alias.
+    kept = _here.kept.get(connection.alias)
+    if kept is not None and kept.is_repeating_set_up:
+        return
+    count_connection(connection)
+    if _here.guard is None:
+        close_after_thread(connection)
+    elif kept is None or kept.connection is not connection:
+        _here.strays.append(connection)
+
+
+connection_created.connect(_track_connection, dispatch_uid="django_durable.database.connections")
+
+
+def wait_for_two_connections(using: str, pool: Any) -> None:
+    """Wait until the pool, or else the server, has room for this thread and for one that its code starts.
+
+    The package can't make that other thread wait, so this thread does before it repeats the code.
+    """
+    if _here.guard is None:
+        return
+    close_spare_connections()
+    with ConnectionWait(using, _here.guard, lend_connections) as wait:
+        for failures in count(1):
+            if has_room_for_two(using, pool):
+                return
+            wait.check("its code starts a thread that needs a second one")
+            time.sleep(SHORTAGE_BACKOFF.delay(failures))

@@ -1,0 +1,90 @@
+"""Recognizes that a thread has lost its database connection.
+
+Django reconnects by itself when an atomic block loses its connection. A loss is therefore recognized by
+counting: the thread has connected more often than the package's deliberate closes account for.
+"""
+
+from __future__ import annotations
+
+import math
+import threading
+import time
+from collections import defaultdict
+from weakref import WeakSet
+
+from django.db import Error, connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+
+_disrupted_at: dict[str, float] = {}  # by alias
+_stale: WeakSet[Error] = WeakSet()
+
+
+class _ConnectionCount:
+    """Counts the connections that this thread has opened to one database, and how many were expected."""
+
+    def __init__(self) -> None:
+        self.opened = 0
+        self.expected = 1
+        self.last: BaseDatabaseWrapper | None = None  # cached, because Django's lookup is slow
+
+
+class _ThreadCounts(threading.local):
+    def __init__(self) -> None:
+        self.by_alias: dict[str, _ConnectionCount] = defaultdict(_ConnectionCount)
+
+
+_counts = _ThreadCounts()
+
+
+def count_connection(connection: BaseDatabaseWrapper) -> None:
+    counted = _counts.by_alias[connection.alias]
+    counted.opened += 1
+    counted.last = connection
+
+
+def forget_losses(using: str) -> None:
+    """Mark the start of some work. From now on, a reconnect means that the connection was lost."""
+    counted = _counts.by_alias[using]
+    is_open = counted.last is not None and counted.last.connection is not None
+    counted.expected = counted.opened if is_open else counted.opened + 1
+
+
+def forget_all_losses() -> None:
+    for alias in _counts.by_alias:
+        forget_losses(alias)
+
+
+def has_lost_connection(using: str) -> bool:
+    """Return whether this thread's connection is dead, or has been replaced since its work started."""
+    connection = connections[using]
+    counted = _counts.by_alias[using]
+    is_replaced = counted.opened > counted.expected and not connection.in_atomic_block
+    return is_replaced or not _is_alive(connection)
+
+
+def _is_alive(connection: BaseDatabaseWrapper) -> bool:
+    raw = connection.connection
+    # A failed transaction rejects queries, but its connection is alive.
+    return raw is not None and (raw.info.transaction_status.name == "INERROR" or connection.is_usable())
+
+
+def mark_stale(error: Error) -> None:
+    _stale.add(error)
+
+
+def is_stale(error: BaseException) -> bool:
+    """Return whether the error came from a connection, to any database, that died while it was kept."""
+    return isinstance(error, Error) and error in _stale  # Other exceptions may not be hashable.
+
+
+def record_disruption(using: str, moment: float | None = None) -> None:
+    """Record the failure of a connection that runs no project code, and that no step can have broken."""
+    _disrupted_at[using] = time.monotonic() if moment is None else moment
+
+
+def get_last_disruption(using: str) -> float:
+    return _disrupted_at.get(using, -math.inf)
+
+
+def is_disrupted_since(moment: float, using: str) -> bool:
+    return get_last_disruption(using) >= moment

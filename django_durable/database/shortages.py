@@ -1,0 +1,180 @@
+"""Shares scarce connections between the threads of a process.
+
+If no connection is free, the code waits at the query that needs one, and the other threads close theirs as
+soon as they can.
+"""
+
+from __future__ import annotations
+
+import logging
+import os
+import threading
+import time
+from collections.abc import Callable, Iterator
+from concurrent import futures
+from contextlib import AbstractContextManager, ExitStack, contextmanager
+from contextvars import copy_context
+from itertools import count
+from typing import Any
+from weakref import WeakKeyDictionary
+
+from django.db import connections
+from django.db.backends.base.base import BaseDatabaseWrapper
+
+from django_durable import compat
+from django_durable.core.retry import Backoff
+from django_durable.database.connections import (
+    discard,
+    try_connecting,
+)
+from django_durable.database.errors import is_connection_shortage, is_pool_error
+from django_durable.exceptions.messages import first_line
+
+SHORTAGE_BACKOFF = Backoff(0.02, 0.5, jitter=0.5)
+LONG_WAIT = 2.0  # seconds after which a wait for a connection is logged, and precedes newer requests
+SHORTAGE = "A run is waiting for a free connection to database %r: %s"
+
+# Surrounds a wait for a connection. It yields a function that raises an exception if the wait must end.
+WaitGuard = Callable[[], AbstractContextManager[Callable[[], None]]]
+
+logger = logging.getLogger("django_durable.outages")
+
+_waiting_since: dict[object, float] = {}  # an entry for each wait for a connection; times are monotonic
+_unkept: WeakKeyDictionary[BaseDatabaseWrapper, threading.Thread] = WeakKeyDictionary()  # with their threads
+
+
+@contextmanager
+def requesting_connection(since: float | None = None) -> Iterator[None]:
+    """Ask the threads of this process to close their idle connections during the block."""
+    waiter = object()
+    _waiting_since[waiter] = time.monotonic() if since is None else since
+    try:
+        yield
+    finally:
+        _waiting_since.pop(waiter, None)
+
+
+def is_connection_wanted() -> bool:
+    """Return whether anything in this process is waiting for a connection, so idle ones should be closed."""
+    return bool(_waiting_since)
+
+
+def get_oldest_request() -> float | None:
+    """Return the monotonic time at which the longest wait for a connection began, if there is one."""
+    return min(_waiting_since.copy().values(), default=None)
+
+
+def close_after_thread(connection: BaseDatabaseWrapper) -> None:
+    """Let `close_orphaned_connections()` close this thread's connection once the thread has ended."""
+    _unkept[connection] = threading.current_thread()
+
+
+def close_orphaned_connections() -> None:
+    """Close the connections of threads that have ended. An idle process might never garbage-collect them."""
+    for reference in _unkept.keyrefs():  # Unlike iteration, this is safe while other threads connect.
+        if (connection := reference()) is None or connection.vendor != "postgresql":
+            continue
+        if connection.allow_thread_sharing or compat.has_used_server_cursor(connection):
+            continue  # Another thread may still use it.
+        if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None) is not None:
+            connection.inc_thread_sharing()
+            discard(connection)
+
+
+def _forget_threads_in_fork() -> None:
+    _waiting_since.clear()
+    _unkept.clear()  # Their threads seem to have ended, but the parent process still uses them.
+
+
+if hasattr(os, "register_at_fork"):
+    os.register_at_fork(after_in_child=_forget_threads_in_fork)
+
+
+class ConnectionWait(ExitStack):
+    """One thread's wait for a connection. It doesn't begin until `check()` is first called."""
+
+    def __init__(self, using: str, guard: WaitGuard, lend_connections: Callable[[], None]) -> None:
+        super().__init__()
+        self.began = time.monotonic()
+        self.using = using
+        self._lend_connections = lend_connections
+        self._guard = guard
+        self._check: Callable[[], None] | None = None
+        self._is_logged = False
+
+    def check(self, reason: str) -> None:
+        """Report that no connection is free yet, and raise an exception if the wait must end."""
+        if self._check is None:
+            self.enter_context(requesting_connection(self.began))
+            self._check = self.enter_context(self._guard())
+        if not self._is_logged and time.monotonic() - self.began > LONG_WAIT:
+            self._is_logged = True
+            extra = {"event": "connection_wait", "database": self.using}
+            logger.warning(SHORTAGE, self.using, reason, extra=extra)
+        self._lend_connections()  # This thread's other databases may share the limit.
+        close_orphaned_connections()
+        self._check()
+
+
+def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWait) -> Any:
+    """Call `connect`, and repeat it for as long as the server or the pool has no free connection."""
+    with wait:
+        if pool is None and wait.began - (get_oldest_request() or wait.began) > LONG_WAIT:
+            time.sleep(SHORTAGE_BACKOFF.longest)  # Otherwise it would take back what it has just closed.
+        for failures in count(1):
+            try:
+                return connect() if pool is None else _take_from_pool(connect, pool, wait)
+            except Exception as error:
+                if not is_connection_shortage(error):
+                    raise
+                if is_pool_error(error) and _is_server_down(wait.using):
+                    raise  # An outage also makes a pool time out.
+                reason = first_line(error)
+            wait.check(reason)
+            time.sleep(SHORTAGE_BACKOFF.delay(failures))
+
+
+def has_room_for_two(using: str, pool: Any) -> bool:
+    import psycopg
+
+    if pool is not None:
+        stats = pool.get_stats()
+        return bool(stats["pool_max"] - stats["pool_size"] + stats["pool_available"] > 1)
+    try:
+        with psycopg.connect(**compat.get_connection_params(connections[using])):
+            try_connecting(using)
+    except psycopg.OperationalError as error:
+        return not is_connection_shortage(error)  # The repeated code will report any other error.
+    return True
+
+
+def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait) -> Any:
+    """Call `connect`. If the pool is empty, another thread does so, because nothing can interrupt that."""
+    if pool.get_stats()["pool_available"]:
+        return connect()
+    taken: futures.Future[Any] = futures.Future()
+
+    def take() -> None:
+        try:
+            taken.set_result(connect())
+        except Exception as error:
+            taken.set_exception(error)
+
+    threading.Thread(target=copy_context().run, args=[take], name="durable-pool-wait", daemon=True).start()
+    try:
+        while not futures.wait([taken], SHORTAGE_BACKOFF.longest).done:
+            wait.check("its pool is empty")
+    except BaseException:
+        taken.add_done_callback(lambda _: taken.exception() or pool.putconn(taken.result()))
+        raise
+    return taken.result()
+
+
+def _is_server_down(using: str) -> bool:
+    import psycopg
+
+    try:
+        try_connecting(using)
+    except psycopg.Error as refusal:
+        return not is_connection_shortage(refusal)
+    return False
