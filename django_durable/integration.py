@@ -46,6 +46,9 @@ from django_durable.runs.writes import CommittedBefore, Deferral
 from django_durable.workflows.calls.results import read_results
 from django_durable.workflows.calls.sleep import to_seconds
 from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.processes.fork_server import is_supported as can_fork
+from django_durable.workflows.processes.process import is_task_process, pausing_timeouts
+from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, raised, replayed
 from django_durable.workflows.runtime.context import (
@@ -58,9 +61,6 @@ from django_durable.workflows.runtime.context import (
 from django_durable.workflows.runtime.driver import is_draining, perform
 from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
 from django_durable.workflows.steps.call import RecordedStepCall
-from django_durable.workflows.steps.fork_server import is_supported as can_fork
-from django_durable.workflows.steps.process import is_task_process, pausing_timeouts
-from django_durable.workflows.steps.process_pool import pool as process_pool
 
 __all__ = [
     "HIDDEN",

@@ -72,7 +72,7 @@ SLOW = (
     "worker/test_reload.py",
     "worker/test_session_changes.py",
     "worker/test_sleepers.py",
-    "workflows/steps/test_isolated.py",
+    "workflows/processes/test_isolated.py",
     # New databases, each migrated from the start.
     "admin/test_earlier_histories.py",
     "celery_adapter/test_databases.py",

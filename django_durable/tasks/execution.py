@@ -64,6 +64,9 @@ from django_durable.tasks.storage import (
     build_result,
     import_task,
 )
+from django_durable.workflows.processes.channel import Target
+from django_durable.workflows.processes.isolated import acall_in_process, call_in_process
+from django_durable.workflows.processes.process import convert_soft_timeout
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import (
     StepContext,
@@ -74,9 +77,6 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import is_eager
-from django_durable.workflows.steps.channel import Target
-from django_durable.workflows.steps.isolated import acall_in_process, call_in_process
-from django_durable.workflows.steps.process import convert_soft_timeout
 
 STEP_NOT_RECORDED = (
     "Task %s is isolated, so its step %r is not recorded and will run again if the task is retried. "

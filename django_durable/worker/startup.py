@@ -30,7 +30,7 @@ from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
 from django_durable.worker.signals import StopRequests
-from django_durable.workflows.steps.isolated import ASYNC_PROCESSES
+from django_durable.workflows.processes.isolated import ASYNC_PROCESSES
 
 MIGRATION_TIMEOUT = 60.0  # seconds; a project may leave a migration out on purpose
 CHECK_INTERVAL = 1.0

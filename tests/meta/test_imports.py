@@ -71,6 +71,6 @@ print(*sys.modules)
         "maintenance",
         "workflows.body",
         "workflows.steps.attempts",
-        "workflows.steps.process",
+        "workflows.processes.process",
     ):
         assert f"django_durable.{name}" not in imported

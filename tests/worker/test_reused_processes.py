@@ -19,7 +19,7 @@ from django_durable.models import WorkflowStatus
 from django_durable.worker.in_web_server import BackgroundWorker
 from tests.lifecycle.workers import LONGEST, until
 from tests.testapp.hosted_workflows import mark, read_marks
-from tests.workflows.steps.test_isolated import is_running
+from tests.workflows.processes.test_isolated import is_running
 
 pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 customer = ContextVar("customer", default=None)

@@ -41,8 +41,8 @@ from django_durable.worker.options import (
     pin_to_core,
 )
 from django_durable.worker.signals import ExitStatus, StopRequests
-from django_durable.workflows.steps import fork_server
-from django_durable.workflows.steps.process_pool import pool as process_pool
+from django_durable.workflows.processes import fork_server
+from django_durable.workflows.processes.process_pool import pool as process_pool
 
 UNSEEN = (
     "A transaction is open on {!r}, as in a TestCase. Workers cannot see uncommitted runs, so nothing "

@@ -39,9 +39,9 @@ from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import Job, JobThread, vary
 from django_durable.worker.signals import log_stacks
+from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
-from django_durable.workflows.steps.process_pool import pool as process_pool
 
 SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
 SLOT_STUCK = (

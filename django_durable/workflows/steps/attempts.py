@@ -17,12 +17,12 @@ from django_durable.exceptions import ControlFlow, Snooze, StepRetriesExhausted,
 from django_durable.instrumentation import Span, report
 from django_durable.payloads.model_references import restore_keys
 from django_durable.registry import KEY, StepDeclaration
+from django_durable.workflows.processes.isolated import acall_isolated, call_isolated
 from django_durable.workflows.replay.records import AwaitAttempt, Operation, Pause, Raised
 from django_durable.workflows.runtime import hosting
 from django_durable.workflows.runtime.context import StepContext, enclosing_workflow, running_step
 from django_durable.workflows.runtime.driver import perform
 from django_durable.workflows.runtime.guards import warn_if_thread_of_body
-from django_durable.workflows.steps.isolated import acall_isolated, call_isolated
 
 KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 

@@ -43,7 +43,7 @@ from django_durable.exceptions import (
 )
 from django_durable.models import WorkflowStatus
 from django_durable.testing import shift
-from django_durable.workflows.steps import isolated
+from django_durable.workflows.processes import isolated
 from tests.lifecycle.workers import until
 from tests.support.still_clock import StillClock
 from tests.testapp.models import Customer
@@ -357,7 +357,7 @@ def interval():
 
 
 def test_async_runs_share_a_bounded_number_of_processes_and_waiting_for_one_uses_no_timeout(run, monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.ASYNC_PROCESSES", 1)
+    monkeypatch.setattr("django_durable.workflows.processes.isolated.ASYNC_PROCESSES", 1)
 
     @workflow
     async def body():
@@ -530,13 +530,13 @@ def loses_its_program(path, times, *, to_every_process=True):
 
 
 def test_a_program_that_dies_of_a_signal_to_every_process_uses_no_attempt(tmp_path, monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.LOSS_BACKOFF", Backoff(0, 0))
+    monkeypatch.setattr("django_durable.workflows.processes.isolated.LOSS_BACKOFF", Backoff(0, 0))
     assert loses_its_program(str(tmp_path / "calls"), 2) == 1
 
 
 @pytest.mark.parametrize(("to_every_process", "calls"), [(True, "....."), (False, ".")])
 def test_a_step_that_keeps_sending_the_signal_itself_fails(tmp_path, monkeypatch, to_every_process, calls):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.LOSS_BACKOFF", Backoff(0, 0))
+    monkeypatch.setattr("django_durable.workflows.processes.isolated.LOSS_BACKOFF", Backoff(0, 0))
     with pytest.raises(subprocess.CalledProcessError):
         loses_its_program(str(tmp_path / "calls"), 100, to_every_process=to_every_process)
     assert (tmp_path / "calls").read_text() == calls
@@ -569,7 +569,7 @@ executors = []
 
 
 def test_its_process_waits_for_threads_that_are_not_daemons(tmp_path, monkeypatch):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.EXIT_TIMEOUT", 0.2)
+    monkeypatch.setattr("django_durable.workflows.processes.isolated.EXIT_TIMEOUT", 0.2)
     leaves_work_to_threads(str(tmp_path))
     assert sorted(file.name for file in tmp_path.iterdir()) == ["executor", "thread"]
 
@@ -581,7 +581,7 @@ def leaves_an_endless_thread():
 
 
 def test_a_thread_that_outlasts_the_timeout_is_killed_but_the_result_stands(monkeypatch, caplog):
-    monkeypatch.setattr("django_durable.workflows.steps.isolated.EXIT_TIMEOUT", 0.5)
+    monkeypatch.setattr("django_durable.workflows.processes.isolated.EXIT_TIMEOUT", 0.5)
     assert leaves_an_endless_thread() == "done"
     assert "threads were killed" in caplog.text
 

@@ -17,8 +17,8 @@ from django_durable.database import tenants
 from django_durable.database.kept import close_all
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.payloads import serializer
+from django_durable.workflows.processes.channel import CHUNK_SIZE
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
-from django_durable.workflows.steps.channel import CHUNK_SIZE
 
 END_OF_CALL = b"."
 

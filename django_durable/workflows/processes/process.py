@@ -52,9 +52,7 @@ from django_durable.payloads.model_references import (
 )
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.faults import Fault, blame
-from django_durable.workflows.runtime import hosting
-from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
-from django_durable.workflows.steps.channel import (
+from django_durable.workflows.processes.channel import (
     Environment,
     Inbox,
     IsolatedCall,
@@ -63,9 +61,11 @@ from django_durable.workflows.steps.channel import (
     Message,
     Target,
 )
-from django_durable.workflows.steps.process_logs import ForwardingHandler
-from django_durable.workflows.steps.process_loop import call_async
-from django_durable.workflows.steps.process_tree import measure_resident_memory
+from django_durable.workflows.processes.process_logs import ForwardingHandler
+from django_durable.workflows.processes.process_loop import call_async
+from django_durable.workflows.processes.process_tree import measure_resident_memory
+from django_durable.workflows.runtime import hosting
+from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
 
 SHORTEST_ALARM = 0.001  # seconds
 LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction

@@ -33,15 +33,15 @@ from django_durable.payloads import serializer
 from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
+from django_durable.workflows.processes import fork_server
+from django_durable.workflows.processes.channel import IsolatedCall, IsolatedResult, Kind, Message, Target
+from django_durable.workflows.processes.process import bind_step, convert_soft_timeout
+from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT, pool
+from django_durable.workflows.processes.supervision import Exit
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_draining, is_eager, record_loss
 from django_durable.workflows.runtime.threads import wait_uncancellable
-from django_durable.workflows.steps import fork_server
-from django_durable.workflows.steps.channel import IsolatedCall, IsolatedResult, Kind, Message, Target
-from django_durable.workflows.steps.process import bind_step, convert_soft_timeout
-from django_durable.workflows.steps.process_pool import EXIT_TIMEOUT, pool
-from django_durable.workflows.steps.supervision import Exit
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
 ASYNC_PROCESSES = 8

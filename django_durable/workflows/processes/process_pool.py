@@ -23,11 +23,11 @@ from django.db import connections
 
 from django_durable.core.prefork import Prefork, Recycling
 from django_durable.registry import Limits
-from django_durable.workflows.steps.channel import CHUNK_SIZE, Environment, Kind, Message, take_message
-from django_durable.workflows.steps.fork_server import ForkServer
-from django_durable.workflows.steps.process_logs import LogReceiver, get_levels
-from django_durable.workflows.steps.process_tree import measure_memory, measure_resident_memory
-from django_durable.workflows.steps.supervision import Exit
+from django_durable.workflows.processes.channel import CHUNK_SIZE, Environment, Kind, Message, take_message
+from django_durable.workflows.processes.fork_server import ForkServer
+from django_durable.workflows.processes.process_logs import LogReceiver, get_levels
+from django_durable.workflows.processes.process_tree import measure_memory, measure_resident_memory
+from django_durable.workflows.processes.supervision import Exit
 
 EXIT_TIMEOUT = 5.0  # seconds for a process to flush its telemetry, or to disappear after a kill
 ENVIRONMENT_INTERVAL = 1.0  # seconds between checks for changes, which cost more than a short call

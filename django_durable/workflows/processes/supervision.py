@@ -20,9 +20,9 @@ from functools import partial
 from typing import NamedTuple
 
 from django_durable.core.os_signals import STOP_SIGNALS
-from django_durable.workflows.steps.channel import Inbox
-from django_durable.workflows.steps.process import main
-from django_durable.workflows.steps.process_tree import list_children, list_descendants, measure_memory
+from django_durable.workflows.processes.channel import Inbox
+from django_durable.workflows.processes.process import main
+from django_durable.workflows.processes.process_tree import list_children, list_descendants, measure_memory
 
 PR_SET_CHILD_SUBREAPER = 36  # from <linux/prctl.h>
 FASTEST_GROWTH = 4 << 30  # bytes per second. The closer the memory is to its limit, the sooner it's measured.

@@ -35,7 +35,7 @@ from django.utils import translation
 from django_durable import compat, discovery
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.database.connections import close_before_fork
-from django_durable.workflows.steps.supervision import fork, supervise
+from django_durable.workflows.processes.supervision import fork, supervise
 
 PROGRAM = (
     "import pickle, sys; parent = pickle.load(sys.stdin.buffer); sys.path[:] = parent['sys_path']; "

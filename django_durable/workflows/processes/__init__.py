@@ -1,0 +1,1 @@
+"""Executes isolated steps and tasks in processes of their own."""
