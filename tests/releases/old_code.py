@@ -18,7 +18,7 @@ COMMITS = {
     "0.4.0": "1d85a676",
     "0.5.0": "dae18aac",
 }
-PREVIOUS = "0.4.0"
+PREVIOUS = "0.5.0"
 
 
 def extract(folder: Path, release: str = PREVIOUS) -> Path:

@@ -198,7 +198,7 @@ def test_a_fork_requires_the_format_of_its_original():
 def test_workers_warn_about_a_worker_of_the_first_release_and_about_no_other(worker):
     ExecutorFactory.create(format=1)
     with worker(PREVIOUS), worker(TODAY) as log:
-        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 4, formats.current()]
+        assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 5, formats.current()]
         until(lambda: "0.1.0" in log.read_text())
     assert PREVIOUS not in log.read_text()
 
