@@ -29,7 +29,7 @@ from django_durable.core.run import (
 )
 from django_durable.core.validators import check_duration
 from django_durable.database.locks import retry_while_locked
-from django_durable.database.retry import retry_on_outage, transaction, wait_out_shortage
+from django_durable.database.retry import retry_on_outage, transaction
 from django_durable.diagnostics.starvation import warn_about_starvation
 from django_durable.instrumentation import instrument
 from django_durable.payloads import serializer
@@ -47,8 +47,10 @@ from django_durable.workflows.faults import (
     must_wait_for_deploy,
 )
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
+from django_durable.workflows.runtime.driver import drive
 from django_durable.workflows.runtime.guards import warn_once
-from django_durable.workflows.steps.limits import check_writable, get_waiting_calls, recheck_limits
+from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
+from django_durable.workflows.steps.recovery import wait_to_repeat
 
 DEADLINE = "deadline"
 SNOOZED_AFTER_REPLAY = (
@@ -69,7 +71,7 @@ logger = logging.getLogger("django_durable.worker")
 def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
     """Turn the body's value or error into an outcome. Return None if the body must be called again.
 
-    Raise if the run must wait for other code, or if a signal receiver rejects a suspension or a retry.
+    Raise if the run must be left to another worker, or if a receiver rejects a suspension or a retry.
     """
     context, run = body.context, body.context.run
     if error is None:
@@ -97,14 +99,14 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     """Act on whose fault the error is. An outage that the body keeps causing ends up as its own error."""
     context, run = body.context, body.context.run
     is_in_arguments = error is body.argument_error
-    fault, cause = blame(error, run, context.using, context.stopping)
-    if fault is Fault.DEPLOY:
-        return _handle_deploy_error(context, cause, is_in_arguments=is_in_arguments)
-    if fault is Fault.INFRASTRUCTURE:
-        if context.stopping is not None and context.stopping.is_set():
-            return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
+    verdict = blame(error, run, context.using, context.stopping)
+    if verdict.fault is Fault.DEPLOY:
+        return _handle_deploy_error(context, verdict.cause, is_in_arguments=is_in_arguments)
+    if verdict.fault is Fault.INFRASTRUCTURE:
         try:
-            if _wait_out(context, cause):
+            with running_workflow(context):  # A wait for a connection is then reported, and ends at a cancel.
+                is_repeated = drive(None, wait_to_repeat(context, verdict, context.lost_connections))
+            if is_repeated:
                 return None
         except exceptions.DeadlinePassed as passed:
             error = passed
@@ -118,17 +120,6 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
         if mismatch is not None and must_wait_for_deploy(mismatch, run, context.using, may_fail=True):
             raise mismatch from error
     return outcome
-
-
-def _wait_out(context: WorkflowContext, outage: BaseException) -> bool:
-    """Wait until the body can be called again. Return False if it has caused too many outages itself."""
-    with running_workflow(context):  # A wait for a connection is then reported, and ends at a cancel.
-        if (delay := context.lost_connections.after_outage(outage)) is None:
-            return False
-        time.sleep(delay)
-        check_writable(context, outage)
-        wait_out_shortage(outage, context.using)
-    return True
 
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:

@@ -34,7 +34,7 @@ from django_durable.database import routing
 from django_durable.database.locks import wait_for_write
 from django_durable.database.losses import forget_losses
 from django_durable.database.retry import retry_on_outage
-from django_durable.exceptions import Refused, Superseded, WorkflowParked
+from django_durable.exceptions import Refused, Superseded, WorkerStopping, WorkflowParked
 from django_durable.instrumentation import Span, get_sentry_scope, report, use_sentry_scope
 from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
@@ -299,6 +299,8 @@ class Runner:
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
         """Defer a run that cannot continue here and now. Any other error is a crash, and is raised."""
+        if isinstance(error, WorkerStopping):
+            return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
         if is_deploy_error(error, execution.run):
             return self.deferrals.leave_to_others(execution.run, error)
         if isinstance(error, Refused):  # A signal receiver rejected a suspension or a retry.

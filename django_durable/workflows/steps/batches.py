@@ -17,7 +17,7 @@ from collections.abc import Callable
 from datetime import timedelta
 from functools import partial
 from hashlib import sha256
-from typing import Any, NamedTuple, TypeVar
+from typing import Any, NamedTuple
 
 from asgiref.sync import iscoroutinefunction, sync_to_async
 from django.db.models import QuerySet
@@ -37,15 +37,14 @@ from django_durable.runs.writes import Change, Evidence, Write
 from django_durable.workflows.calls.base import add_headers, outside_body, record_result
 from django_durable.workflows.calls.events import PROGRESS, set_from_step
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
-from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.faults import blame
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.records import Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
 from django_durable.workflows.steps.attempts import Result
 from django_durable.workflows.steps.call import RecordedStepCall
+from django_durable.workflows.steps.recovery import wait_to_repeat
 from django_durable.workflows.steps.rows import BATCH_HEADERS, MatchingRows, SelectedRows
-
-R = TypeVar("R")
 
 MAX_TIME_IN_SLOT = 30.0  # seconds after which the run gives its slot back
 BREAK = 1.0  # seconds for which it then stays away, because a run that is due goes ahead of queued runs
@@ -134,15 +133,15 @@ class BatchLoop:
                 yield from sleep_until(context, recorded.completed_at + pause)
         else:
             add_headers(context, BATCH_HEADERS)
-            cursor = self._query(self.rows.start)
+            cursor = yield from self._query(self.rows.start)
             self.save(cursor, context.commit)
         while not cursor.is_done:
-            while pause_while is not None and self._ask(pause_while):
+            while pause_while is not None and (yield from self._query(partial(self._ask, pause_while))):
                 yield from sleep_until(context, database_time(context) + RECHECK_AFTER)
             self._check_run()
             self.began = time.monotonic()
             # The extra key shows whether another batch follows.
-            found = self._query(partial(self.rows.read_keys, cursor, size + 1))
+            found = yield from self._query(partial(self.rows.read_keys, cursor, size + 1))
             keys = found[:size]
             cursor = cursor.advance(keys, is_done=len(found) <= size)
             if not keys:
@@ -172,7 +171,7 @@ class BatchLoop:
         evidence = Evidence.DELETION if had_failures else Evidence.SERVER
         ((self.is_queue_paused,),) = write(Change(self.context.fence, "insert_cursor", params, evidence))
 
-    def _query(self, query: Callable[[], R]) -> R:
+    def _query(self, query: Callable[[], object]) -> Operation:
         """Make one of the project's queries between two batches. It only reads, so it can be repeated."""
         context = self.context
         retries = UserCodeRetryState(context.using, "in_batches()")
@@ -180,18 +179,14 @@ class BatchLoop:
             try:
                 return query()
             except Exception as error:
-                fault, cause = blame(error, context.run, context.using, is_atomic=True)
-                if fault is Fault.INFRASTRUCTURE:
-                    delay = retries.after_outage(cause)
-                else:
-                    delay = retries.after_conflict(cause) if fault is Fault.CONFLICT else None
-                if delay is None:
+                verdict = blame(error, context.run, context.using, is_atomic=True)
+                is_repeated = yield from wait_to_repeat(context, verdict, retries)
+                if not is_repeated:
                     raise
-            time.sleep(delay)
 
     def _ask(self, pause_while: Callable[[], object]) -> object:
         with outside_body(self.context):  # A replay doesn't repeat it, so its calls must not be recorded.
-            return self._query(pause_while)
+            return pause_while()
 
     def _check_run(self) -> None:
         if self.context.broken_by is not None:

@@ -56,7 +56,8 @@ from django_durable.workflows.runtime.context import (
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
-from django_durable.workflows.steps.limits import check_run, check_writable, wait_in_body
+from django_durable.workflows.steps.limits import check_run, wait_in_body
+from django_durable.workflows.steps.recovery import wait_to_repeat
 
 FAILED_AFTER_COMMIT = (
     "The transaction of %s in run %s is committed, so the step has succeeded, but its on_commit() callbacks "
@@ -173,28 +174,15 @@ class RecordedStepCall(StepCall):
         if isinstance(error, exceptions.Snooze):
             yield from self._snooze(error)
             return True
-        fault, cause = blame(error, context.run, context.using, context.stopping, is_atomic=self.step.atomic)
-        is_stopping = context.stopping is not None and context.stopping.is_set()
-        if fault is Fault.DEPLOY or (fault is Fault.INFRASTRUCTURE and is_stopping):
-            ending = cause if fault is Fault.DEPLOY else exceptions.WorkerStopping()
-            record_loss(ending, context)
-            raise ending
-        retries = self._retries
-        if fault is Fault.INFRASTRUCTURE:
-            if delay := retries.after_outage(cause):
-                yield Pause(delay)
-                check_writable(context, cause)
-                if self.step.limit_key is not None:  # The wait for the next start may suspend the run.
-                    self._record_attempts(until=0.0)
-            check_run(context)
-            if delay is not None:
-                retry.wait_out_shortage(cause, context.using)
-            return delay is not None
-        if fault is Fault.CODE or (delay := retries.after_conflict(cause)) is None:
-            retries.conflicts = 0
-            return False
-        yield Pause(delay)
-        return True
+        verdict = blame(error, context.run, context.using, context.stopping, is_atomic=self.step.atomic)
+        if verdict.fault is Fault.DEPLOY:
+            record_loss(verdict.cause, context)
+            raise verdict.cause
+        is_repeated = yield from wait_to_repeat(context, verdict, self._retries)
+        is_outage_counted = verdict.fault is Fault.INFRASTRUCTURE and self._retries.outages > 0
+        if is_repeated and is_outage_counted and self.step.limit_key is not None:
+            self._record_attempts(until=0.0)  # The wait for the next start may suspend the run.
+        return is_repeated
 
     def call_atomically(self) -> tuple[Any, str]:
         """Call the function in one transaction with `write_result()`. Return its value and the stored output.

@@ -21,7 +21,6 @@ from django_durable.conf import settings
 from django_durable.core.header_keys import FORMAT_HEADER
 from django_durable.core.run import Wait
 from django_durable.database import routing
-from django_durable.database.errors import ErrorKind, classify_error
 from django_durable.database.retry import retry_on_outage
 from django_durable.database.statements import aware
 from django_durable.exceptions import DeadlinePassed, InsideTransaction, Superseded
@@ -137,15 +136,6 @@ def _ask(request: StartRequest, using: str) -> Answer:
             why = f"it would keep the limit of {request.key!r} locked. Call it before the transaction"
             raise InsideTransaction(f"step {request.step!r}", why) from None
     return retry_on_outage(partial(take_start, request, using), using)
-
-
-def check_writable(context: WorkflowContext, error: BaseException) -> None:
-    """After the error of a full server, wait until the worker can write.
-
-    Such a server still answers queries. Only a write shows whether the error was the code's own doing.
-    """
-    if classify_error(error) is ErrorKind.SERVER_FULL:
-        add_headers(context, {})
 
 
 def check_run(context: WorkflowContext) -> None:

@@ -1,0 +1,49 @@
+"""Waits until the project's code can be repeated after an outage or a conflict.
+
+Steps, bodies and the queries between batches all recover in this way.
+"""
+
+from __future__ import annotations
+
+from django_durable.database.errors import ErrorKind, classify_error
+from django_durable.database.retry import UserCodeRetryState, wait_out_shortage
+from django_durable.exceptions import WorkerStopping
+from django_durable.workflows.calls.base import add_headers
+from django_durable.workflows.faults import Fault, Verdict
+from django_durable.workflows.replay.records import Operation, Pause
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.steps.limits import check_run
+
+
+def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState) -> Operation:
+    """Return whether to repeat the code without using an attempt, after waiting until that may succeed.
+
+    Raise if the run has been cancelled, has passed its deadline, or must be left to another worker.
+    """
+    if verdict.fault is Fault.INFRASTRUCTURE:
+        return (yield from _wait_out_outage(context, verdict.cause, retries))
+    delay = retries.after_conflict(verdict.cause) if verdict.fault is Fault.CONFLICT else None
+    if delay is None:
+        retries.conflicts = 0
+        return False
+    yield Pause(delay)
+    return True
+
+
+def _wait_out_outage(
+    context: WorkflowContext, error: BaseException, retries: UserCodeRetryState
+) -> Operation:
+    if context.stopping is not None and context.stopping.is_set():
+        stopping = WorkerStopping()
+        context.broken_by = context.broken_by or stopping
+        raise stopping
+    delay = retries.after_outage(error)
+    if delay is None:  # The code keeps causing the outage itself.
+        check_run(context)
+        return False
+    yield Pause(delay)
+    if classify_error(error) is ErrorKind.SERVER_FULL:
+        add_headers(context, {})  # A full server still answers queries, so wait until a write succeeds.
+    check_run(context)
+    wait_out_shortage(error, context.using)
+    return True
