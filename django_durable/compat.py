@@ -379,7 +379,9 @@ def watch_code(directories: Iterable[str]) -> Callable[[], dict[Path, float]]:
 
 def iter_cascade(row: models.Model, using: str) -> Iterator[tuple[type[models.Model], Any]]:
     """Yield the model and the primary key of each row that deleting this one would delete."""
-    collector = Collector(using, origin=row)
+    # Without this option, which is as new as DB_CASCADE, Django skips the rows that the database deletes.
+    options = {"force_collection": True} if hasattr(models, "DB_CASCADE") else {}
+    collector = Collector(using, origin=row, **options)
     collector.collect([row])
     for model, instances in collector.data.items():
         yield from ((model, each.pk) for each in instances)

@@ -6,7 +6,7 @@ from collections.abc import Collection, Iterable, Sequence
 from contextlib import suppress
 from datetime import timedelta
 from functools import partial
-from typing import TypedDict
+from typing import NotRequired, TypedDict
 
 from django.db import models, router, transaction
 
@@ -20,6 +20,7 @@ from django_durable.exceptions import UnknownModel, WorkflowNotFound
 from django_durable.models import WorkflowStatus
 from django_durable.models.about import is_about
 from django_durable.payloads.row_keys import build_key, build_row_keys, expand_row_keys, parse_row_key
+from django_durable.related import cancels_runs
 from django_durable.runs import deleted_rows
 from django_durable.runs.personal import ERASE_WORKFLOW, Kept, PersonalRuns, find_holders, find_row
 from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses
@@ -38,6 +39,12 @@ class Report(TypedDict):
     erased: int  # how many runs have been deleted
     kept: dict[str, str]  # the reason why each remaining run is kept, by its id
     row_deleted: bool
+
+
+class Progress(Report):
+    """The state of an erasure. Here `row_deleted` only says that there is no `delete()` left to call."""
+
+    row_exists: NotRequired[bool]  # Version 0.5.0 didn't record it.
 
 
 def erase(
@@ -60,17 +67,19 @@ def erase(
             _cancel(keys, ids, caller, using)
         holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
         kept = holders | dict.fromkeys(ids, Kept.UNFINISHED.value)
-        report = Report(erased=0, kept=kept, row_deleted=not holders)
+        report = Progress(erased=0, kept=kept, row_deleted=not holders)
         job = erase_runs.using(queue=queue) if queue else erase_runs
         return job.enqueue(keys, caller, report)
 
 
 @workflow(name=ERASE_WORKFLOW)
-def erase_runs(keys: list[str], caller: str | None, report: Report, pause: float = FIRST_PAUSE) -> Report:
+def erase_runs(keys: list[str], caller: str | None, report: Progress, pause: float = FIRST_PAUSE) -> Report:
     report, unfinished = _sweep(keys, caller, report)
-    api.set_event("report", report)
+    is_gone = report["row_deleted"] and not report.get("row_exists")
+    published = Report(erased=report["erased"], kept=report["kept"], row_deleted=is_gone)
+    api.set_event("report", published)
     if _is_complete(report):
-        return report
+        return published
     has_ended = False
     if unfinished:
         with suppress(WorkflowNotFound):  # It has been deleted in the meantime.
@@ -81,7 +90,7 @@ def erase_runs(keys: list[str], caller: str | None, report: Report, pause: float
 
 
 @step(name="erase")
-def _sweep(keys: list[str], caller: str | None, report: Report) -> tuple[Report, list[str]]:
+def _sweep(keys: list[str], caller: str | None, report: Progress) -> tuple[Progress, list[str]]:
     """Erase what can be erased now. Return the new report, and the unfinished runs to wait for."""
     if parse_row_key(keys[0]) is None:
         raise UnknownModel(keys[0].partition(":")[0])
@@ -94,7 +103,7 @@ def _sweep(keys: list[str], caller: str | None, report: Report) -> tuple[Report,
     return report, sorted({*before, *after})
 
 
-def _sweep_once(keys: list[str], caller: str | None, report: Report) -> tuple[Report, list[str]]:
+def _sweep_once(keys: list[str], caller: str | None, report: Progress) -> tuple[Progress, list[str]]:
     ids, erased, unfinished = _list_pending(report["kept"]), report["erased"], []
     row = None if report["row_deleted"] else find_row(keys[0])
     holders = {} if row is None else _delete_unless_held(row, keys, ids, caller)
@@ -108,7 +117,8 @@ def _sweep_once(keys: list[str], caller: str | None, report: Report) -> tuple[Re
         kept |= {run: reason.value for run, reason in found.kept.items()}
         if using == routing.current():  # A run can wait only for runs in its own database.
             unfinished = _find_unfinished([*found.kept, *found.others, *holders], using)
-    return Report(erased=erased, kept=kept, row_deleted=not holders), unfinished
+    row_exists = find_row(keys[0]) is not None  # The model's delete() may only have set a flag.
+    return Progress(erased=erased, kept=kept, row_deleted=not holders, row_exists=row_exists), unfinished
 
 
 def _erase_in(
@@ -118,7 +128,7 @@ def _erase_in(
     return found, found.erase()
 
 
-def _is_complete(report: Report) -> bool:
+def _is_complete(report: Progress) -> bool:
     return report["row_deleted"] and not _list_pending(report["kept"])
 
 
@@ -143,7 +153,8 @@ def _delete_unless_held(
 ) -> dict[str, str]:
     """Delete the row. If undos or other people's runs would fail without it, report those instead."""
     database = router.db_for_write(row._meta.model, instance=row)
-    pks = {build_key(model, pk, database): pk for model, pk in compat.iter_cascade(row, database)}
+    rows = list(compat.iter_cascade(row, database))
+    pks = {build_key(model, pk, database): pk for model, pk in rows}
     cascade = list(pks)
     kept: dict[str, str] = {}
     for using in routing.aliases():
@@ -157,8 +168,12 @@ def _delete_unless_held(
         kept |= dict.fromkeys((for_undo | by_key) & own, Kept.UNFINISHED.value)
     if not kept:
         # The delete may cascade to other rows, whose runs are cancelled by the same rules.
-        with deleted_rows.sparing(
-            lambda runs, using: PersonalRuns(keys, [*ids, *runs], caller, using).spared
+        cancelling = [build_key(model, pk, database) for model, pk in rows if cancels_runs(model)]
+        with (
+            transaction.atomic(database),
+            deleted_rows.sparing(lambda runs, using: PersonalRuns(keys, [*ids, *runs], caller, using).spared),
         ):
             row.delete()
+            if cancelling and find_row(keys[0]) is None:  # With DB_CASCADE, Django has sent no signals.
+                deleted_rows.cancel_runs_about(cancelling, database, caller=workflow_id())
     return kept

@@ -120,9 +120,14 @@ class OuterRowKey(models.Func):
         return f"(%s::text || {pk})", (list_prefixes(self.model, connection.alias)[self.index], *params)
 
 
+def cancels_runs(model: type[models.Model]) -> bool:
+    """Return whether the model has `Runs(on_delete="cancel")`."""
+    return model in _cancelling
+
+
 def _collect_key(sender: type[models.Model], instance: models.Model, using: str, **kwargs: Any) -> None:
     block = compat.get_atomic_block(connections[using])
-    _deleting.setdefault(block, {})[build_key(sender, instance.pk, using)] = sender in _cancelling
+    _deleting.setdefault(block, {})[build_key(sender, instance.pk, using)] = cancels_runs(sender)
 
 
 def _cancel_runs(using: str, **kwargs: Any) -> None:

@@ -13,7 +13,7 @@ from itertools import chain
 from typing import Any, NamedTuple
 
 from django.core.exceptions import ObjectDoesNotExist
-from django.db import DEFAULT_DB_ALIAS, connections, transaction
+from django.db import DEFAULT_DB_ALIAS, connections, models, transaction
 from django.db.models import CASCADE, PROTECT, RESTRICT, Exists, Model, OuterRef, Q, QuerySet, Value
 from django.db.models.fields.json import KT
 
@@ -41,6 +41,8 @@ from django_durable.runs.headers import read_row_keys
 
 ERASE_WORKFLOW = "django_durable.erase"
 COPIES = (RESULT, GET_EVENT)  # the calls whose checkpoints hold a value of another run
+# With these values of on_delete, a row can't outlive the one that it refers to. DB_CASCADE needs Django 6.1.
+DEPENDENT = (CASCADE, PROTECT, RESTRICT, getattr(models, "DB_CASCADE", CASCADE))
 SCALAR = re.compile(r'"((?:[^"\\]|\\.)*+)"|(-?\d[\d.]*)')  # a string or a number in JSON
 
 
@@ -254,13 +256,14 @@ def find_row(key: str) -> Model | None:
     if key not in expand_row_keys([build_key(model, pk, using)]):
         return None
     parts = len(model._meta.pk_fields)
-    return model._base_manager.using(using).filter(pk=pk if parts == 1 else pk.split(",", parts - 1)).first()
+    rows: QuerySet[Model] = QuerySet(model, using=using)  # Even the base manager may hide soft-deleted rows.
+    return rows.filter(pk=pk if parts == 1 else pk.split(",", parts - 1)).first()
 
 
 def _iter_required_rows(row: Any) -> Iterator[Model]:
     """Yield the rows that this one can't outlive."""
     for field in row._meta.concrete_fields:
-        if field.is_relation and field.remote_field.on_delete in (CASCADE, PROTECT, RESTRICT):
+        if field.is_relation and field.remote_field.on_delete in DEPENDENT:
             with suppress(ObjectDoesNotExist):  # It has just been deleted.
                 if (required := getattr(row, field.name)) is not None:
                     yield required

@@ -1,0 +1,137 @@
+"""erase() with rows that the database deletes, and with rows that are only marked as deleted."""
+
+from __future__ import annotations
+
+import pytest
+from django.apps import apps
+from django.db import connection, models
+
+from django_durable import Runs, Status, control, recv, step, workflow
+from django_durable.erasure import erase
+from django_durable.testing import drain
+
+pytestmark = pytest.mark.django_db
+
+
+class VisibleMembers(models.Manager):
+    def get_queryset(self):
+        return super().get_queryset().filter(deletions=0)
+
+
+@pytest.fixture(params=["CASCADE", "DB_CASCADE"])
+def member(request):
+    """A member with one booking, which has one seat."""
+    if not hasattr(models, request.param):
+        pytest.skip("DB_CASCADE needs Django 6.1")
+    on_delete = getattr(models, request.param)
+
+    class Member(models.Model):
+        deletions = models.IntegerField(default=0)
+        objects = VisibleMembers()
+
+        class Meta:
+            app_label = "testapp"
+            base_manager_name = "objects"
+
+        def __str__(self):
+            return "member"
+
+    class Booking(models.Model):
+        member = models.OneToOneField(Member, on_delete)
+
+        class Meta:
+            app_label = "testapp"
+
+        def __str__(self):
+            return "booking"
+
+    class Seat(models.Model):
+        booking = models.OneToOneField(Booking, on_delete)
+        runs = Runs(on_delete="cancel")
+
+        class Meta:
+            app_label = "testapp"
+
+        def __str__(self):
+            return "seat"
+
+    with connection.schema_editor() as editor:
+        for model in (Member, Booking, Seat):
+            editor.create_model(model)
+    member = Member.objects.create()
+    Seat.objects.create(booking=Booking.objects.create(member=member))
+    yield member
+    for name in ("member", "booking", "seat"):
+        del apps.all_models["testapp"][name]
+    apps.clear_cache()
+
+
+@pytest.fixture
+def refunds():
+    return []
+
+
+@pytest.fixture
+def buy(refunds):
+    @step
+    def refund(item):
+        refunds.append(str(item))
+
+    @step(undo=refund)
+    def charge(item):
+        pass
+
+    @workflow
+    def buy(item):
+        charge(item)
+        recv("go")
+
+    return buy
+
+
+@pytest.mark.parametrize("is_about_member", [True, False])
+def test_a_dependent_row_stays_until_its_undo_has_finished(member, buy, refunds, is_about_member):
+    seat = member.booking.seat
+    buy.using(about=member if is_about_member else seat).enqueue(seat)
+    drain()
+    erasure = erase(member)
+    drain()
+    assert refunds == ["seat"]
+    assert erasure.result(timeout=0) == {"erased": 2, "kept": {}, "row_deleted": True}
+    assert not type(seat).objects.exists()
+
+
+def test_a_dependent_row_cancels_its_runs(member, buy):
+    run = buy.using(about=member.booking.seat).enqueue("drink")
+    erase(member)
+    assert run.status == Status.CANCELLED
+
+
+def test_a_run_about_another_persons_dependent_row_is_shared(member, buy):
+    other = type(member).objects.create()
+    run = buy.using(about=[other, member.booking.seat]).enqueue("drink")
+    erasure = erase(other)
+    drain()
+    assert erasure.result(timeout=0)["kept"] == {run.id: "shared"}
+    assert run.status == Status.WAITING
+
+
+@pytest.mark.parametrize("is_held", [False, True])
+def test_a_soft_delete_happens_once_and_is_not_reported_as_a_deletion(member, buy, monkeypatch, is_held):
+    rows = models.QuerySet(type(member))
+    monkeypatch.setattr(rows.model, "delete", lambda self: rows.update(deletions=models.F("deletions") + 1))
+    buy.using(about=member).enqueue(member if is_held else "drink")
+    about_seat = buy.using(about=member.booking.seat).enqueue("drink")
+    drain()
+    erasure = erase(member)
+    drain()
+    assert erasure.result(timeout=0) == {"erased": 2, "kept": {}, "row_deleted": False}
+    assert control.events(erasure)["report"] == erasure.result()
+    assert rows.get().deletions == 1
+    assert about_seat.status == Status.WAITING
+
+
+def test_the_key_of_an_existing_row_is_not_reported_as_deleted(member):
+    erasure = erase(f"testapp.member:{member.pk}")
+    drain()
+    assert erasure.result(timeout=0) == {"erased": 0, "kept": {}, "row_deleted": False}
