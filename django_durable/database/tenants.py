@@ -9,7 +9,7 @@ from __future__ import annotations
 import asyncio
 from collections.abc import Awaitable, Callable, Iterator, Mapping
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
-from contextlib import contextmanager, nullcontext, suppress
+from contextlib import ExitStack, contextmanager, nullcontext, suppress
 from contextvars import Context, copy_context
 from functools import cache
 from typing import Any, NamedTuple, ParamSpec, TypeVar
@@ -22,6 +22,7 @@ from django.dispatch import receiver
 from django_durable import compat
 from django_durable.database.connections import replace_connection_object
 from django_durable.database.kept import has_tenants
+from django_durable.database.schemas import guard_queries
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -68,7 +69,9 @@ def override(tenants: Tenants) -> Iterator[None]:
     previous = get_active()
     try:
         _reset_to(tenants)
-        with _carry_to_parent_thread():
+        with _carry_to_parent_thread(), ExitStack() as guards:
+            for connection in filter(has_tenants, connections.all()):
+                guards.enter_context(guard_queries(connection))
             yield
     finally:
         _reset_to(previous)

@@ -125,6 +125,17 @@ class ReferenceLost(DurableError, LookupError):
         self.key = key
 
 
+class TenantNotFound(DurableError):
+    """The schema of a run's tenant no longer exists."""
+
+    def __init__(self, schema: str) -> None:
+        super().__init__(
+            f"the schema {schema!r} does not exist, so its tenant has been deleted or renamed. Delete the "
+            "run, or restore the schema and retry it."
+        )
+        self.schema = schema
+
+
 class DuplicateDeclaration(DurableError):
     """Two declarations use the same name."""
 

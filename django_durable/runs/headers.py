@@ -46,6 +46,7 @@ FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handl
 ABOUT_FORMAT = 4  # Older workers would not pass the rows on to children.
 SEALED_ERRORS_FORMAT = 4  # Older workers would store errors in plain form, and misread sealed ones.
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
+TENANT_HOOK = "django_durable.tenants.TenantContext"
 UNCHANGED = nullcontext()
 LANGUAGE_CODE = re.compile(r"[A-Za-z0-9_@-]{1,100}")
 UNKNOWN_ZONE = (
@@ -216,12 +217,24 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
             stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
+            given = _rename_old_tenant_hook(given)
         hooks = [path for path in settings().context if path in given] if given else []
         if hooks:
             expire_set_up()
         for path in hooks:
             stack.enter_context(hiding_own_queries(_load_hook(path).restored(given[path])))
         yield
+
+
+def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:
+    """Pass on the schema of a run that was enqueued before the project switched to the package's hook.
+
+    Up to version 0.5.0, projects copied a class named Tenant from the manual.
+    """
+    for path, value in headers.items():
+        if path.endswith(".Tenant") and isinstance(value, str) and path not in settings().context:
+            return {TENANT_HOOK: value, **headers}
+    return headers
 
 
 @lru_cache(maxsize=32)

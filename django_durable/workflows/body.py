@@ -18,6 +18,7 @@ from typing import Any
 from asgiref.sync import async_to_sync
 
 from django_durable import compat
+from django_durable.database.schemas import check_schema, required_schema
 from django_durable.exceptions import ArgumentMismatch, ContinuedAsNew, ControlFlow, DeadlinePassed, Suspended
 from django_durable.payloads import serializer
 from django_durable.payloads.model_references import collect_references, is_in_run
@@ -84,7 +85,8 @@ class Body:
         context, run = self.context, self.context.run
         with self, running_workflow(context), restored(run.headers, run.id):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
-            args, kwargs = self._decode() if is_plain else await threads.in_thread(self._decode)
+            may_query = not is_plain or required_schema.get() is not None
+            args, kwargs = await threads.in_thread(self._decode) if may_query else self._decode()
             context.threads.add(threading.get_ident())
             threads.track_temporary_loop()
             try:
@@ -150,7 +152,10 @@ class Body:
     def _decode(self) -> Call:
         run = self.context.run
         is_plain = serializer.is_plain_text(run.input, run.serialization)
+        schema = required_schema.get()
         try:
+            if schema is not None:
+                check_schema(schema)
             with NO_REFERENCES if is_plain else collect_references() as references:
                 args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
             if not self.context.is_dry_run:

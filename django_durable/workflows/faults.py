@@ -133,7 +133,8 @@ def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: 
 
 def is_row_missing(error: BaseException) -> bool:
     """Return whether the error comes from a deleted row, which can fail a replay without any deploy."""
-    return any(isinstance(each, exceptions.ReferenceLost | ObjectDoesNotExist) for each in walk_causes(error))
+    missing = (exceptions.ReferenceLost, exceptions.TenantNotFound, ObjectDoesNotExist)
+    return any(isinstance(each, missing) for each in walk_causes(error))
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:

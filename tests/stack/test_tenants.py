@@ -7,11 +7,9 @@ from contextlib import closing
 
 import pytest
 
-from tests.docs.blocks import blocks
 from tests.stack.processes import Project
 from tests.stack.servers import Postgres
 
-GUIDE = "docs/guides/context.md"
 SETTINGS = """
 TENANT_APPS = ["shop"]
 DATABASES["default"]["ENGINE"] = "django_tenants.postgresql_backend"
@@ -21,7 +19,19 @@ TENANT_MODEL, TENANT_DOMAIN_MODEL = "app.Client", "app.Domain"
 TENANT_LIMIT_SET_CALLS = "LIMIT_SET_CALLS" in os.environ
 TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 SHARED_APPS = INSTALLED_APPS  # With a table in the public schema too, a query in the wrong one succeeds.
-DURABLE = {"CONTEXT": ["shop.context.Tenant", "app.workflows.Counter"]}
+HOOK = os.environ.get("HOOK", "django_durable.tenants.TenantContext")
+DURABLE = {"CONTEXT": [HOOK, "app.workflows.Counter"]}
+"""
+COPIED_HOOK = """
+from django.db import connection
+from django_tenants.utils import schema_context
+
+class Tenant:
+    def capture(self):
+        return connection.schema_name
+
+    def restored(self, value):
+        return schema_context(value)
 """
 REPORTS = """
 from django.db import connection
@@ -235,12 +245,11 @@ for schema in {SCHEMAS}:
 @pytest.fixture(scope="module")
 def shop(tmp_path_factory):
     """The project of the guide. The only note of each schema holds that schema's name."""
-    hook = blocks("python", GUIDE)[-1]
     folder = tmp_path_factory.mktemp("shop")
     with closing(Postgres()) as postgres, closing(Project(folder, postgres.create().url())) as project:
         project.write("settings.py", SETTINGS)
         project.write("shop/__init__.py", "")
-        project.write("shop/context.py", hook)
+        project.write("shop/context.py", COPIED_HOOK)
         project.write("shop/workflows.py", REPORTS)
         project.write("shop/models.py", NOTES)
         project.write("app/models.py", MODELS)
@@ -364,6 +373,16 @@ report([[run.result(timeout=0) for run in runs], counted.result(timeout=0)])
 
     assert len(set(backends)) < len(backends) / 2  # A slot that is idle for a second closes its connection.
     assert entries == 1
+
+
+def test_a_run_keeps_its_schema_when_the_project_replaces_its_copy_of_the_hook(shop):
+    source = """
+with schema_context("red"):
+    report(sync_child.enqueue().id)
+"""
+    run_id = run(shop, source, HOOK="shop.context.Tenant")
+
+    assert run(shop, f"drain(); report(retrieve({run_id!r}).result(timeout=0))") == "red"
 
 
 def test_a_workflow_can_switch_between_tenants(shop):

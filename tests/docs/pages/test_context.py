@@ -2,8 +2,7 @@
 
 from __future__ import annotations
 
-import sys
-from unittest.mock import MagicMock, Mock
+from unittest.mock import MagicMock
 
 import pytest
 
@@ -13,8 +12,7 @@ from django_durable.testing import drain
 
 
 @pytest.fixture
-def page(load_page, settings, monkeypatch):
-    monkeypatch.setitem(sys.modules, "django_tenants.utils", Mock())
+def page(load_page, settings):
     page = load_page("guides/context.md")
     settings.DURABLE = page.DURABLE
     yield page

@@ -1,0 +1,110 @@
+"""Keeps the queries of a deleted tenant out of the public schema.
+
+django-tenants searches the tenant's schema and then the public one, and PostgreSQL skips a schema that
+doesn't exist. Checking before a query isn't enough: a query that waits for the locks of DROP SCHEMA looks up
+its tables again afterwards. So the check follows the query, before its rows are used or committed.
+"""
+
+from __future__ import annotations
+
+import re
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager, nullcontext
+from contextvars import ContextVar
+from functools import cache
+from typing import Any
+
+from django.apps import apps
+from django.conf import settings
+from django.db import DEFAULT_DB_ALIAS, connections
+
+from django_durable import compat, sql
+from django_durable.database.sessions import as_string
+from django_durable.exceptions import TenantNotFound
+
+READ = re.compile(r"[\s(]*SELECT\b", re.IGNORECASE)
+WRITE = re.compile(r"\b(?:INSERT|UPDATE|DELETE|MERGE|TRUNCATE)\s", re.IGNORECASE)
+IDENTIFIER = re.compile(r'"([^"\s]+)"|(\w+)')
+
+# The schema without which the current run must not begin.
+required_schema: ContextVar[str | None] = ContextVar("durable_required_schema", default=None)
+
+
+def get_tenant_connection() -> Any:
+    return connections[getattr(settings, "TENANT_DB_ALIAS", DEFAULT_DB_ALIAS)]
+
+
+def check_schema(schema: str) -> None:
+    """Raise TenantNotFound if the schema doesn't exist."""
+    connection = get_tenant_connection()
+    connection.ensure_connection()
+    if not _exists(schema, connection):
+        raise TenantNotFound(schema)
+
+
+@contextmanager
+def guard_queries(connection: Any) -> Iterator[None]:
+    """Make the block's queries of a tenant's tables raise TenantNotFound once its schema is gone."""
+    wrappers = compat.get_execute_wrappers(connection)
+    if _execute_in_schema in wrappers:
+        yield
+        return
+    # execute_wrapper() would remove the last wrapper, which may be one that the block has added.
+    wrappers.insert(0, _execute_in_schema)
+    try:
+        yield
+    finally:
+        wrappers[:] = [wrapper for wrapper in wrappers if wrapper is not _execute_in_schema]
+
+
+def _execute_in_schema(execute: Callable[..., Any], query: Any, params: Any, many: bool, context: Any) -> Any:
+    connection = context["connection"]
+    schema = connection.schema_name
+    text = as_string(query, connection.connection)
+    if schema == getattr(settings, "PUBLIC_SCHEMA_NAME", "public") or not _names_tenant_table(text):
+        return execute(query, params, many, context)
+
+    is_write = WRITE.search(text) is not None
+    # Other statements, such as VACUUM, may not be allowed in a transaction, so they can't be rolled back.
+    if not is_write and not READ.match(text) and not _exists(schema, connection):
+        raise TenantNotFound(schema)
+    needs_transaction = is_write and not connection.in_atomic_block
+    with (
+        compat.wrap_database_errors(connection),
+        connection.connection.transaction() if needs_transaction else nullcontext(),
+    ):
+        result = execute(query, params, many, context)
+        if not _exists(schema, connection):
+            if connection.in_atomic_block:
+                connection.set_rollback(True)
+            raise TenantNotFound(schema)
+    return result
+
+
+def _exists(schema: str, connection: Any) -> bool:
+    from psycopg import ClientCursor
+
+    # With a cursor of Django's, django-tenants would spend another round trip on setting the search path.
+    with compat.wrap_database_errors(connection), ClientCursor(connection.connection) as cursor:
+        return cursor.execute(sql.load("select_schema_exists"), {"schema": schema}).fetchone() == (True,)
+
+
+def _names_tenant_table(query: str) -> bool:
+    tables = _get_tenant_tables()
+    return any((quoted or plain.lower()) in tables for quoted, plain in IDENTIFIER.findall(query))
+
+
+@cache
+def _get_tenant_tables() -> frozenset[str]:
+    from django_tenants.routers import TenantSyncRouter
+    from django_tenants.utils import get_public_schema_name, get_tenant_types
+
+    names = list(getattr(settings, "TENANT_APPS", ()))
+    for tenant_type, options in get_tenant_types().items():
+        if tenant_type != get_public_schema_name():
+            names += options["APPS"]
+    return frozenset(
+        model._meta.db_table.strip('"')
+        for model in apps.get_models(include_auto_created=True)
+        if TenantSyncRouter().app_in_list(model._meta.app_label, names)
+    )
