@@ -59,6 +59,10 @@ _DATA_ACCESS = re.compile(
     r'(?:(?:INSERT|UPDATE|DELETE|SAVEPOINT|RELEASE|ROLLBACK) |SELECT (?=.*? FROM "))[^;]*', re.DOTALL
 )
 
+_ACCESS_CHANGE = re.compile(
+    r"search_path|session.authorization|'role'|set\s+(?:session\s+)?(?:role|schema)\b", re.IGNORECASE
+)
+
 TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
 
 RESET_SETTINGS = ("reset_settings", "reset_user", "reset_role")
@@ -78,9 +82,9 @@ def changes_session(statement: str) -> bool:
 class Access(NamedTuple):
     """The settings that determine which tables a statement finds, and whether it may use them."""
 
-    user: str
-    role: str
-    path: str
+    user: str | None  # None stands for the session's default.
+    role: str | None
+    path: str | None
 
 
 class Session:
@@ -99,6 +103,7 @@ class Session:
         self._is_short_lived = is_short_lived  # whether each run expects a new session
         self._cursor_class: Any = raw.cursor_factory
         self._cursors: WeakSet[Any] = WeakSet()
+        self._has_set_access = False  # whether the text of a statement says so
         self._is_package_active = False
         self._is_setting_up = False
         self._default_access: Access | None = None
@@ -135,28 +140,30 @@ class Session:
             set_role = _bind("SET ROLE %s", [role], self._raw)  # as Django spells it
             self._django_statements.add(set_role)
             restoring.append(set_role)
-        client_settings = self._list_client_settings()
+        client_settings = self._read_client_settings()
         if (description := self._describe()) is None:
             return
         pid, settings, access = description
         self.is_shared = pid != self._raw.info.backend_pid
         self._default_access = access._replace(role=role or access.role)
         if self.is_shared:  # Its current settings may be another client's.
-            restoring = client_settings + restoring
+            pool = connection.settings_dict["OPTIONS"].get("pool")
+            if isinstance(pool, dict) and pool.get("configure"):
+                return  # Nothing could restore the pool's settings after a reset.
+            self._default_access = Access(None, role or None, client_settings.get("search_path"))
+            for name, value in client_settings.items():
+                params = {"name": name, "value": value}
+                restoring.insert(0, _bind(sql.load("set_session_setting"), params, self._raw))
         elif settings and settings not in restoring:  # A pool or a custom backend has made them.
             restoring.insert(0, settings)
         names = RESET_SETTINGS if self.is_shared else RESET_SETTINGS + RELEASE_OBJECTS
         self._reset_statements = [*map(sql.load, names), *restoring]
 
-    def _list_client_settings(self) -> list[str]:
-        """Return statements that restore this client's startup parameters, as confirmed at its login."""
+    def _read_client_settings(self) -> dict[str, str]:
+        """Return this client's startup parameters, as the server has confirmed them."""
         info = self._raw.info
-        statements = []
-        for name in (*CLIENT_SETTINGS, *re.findall(r"(?:-c\s*|--)(\w+)=", info.options)):
-            if value := info.parameter_status(name):
-                params = {"name": name, "value": value}
-                statements.append(_bind(sql.load("set_session_setting"), params, self._raw))
-        return statements
+        names = (*CLIENT_SETTINGS, *re.findall(r"(?:-c\s*|--)(\w+)=", info.options))
+        return {name: value for name in names if (value := info.parameter_status(name))}
 
     def end_set_up(self) -> None:
         """Attribute further statements to the run, and note the role and search path that it starts with."""
@@ -214,6 +221,7 @@ class Session:
         else:
             self.is_changed |= is_change
             self.may_have_other_access = True
+            self._has_set_access |= _ACCESS_CHANGE.search(text) is not None
         if self._is_short_lived and not self.is_shared and _CUSTOM_SETTING.search(text):
             self.is_changed_permanently = True
 
@@ -222,7 +230,7 @@ class Session:
         if not self.is_used:
             return True
         was_changed = self.is_changed
-        self.is_used = self.is_changed = self.may_have_other_access = False
+        self.is_used = self.is_changed = self.may_have_other_access = self._has_set_access = False
         self._cursors.clear()
         if not self._reset_statements:
             return not was_changed and not (self._is_short_lived and self.has_custom_set_up)
@@ -256,10 +264,14 @@ class Session:
         raw = self._raw
         if access is None or raw.closed or raw.pgconn.transaction_status == IN_ERROR:
             return None  # The rollback of a failed transaction undoes the switch.
-        params = {**access._asdict(), "is_local": not raw.autocommit or raw.pgconn.transaction_status != IDLE}
+        is_local = not raw.autocommit or raw.pgconn.transaction_status != IDLE
+        if self.is_shared and not is_local and not self._has_set_access:
+            return None  # Switching back could spread another client's settings to other sessions.
+        params = {**access._asdict(), "is_local": is_local}
         (row,) = raw.execute(sql.load("set_user_and_path"), params).fetchall()
         previous = Access(*row[: len(access)])
-        return None if previous == access else previous
+        current = Access(*row[len(access) :])
+        return None if previous == current else previous
 
     def _send(self, script: bytes) -> PGresult | None:
         """Send statements in one round trip. Return the last result, or None if one of them has failed."""
