@@ -12,5 +12,6 @@ class Obstacle(StrEnum):
     """What a claimed run or its worker is waiting for. The values are stored in `Executor.steps`."""
 
     CONNECTION = "connection"  # The run needs a free database connection.
+    LOGIN = "login"  # The database rejects the worker's login. This obstacle has no run.
     PROCESS = "process"  # The run needs a process, which is still starting.
     RECYCLING = "recycling"  # The worker has stopped claiming, and exits once this run has ended.

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import math
 import socket
 from collections.abc import Iterator
 from contextlib import closing, contextmanager, suppress
@@ -31,11 +32,18 @@ def extra_connection(using: str) -> Iterator[BaseDatabaseWrapper]:
         yield connection
 
 
-def try_connecting(using: str) -> None:
+def try_connecting(using: str, timeout: float | None = None) -> None:
     """Connect and disconnect, bypassing any pool. A failure raises psycopg's error."""
-    import psycopg  # This module is imported before the driver has been checked.
-
-    psycopg.connect(**compat.get_connection_params(connections[using])).close()
+    connection = connections[using]
+    params = compat.get_connection_params(connection)
+    if timeout is not None:
+        params["connect_timeout"] = math.ceil(timeout)
+    # A custom backend or connection class may fetch a token for each connection.
+    if (pool := compat.get_pool(connection)) is not None:
+        raw = pool.connection_class.connect(**params)
+    else:
+        raw = type(connection).get_new_connection(connection, params)  # without a kept connection's wait
+    raw.close()
 
 
 def replace_connection_object(using: str) -> None:

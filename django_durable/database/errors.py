@@ -13,6 +13,7 @@ from contextlib import contextmanager
 from enum import Enum
 
 from django.db import Error
+from django.db.backends.base.base import BaseDatabaseWrapper
 
 
 class ErrorKind(Enum):
@@ -84,6 +85,23 @@ NO_FREE_CONNECTION = re.compile(
     "|접속(?:자 )?수를 초과|남은 연결 슬롯"
     "|太多的客户|连接太多|保留的连接位置"
 )
+# These refusals are permanent. Any other message, such as a translated one, counts as an outage.
+REJECTED_LOGIN = re.compile(
+    r"""role\ ".*"\ does\ not\ exist | is\ not\ permitted\ to\ log\ in | \bpg_hba\.conf\b  # 28000
+    | authentication\ failed | no\ password\ supplied  # 28P01
+    | permission\ denied\ for\ database  # 42501
+    | no\ such\ user  # as poolers say it
+    """,
+    re.VERBOSE,
+)
+WRONG_PARAMETERS = re.compile(
+    r"""database\ ".*"\ does\ not\ exist | no\ such\ database  # 3D000, and as poolers say it
+    | does\ not\ support\ SSL,\ but\ SSL\ was\ required
+    | connection\ is\ bad:\ (?:invalid|definition\ of\ service)  # libpq does not even try
+    """,
+    re.VERBOSE,
+)
+HOST_ATTEMPT = re.compile(r"^- host: .+?, port: .+?, hostaddr: .+?: (.*)", re.MULTILINE)
 
 
 def get_sqlstate(error: BaseException) -> str | None:
@@ -106,10 +124,17 @@ def classify_error(error: BaseException) -> ErrorKind | None:
             return kind  # These are retried too, even if a replica has ended the session with one.
         details = getattr(raised, "diag", None)  # A stored error, or one from another process, has none.
         severity = None if details is None else details.severity_nonlocalized or details.severity
-        return ErrorKind.CONNECTION_LOST if severity in ("FATAL", "PANIC") else kind
+        has_ended_session = severity in ("FATAL", "PANIC") or "has_ended_session" in vars(raised)
+        return ErrorKind.CONNECTION_LOST if has_ended_session else kind
     # The error comes from the driver itself, which either has no connection or cannot send a value.
     is_lost = isinstance(raised, psycopg.OperationalError | psycopg.InterfaceError)
     return ErrorKind.CONNECTION_LOST if is_lost else ErrorKind.BAD_VALUE
+
+
+def note_hang_up(error: Error, connection: BaseDatabaseWrapper) -> None:
+    """Tell `classify_error` if the connection has ended with the error, even if that wasn't called fatal."""
+    if error.__cause__ is not None and getattr(connection.connection, "broken", False):
+        vars(error.__cause__)["has_ended_session"] = True
 
 
 def is_connection_lost(error: BaseException) -> bool:
@@ -125,6 +150,30 @@ def is_connection_shortage(error: BaseException | None) -> bool:
         return True
     is_refusal = isinstance(error, psycopg.OperationalError) and error.pgconn is not None
     return is_refusal and NO_FREE_CONNECTION.search(str(error)) is not None
+
+
+def is_login_rejected(error: BaseException | None) -> bool:
+    """Return whether this is the driver's error for a password or role that a host has rejected.
+
+    One host is enough, because a name such as localhost may also have addresses on which nothing listens.
+    """
+    return any(REJECTED_LOGIN.search(refusal) for refusal in _list_refusals(error))
+
+
+def is_misconfigured(error: BaseException) -> bool:
+    """Return whether this is the driver's error for settings with which no host accepts a connection."""
+    refusals = _list_refusals(error)
+    is_permanent = [REJECTED_LOGIN.search(each) or WRONG_PARAMETERS.search(each) for each in refusals]
+    return bool(refusals) and all(is_permanent)
+
+
+def _list_refusals(error: BaseException | None) -> list[str]:
+    """Return a message for each host that the driver has tried to connect to."""
+    import psycopg
+
+    if not isinstance(error, psycopg.OperationalError) or isinstance(error, psycopg.errors.ConnectionTimeout):
+        return []
+    return HOST_ATTEMPT.findall(str(error)) or [str(error)]
 
 
 def is_pool_error(error: BaseException | None) -> bool:

@@ -31,7 +31,8 @@ from django_durable.database.connections import (
     cut,
     discard,
 )
-from django_durable.database.errors import is_connection_lost
+from django_durable.database.errors import is_connection_lost, note_hang_up
+from django_durable.database.logins import forget_rejection
 from django_durable.database.losses import (
     count_connection,
     forget_all_losses,
@@ -275,6 +276,7 @@ class _KeptConnection:
                     return execute(sql, params, many, context)
             return execute(sql, params, many, context)
         except Error as error:
+            note_hang_up(error, self.connection)
             if is_first_use and is_connection_lost(error):
                 # It died silently while the worker kept it. That is not the run's fault, on any database.
                 mark_stale(error)
@@ -307,6 +309,11 @@ def keep_connections(guard: WaitGuard) -> None:
         with suppress(ImproperlyConfigured):  # Its driver is missing, which only matters if a run uses it.
             if alias not in _here.kept or _here.kept[alias].connection is not connections[alias]:
                 _here.kept[alias] = _KeptConnection(connections[alias], guard)
+
+
+def keeps_connections() -> bool:
+    """Return whether this thread executes the runs of a worker."""
+    return _here.guard is not None
 
 
 def _forget_in_fork() -> None:
@@ -442,6 +449,7 @@ def _track_connection(sender: object, connection: BaseDatabaseWrapper, **_: obje
     if kept is not None and kept.is_repeating_set_up:
         return
     count_connection(connection)
+    forget_rejection(connection.alias)
     if _here.guard is None:
         close_after_thread(connection)
     elif kept is None or kept.connection is not connection:

@@ -21,7 +21,7 @@ from django.db.transaction import atomic
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database import statements
+from django_durable.database import logins, statements
 from django_durable.database.connections import discard_connection
 from django_durable.database.errors import (
     ErrorKind,
@@ -34,7 +34,7 @@ from django_durable.database.errors import (
     is_pool_error,
     is_unavailable,
 )
-from django_durable.database.kept import wait_for_two_connections
+from django_durable.database.kept import keeps_connections, wait_for_two_connections
 from django_durable.database.losses import forget_losses, has_lost_connection, is_disrupted_since, is_stale
 from django_durable.database.shortages import requesting_connection
 from django_durable.exceptions.causes import walk_causes
@@ -287,6 +287,7 @@ def is_reachable(using: str) -> bool:
         logger.warning("Database %r is read-only", using)
     except Error as error:
         logger.warning("Database %r is unreachable: %s", using, error)
+        logins.record_failure(error, using)
     discard_connection(using)  # Even a connection that was terminated right after it was opened stays broken.
     return False
 
@@ -299,12 +300,17 @@ def wait_out_shortage(error: BaseException, using: str) -> None:
 
 
 def wait_for_database(using: str) -> bool:
-    """Reconnect until the database accepts writes. Return whether it had to wait."""
+    """Reconnect until the database accepts writes. Return whether it had to wait.
+
+    In a worker's run, raise LockedOut if the database keeps rejecting the login.
+    """
     discard_connection(using)
     failures = 0
     if not is_reachable(using):
         with requesting_connection():
             while not failures or not is_reachable(using):
+                if keeps_connections() and logins.get_lockout(using):
+                    raise logins.LockedOut
                 failures += 1
                 time.sleep(OUTAGE_BACKOFF.delay(failures))
     forget_losses(using)

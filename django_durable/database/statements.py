@@ -24,7 +24,7 @@ from django.utils import timezone
 
 from django_durable import compat, sql
 from django_durable.database.connections import discard_connection
-from django_durable.database.errors import mark_own_errors
+from django_durable.database.errors import mark_own_errors, note_hang_up
 from django_durable.database.kept import own_statements
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
 from django_durable.sql import Planner
@@ -207,6 +207,7 @@ def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list
             texts = plans.get_texts(names)
         cursor.execute(*_join(script, texts))
     except Error as error:
+        note_hang_up(error, cursor.db)
         if not plans.recover(error):
             raise
         cursor.execute(*_join(script, {name: sql.load(name) for name in names}))

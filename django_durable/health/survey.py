@@ -305,10 +305,13 @@ class Survey:
                     (seconds * SECOND, run) for kind, run, seconds in worker.obstacles if kind == obstacle
                 ]
                 late, run = max(waits, default=(timedelta(0), ""))
-                if late > self._patience:
+                # A worker reports a rejected login only after it has waited for a lease.
+                patience = timedelta(0) if obstacle is Obstacle.LOGIN else self._patience
+                if late > patience:
                     text, todo = _describe_obstacle(obstacle)
                     text %= {"id": run, "time": _round(late), "worker": worker}
-                    yield Problem(obstacle, self._escalate(Severity.STUCK, late), text, todo, run=run)
+                    severity = self._escalate(Severity.STUCK, late)
+                    yield Problem(obstacle, severity, text, todo, run=run or None)
 
     def _find_interrupted_runs(self) -> Iterator[Problem]:
         """Report runs that shutdowns keep cutting off. Between two starts, they are first in their queues."""
@@ -397,6 +400,11 @@ def _describe_obstacle(obstacle: Obstacle) -> tuple[str, str]:
             return (
                 _("Run '%(id)s' has been waiting for a database connection on %(worker)s for %(time)s."),
                 _("allow more connections, or lower --slots."),
+            )
+        case Obstacle.LOGIN:
+            return (
+                _("The database has been rejecting the login of worker %(worker)s for %(time)s."),
+                _("restart that worker with valid credentials."),
             )
         case Obstacle.PROCESS:
             return (

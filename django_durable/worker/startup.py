@@ -8,7 +8,6 @@ threads close theirs too.
 from __future__ import annotations
 
 import logging
-import re
 import time
 from dataclasses import replace
 from typing import Any
@@ -21,7 +20,7 @@ from django.db.migrations.executor import MigrationExecutor
 
 from django_durable.database import statements
 from django_durable.database.connections import try_connecting
-from django_durable.database.errors import ErrorKind, classify_error
+from django_durable.database.errors import ErrorKind, classify_error, is_misconfigured
 from django_durable.database.prepared import is_behind_pooler
 from django_durable.diagnostics.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
@@ -50,21 +49,6 @@ TOO_FEW_CONNECTIONS = (
 
 logger = logging.getLogger("django_durable.worker")
 
-# libpq gives no error code for a failed connection attempt, so permanent errors are recognized by their
-# message. Any other message, such as a translated one, counts as an outage: it is logged and retried.
-PERMANENT = re.compile(
-    r"""database\ ".*"\ does\ not\ exist | role\ ".*"\ does\ not\ exist       # 3D000, 28000
-    | is\ not\ permitted\ to\ log\ in | \bpg_hba\.conf\b                   # 28000
-    | authentication\ failed\ for\ user | no\ password\ supplied            # 28P01
-    | permission\ denied\ for\ database                                     # 42501
-    | no\ such\ (?:database|user)                                           # as poolers say it
-    | does\ not\ support\ SSL,\ but\ SSL\ was\ required
-    | connection\ is\ bad:\ (?:invalid|definition\ of\ service)              # libpq does not even try
-    """,
-    re.VERBOSE,
-)
-ATTEMPT = re.compile(r"^- host: .+?, port: .+?, hostaddr: .+?: (.*)", re.MULTILINE)
-
 
 def find_permanent_error(alias: str) -> str | None:
     """Try to connect, bypassing any pool, and return the first line of the error if it is permanent.
@@ -76,8 +60,7 @@ def find_permanent_error(alias: str) -> str | None:
     except (ImproperlyConfigured, psycopg.ProgrammingError) as error:
         return first_line(error)
     except psycopg.OperationalError as error:
-        attempts = ATTEMPT.findall(str(error)) or [str(error)]  # one for each host
-        if not isinstance(error, psycopg.errors.ConnectionTimeout) and all(map(PERMANENT.search, attempts)):
+        if is_misconfigured(error):
             return first_line(error)
     return None
 

@@ -27,7 +27,7 @@ from django_durable.conf import Settings, settings
 from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.os_signals import fork_signals
 from django_durable.core.run import Deferred, Outcome, Run, Waiting
-from django_durable.database import routing
+from django_durable.database import logins, routing
 from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.losses import record_disruption
 from django_durable.database.notifications import ANYTHING, READY, RUNS, TIMERS, notify_workers
@@ -39,6 +39,7 @@ from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.base import JobThread, OutageLog
 from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
+from django_durable.worker.services.login import RetryLogin
 from django_durable.worker.services.maintenance import (
     MaintenanceTimer,
     MoveFollowUps,
@@ -119,7 +120,7 @@ class WorkerThreads:
             _build_registration(options, settings),
             options.heartbeat_file,
             on_change=self._wake_poller,
-            is_stuck=lambda: self.ownership.stuck_since is not None or bool(self.watchdog.hung),
+            is_stuck=self._needs_restart,
             can_write=lambda: self.can_write,
             list_steps=self.slots.list_long_steps,
         )
@@ -200,6 +201,7 @@ class WorkerThreads:
         jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
         jobs += [ReleaseUnstarted(self.slots), DisconnectIdleProcesses()]
         pause = lease / PAUSES_PER_LEASE
+        jobs += [RetryLogin(using, pause)]
         yield thread(
             "heartbeat",
             *jobs,
@@ -229,7 +231,13 @@ class WorkerThreads:
     def _wake_poller(self) -> None:
         self.write_and_claim.request_tick()
 
+    def _needs_restart(self) -> bool:
+        is_locked_out = logins.get_lockout(self.using) is not None
+        return is_locked_out or self.ownership.stuck_since is not None or bool(self.watchdog.hung)
+
     def _may_begin(self) -> bool:
+        if logins.get_lockout(self.using):
+            return False
         thread = self.job_threads.get("maintenance")
         return thread is None or thread.rounds > 0 or time.monotonic() > self._opens_at
 
@@ -362,6 +370,9 @@ class Worker:
             logger.critical(STUCK, extra={"event": "stuck_exit"})
             if has_no_slots:  # Otherwise the watchdog has logged them.
                 log_stacks()
+            return True
+        if options.burst and logins.get_lockout(options.using):
+            self.is_stuck = True  # Its burst would never end, and it has no probe that replaces it.
             return True
         self._check_memory()
         if slots.is_spent:

@@ -32,6 +32,7 @@ from django_durable.core.run import (
 )
 from django_durable.database import routing
 from django_durable.database.locks import wait_for_write
+from django_durable.database.logins import LockedOut
 from django_durable.database.losses import forget_losses
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions import Refused, Superseded, WorkerStopping, WorkflowParked
@@ -299,6 +300,8 @@ class Runner:
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
         """Defer a run that cannot continue here and now. Any other error is a crash, and is raised."""
+        if isinstance(error, LockedOut):
+            return Deferred(0, forgiven=1, keeps_position=True)
         if isinstance(error, WorkerStopping):
             return Deferred(0, keeps_position=True)  # This counts as a crash: the run may be the cause.
         if is_deploy_error(error, execution.run):
@@ -337,6 +340,8 @@ class Runner:
             if was_owned and (row := retry_on_outage(stored.first, self.using)) is not None:
                 cause = execution.outcome.cause if isinstance(execution.outcome, Failed) else None
                 send_finished_for_row(row, cause)
+        except LockedOut:
+            logger.error("Could not send task_finished for %s without a connection", execution.run.id)
         finally:
             execution.written(was_owned)
 

@@ -19,6 +19,7 @@ from django_durable.core.obstacles import MAX_INTERRUPTIONS, Obstacle
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, Outcome, Parked, Run, Waiting
 from django_durable.database.kept import refresh_connections
 from django_durable.database.locks import MAX_BLOCKED
+from django_durable.database.logins import get_lockout
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
 from django_durable.registry import workflows
 from django_durable.runs.writer import Writer
@@ -354,6 +355,8 @@ class Slots:
         if self.is_spent and executions:
             self._spent_at = self._spent_at or now
             waits.append((self._spent_at, Obstacle.RECYCLING, next(iter(executions)).run.id))
+        if lockout := get_lockout(self.runner.using):
+            waits.append((lockout.first_at, Obstacle.LOGIN, ""))
         longest = heapq.nsmallest(MAX_REPORTED, [each for each in waits if now - each[0] >= LONG_STEP])
         return [(obstacle, run_id, round(now - since, 3)) for since, obstacle, run_id in longest]
 

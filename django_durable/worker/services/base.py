@@ -16,7 +16,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database import errors
+from django_durable.database import errors, logins
 from django_durable.database.connections import close_connection, cut, discard_connection
 from django_durable.database.errors import ErrorKind
 from django_durable.database.kept import close_all
@@ -289,6 +289,7 @@ class JobThread:
         timer.failure_log.failed(error, log=not is_outage)
         if is_outage:
             self._outages.began(timer, self.using, error)
+            logins.record_failure(error, self.using)
             self._on_outage()
         if is_outage or isinstance(error, OperationalError | InterfaceError):
             discard_connection(self.using)

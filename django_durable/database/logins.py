@@ -1,0 +1,75 @@
+"""Tracks for how long a database has been rejecting this process's password or role.
+
+A short rejection is waited out like an outage. After a lease, the process counts as locked out: a worker
+that was started with newer credentials can probably do the work that this one can't.
+"""
+
+from __future__ import annotations
+
+import time
+from typing import NamedTuple
+
+from django.db import Error, connections
+
+from django_durable import compat
+from django_durable.conf import HEARTBEATS_PER_LEASE, settings
+from django_durable.database.connections import try_connecting
+from django_durable.database.errors import is_login_rejected, is_pool_error
+from django_durable.exceptions import WorkerStopping
+from django_durable.exceptions.messages import first_line
+
+
+class LockedOut(WorkerStopping):
+    """The run needs a connection that its worker can't open, so it is left to another worker."""
+
+
+class Rejection(NamedTuple):
+    """A series of rejected logins. Times are monotonic."""
+
+    first_at: float
+    last_at: float
+    reason: str
+
+
+_rejections: dict[str, Rejection] = {}  # by alias
+
+
+def is_rejected(using: str) -> bool:
+    """Return whether the latest login was rejected."""
+    return using in _rejections
+
+
+def get_lockout(using: str) -> Rejection | None:
+    """Return the current rejection if it has lasted for a lease."""
+    rejection = _rejections.get(using)
+    if rejection is None or rejection.last_at - rejection.first_at < settings().lease:
+        return None
+    return rejection
+
+
+def forget_rejection(using: str) -> None:
+    _rejections.pop(using, None)
+
+
+def record_failure(error: BaseException, using: str) -> None:
+    """Find out whether one of Django's errors means that the login was rejected."""
+    cause = error.__cause__
+    if is_pool_error(cause):
+        try_login(using)  # A pool doesn't say why it has no connection.
+    elif is_login_rejected(cause):
+        now = time.monotonic()
+        earlier = _rejections.get(using)
+        _rejections[using] = Rejection(earlier.first_at if earlier else now, now, first_line(error))
+
+
+def try_login(using: str) -> None:
+    """Log in, and record the result. An outage ends a series of rejections too."""
+    timeout = settings().lease / HEARTBEATS_PER_LEASE  # The heartbeat's thread calls this.
+    try:
+        with compat.wrap_database_errors(connections[using]):
+            try_connecting(using, timeout)
+    except Error as error:
+        if is_login_rejected(error.__cause__):
+            record_failure(error, using)
+            return
+    forget_rejection(using)
