@@ -221,6 +221,8 @@ CREATE TABLE durable_step_output (
     key text,
     -- Of an enqueue: hashes of its arguments, as JSON
     fingerprints text,
+    -- Of a step: a keyed hash of its arguments
+    digest text,
     CONSTRAINT durable_step_output_pkey PRIMARY KEY (workflow_id, step)
 ) WITH (autovacuum_vacuum_scale_factor=0.05, autovacuum_vacuum_insert_scale_factor=0.05);
 

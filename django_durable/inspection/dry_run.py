@@ -60,6 +60,13 @@ class Divergence(NamedTuple):
     details: str = ""
 
 
+class Findings(NamedTuple):
+    """The cause of a run's mismatch, or "" if it has none, and the warnings of its replay."""
+
+    cause: str = ""
+    warnings: tuple[str, ...] = ()
+
+
 class BodyResult(NamedTuple):
     """The result or error of the body in the dry run."""
 
@@ -154,6 +161,7 @@ class Replay:
     divergence: str = ""
     stopped_at: str = ""  # the first unrecorded call, where a real execution would continue
     cause: str = ""  # the divergence in brief, without what is particular to this run
+    warnings: tuple[str, ...] = ()  # about calls whose arguments have changed, which doesn't stop a run
 
     @property
     def fits(self) -> bool:
@@ -221,13 +229,15 @@ def replay(workflow_id: str, using: str) -> Replay:
     if not cause and row.status in ACTIVE:
         cause = _check_follow_ups(row, using) or _check_messages(row, using)
     stopped_at = "" if context.stopped_at is None else str(context.stopped_at)
+    changed_calls = dict.fromkeys(context.fit.changed_calls)
+    warnings = tuple(f"{call} has other arguments than the recorded ones" for call in changed_calls)
     return Replay(
-        workflow_id, row.name, count, min(context.calls, count), details or cause, stopped_at, cause
+        workflow_id, row.name, count, min(context.calls, count), details or cause, stopped_at, cause, warnings
     )
 
 
-def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus, str]]:
-    """Check these unfinished runs, and yield each with the cause of its mismatch, or "" if it has none.
+def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus, Findings]]:
+    """Check these unfinished runs, and yield each with what was found.
 
     A run of another app version never meets this code itself, so only its follow-ups are checked.
     """
@@ -237,28 +247,29 @@ def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus,
     last = ""
     while page := list(runs.filter(pk__gt=last).order_by("pk")[:PAGE_SIZE]):
         for row in page:
-            yield row, _find_cause(row, is_known, runs.db)
+            yield row, _check_run(row, is_known, runs.db)
         last = page[-1].id
 
 
-def _find_cause(row: Any, is_known: Callable[[str], bool], using: str) -> str:
+def _check_run(row: Any, is_known: Callable[[str], bool], using: str) -> Findings:
     version = settings().app_version
     try:
         if version and row.app_version not in (None, version) and VERSION_HEADER not in row.headers:
-            return _check_follow_ups(row, using)
+            return Findings(_check_follow_ups(row, using))
         if not is_known(row.name):
-            return "no workflow has this name"
+            return Findings("no workflow has this name")
         # A body is called only if it has something to replay. A task without steps would do all its work.
         has_history = row.has_steps if find_task(row.name) else row.has_calls
         if has_history or row.status == Status.WAITING:
-            return replay(row.id, using).cause
-        return _check_arguments(row, using) or _check_follow_ups(row, using)
+            found = replay(row.id, using)
+            return Findings(found.cause, found.warnings)
+        return Findings(_check_arguments(row, using) or _check_follow_ups(row, using))
     except exceptions.WorkflowNotFound:  # It has been deleted in the meantime.
-        return ""
+        return Findings()
     except Error:
         raise
     except Exception as error:
-        return _describe_deploy_error(error)
+        return Findings(_describe_deploy_error(error))
 
 
 @contextmanager

@@ -29,6 +29,8 @@ class StepOutput(models.Model):
         null=True, db_comment="Task or key of the call, or null if its number identifies it"
     )
     fingerprints = models.TextField(null=True, db_comment="Of an enqueue: hashes of its arguments, as JSON")
+    # Not part of `fingerprints`, because 0.5.0 fails a step with an undo if that column has anything new.
+    digest = models.TextField(null=True, db_comment="Of a step: a keyed hash of its arguments")
     attempts = models.IntegerField(default=1)
     started_at = models.DateTimeField()
     completed_at = models.DateTimeField()

@@ -34,6 +34,7 @@ class StoredCheckpoint(NamedTuple):
     completed_at: float  # Unix time, which is faster to read than a datetime
     key: str | None = None
     fingerprints: str | None = None  # identifies the arguments of an enqueue
+    digest: str | None = None  # identifies the arguments of a step
     later: Callable[[], StoredCheckpoint] | None = None  # loads the full row if a large output was left out
 
 
@@ -51,6 +52,7 @@ class Checkpoint(NamedTuple):
     attempts: int = 1
     seconds: float = 0.0
     fingerprints: str | None = None
+    digest: str | None = None
 
     @classmethod
     def of(
@@ -65,10 +67,11 @@ class Checkpoint(NamedTuple):
         child: str | None = None,
         attempts: int = 1,
         seconds: float = 0.0,
+        digest: str | None = None,
     ) -> Checkpoint:
         """Build a checkpoint for this run. Every durable call uses this method."""
         tag = serialization or run.serialization
-        return cls(run.id, run.token, step, name, output, error, tag, child, attempts, seconds)
+        return cls(run.id, run.token, step, name, output, error, tag, child, attempts, seconds, digest=digest)
 
     @property
     def fence(self) -> Fence:
@@ -98,6 +101,7 @@ def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
         "attempts": plain_array(column["attempts"]),
         "seconds": plain_array([f"{seconds:.6f}" for seconds in column["seconds"]]),
         "fingerprints": _sparse_array(column["fingerprints"]),
+        "digests": _sparse_array(column["digest"]),
         "keys": _sparse_array([checkpoint.key for checkpoint in checkpoints]),
     }
 

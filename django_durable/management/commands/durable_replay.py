@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+from collections.abc import Callable, Iterator
 from dataclasses import asdict, dataclass, field
 from typing import Any
 
@@ -26,12 +27,27 @@ EXAMPLES = 3  # how many ids are shown for each mismatch
 
 @dataclass
 class Mismatch:
-    """The runs of one workflow that have the same first difference. `ids` has the first few."""
+    """The runs of one workflow that have the same difference. `ids` has the first few."""
 
     name: str
     cause: str
     runs: int = 0
     ids: list[str] = field(default_factory=list)
+
+
+class Mismatches:
+    """Groups runs by their workflow and their difference. Iteration begins with the largest group."""
+
+    def __init__(self) -> None:
+        self._groups: dict[tuple[str, str], Mismatch] = {}
+
+    def add(self, run: WorkflowStatus, cause: str) -> None:
+        group = self._groups.setdefault((run.name, cause), Mismatch(run.name, cause))
+        group.runs += 1
+        group.ids = [*group.ids, run.id][:EXAMPLES]
+
+    def __iter__(self) -> Iterator[Mismatch]:
+        return iter(sorted(self._groups.values(), key=lambda each: (-each.runs, each.name, each.cause)))
 
 
 class Command(DurableCommand):
@@ -62,12 +78,14 @@ class Command(DurableCommand):
     def replay_one(self, options: dict[str, Any]) -> None:
         found = control.replay(options["id"])
         if options["format"] == "json":
-            self.stdout.write(json.dumps(asdict(found)))
+            self.write_json(asdict(found))
         else:
             calls = f"{found.replayed} of {found.steps} calls replayed"
             self.stdout.write(printable(f"{found.name} {found.workflow_id}: {calls}"))
             if found.stopped_at:
                 self.stdout.write(f"it would continue with {printable(found.stopped_at)}")
+            for warning in found.warnings:
+                self.stdout.write(printable(f"warning: {warning}"), self.style.WARNING)
         if not found.fits:
             raise CommandError(printable(f"it diverges: {found.divergence}"))
 
@@ -79,39 +97,55 @@ class Command(DurableCommand):
             for runs, ours in zip(unfinished, wanted, strict=True)
             if ours is not runs
         )
-        checked, mismatches = self.find_mismatches(wanted)
+        checked, mismatches, warnings = self.find_mismatches(wanted)
         if options["format"] == "json":
             report = {"checked": checked, "skipped": skipped, "mismatches": list(map(asdict, mismatches))}
-            self.stdout.write(json.dumps(report))
+            self.write_json({**report, "warnings": list(map(asdict, warnings))})
         else:
             for each in mismatches:
-                self.stdout.write(printable(f"{each.name}: {pluralize(each.runs, 'run')}"), self.style.ERROR)
-                self.stdout.write(printable(f"  {each.cause}"))
-                more = f" and {each.runs - EXAMPLES:,} more" if each.runs > EXAMPLES else ""
-                self.stdout.write(printable(f"  {', '.join(each.ids)}{more}"), ending="\n\n")
+                self.write_group(each, self.style.ERROR)
+            for each in warnings:
+                self.write_group(each, self.style.WARNING, prefix="warning: ")
             if skipped:
                 self.stdout.write(f"Skipped {pluralize(skipped, 'run')} bound to another app version.")
             if not mismatches:
-                self.stdout.write(f"Checked {pluralize(checked, 'unfinished run')}, and found no mismatch.")
+                found = (
+                    f"{pluralize(len(warnings), 'call')} with other arguments" if warnings else "no mismatch"
+                )
+                self.stdout.write(f"Checked {pluralize(checked, 'unfinished run')}, and found {found}.")
         if count := sum(each.runs for each in mismatches):
             raise CommandError(
                 f"this code does not match {count:,} of {pluralize(checked, 'unfinished run')}. "
                 "For details, run durable_replay with one of the ids."
             )
 
-    def find_mismatches(self, databases: list[QuerySet[WorkflowStatus]]) -> tuple[int, list[Mismatch]]:
-        """Return the number of runs that were checked, and their mismatches, the most frequent first."""
-        found: dict[tuple[str, str], Mismatch] = {}
+    def write_json(self, report: dict[str, Any]) -> None:
+        if not report["warnings"]:
+            del report["warnings"]
+        self.stdout.write(json.dumps(report))
+
+    def write_group(self, group: Mismatch, style: Callable[[str], str], prefix: str = "") -> None:
+        self.stdout.write(printable(f"{group.name}: {pluralize(group.runs, 'run')}"), style)
+        self.stdout.write(printable(f"  {prefix}{group.cause}"))
+        more = f" and {group.runs - EXAMPLES:,} more" if group.runs > EXAMPLES else ""
+        self.stdout.write(printable(f"  {', '.join(group.ids)}{more}"), ending="\n\n")
+
+    def find_mismatches(
+        self, databases: list[QuerySet[WorkflowStatus]]
+    ) -> tuple[int, list[Mismatch], list[Mismatch]]:
+        """Return the number of runs that were checked, their mismatches and their warnings."""
+        mismatches = Mismatches()
+        warnings = Mismatches()
         with ProgressBar(sum(runs.count() for runs in databases), self.stderr) as progress:
             for runs in databases:
                 with routing.DatabaseScope(runs.db):
-                    for row, cause in replay_all(runs):
+                    for row, found in replay_all(runs):
                         progress.advance(1)
-                        if cause:
-                            group = found.setdefault((row.name, cause), Mismatch(row.name, cause))
-                            group.runs += 1
-                            group.ids = [*group.ids, row.id][:EXAMPLES]
-        return progress.done, sorted(found.values(), key=lambda each: (-each.runs, each.name, each.cause))
+                        if found.cause:
+                            mismatches.add(row, found.cause)
+                        for warning in found.warnings:
+                            warnings.add(row, warning)
+        return progress.done, list(mismatches), list(warnings)
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:

@@ -42,6 +42,7 @@ from django_durable.worker.signals import log_stacks
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
+from django_durable.workflows.runtime.guards import warn_about_long_replay
 
 SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
 SLOT_STUCK = (
@@ -67,10 +68,6 @@ LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<
 BLOCKED = (
     "%s has kept the event loop busy for more than %g s, which held up all other async runs: "
     "%s:%d, %s. Move the blocking call into a step that is a plain def, or wrap it in sync_to_async()."
-)
-REPLAYING = (
-    "Replaying the %d records of run %s %s has delayed all other async runs by more than %g s. "
-    "Use continue_as_new() to keep its history short."
 )
 
 UNSERVED_INTERVAL = 60.0  # seconds
@@ -231,16 +228,10 @@ class ReportBlockedLoop(Job):
         elif not self._is_reported:
             self._is_reported = True
             if context is not None and context.calls - self._calls > FEW_CALLS and context.history:
-                _report_replay(context)
+                warn_about_long_replay(context)
             else:
                 _report_blocked(context, frames)
         return INTERVAL
-
-
-def _report_replay(context: WorkflowContext) -> None:
-    run = context.run
-    extra = {"event": "long_replay", "workflow_id": run.id, "workflow": run.name}
-    body_logger.warning(REPLAYING, len(context.history), run.name, run.id, INTERVAL, extra=extra)
 
 
 def _report_blocked(context: WorkflowContext | None, frames: list[FrameType]) -> None:

@@ -48,13 +48,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import wants_coroutine
-from django_durable.workflows.runtime.guards import warn_once
-
-OTHER_ARGUMENTS = (
-    "Run %s %s replayed call %d, an enqueue of %s, with other arguments than the recorded ones. The call "
-    "returned the recorded run and enqueued nothing, so a job may be lost. Read tables, clocks and random "
-    "numbers in a step, so that the arguments are the same in each replay"
-)
+from django_durable.workflows.runtime.guards import warn_about_arguments
 
 
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
@@ -254,9 +248,8 @@ def _replay(
     recorded_keys: list[str] | None,
     keys: list[str] | None,
 ) -> Any:
-    differs = keys is not None and recorded_keys is not None and not are_same_calls(keys, recorded_keys)
-    if differs and not context.is_dry_run:
-        warn_once(context.run, "other_arguments", OTHER_ARGUMENTS, recorded.step, enqueue.name)
+    if keys is not None and recorded_keys is not None and not are_same_calls(keys, recorded_keys):
+        warn_about_arguments(context, recorded.step, f"an enqueue of {enqueue.name}")
     return replayed(recorded)
 
 

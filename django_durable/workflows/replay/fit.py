@@ -64,6 +64,7 @@ class Fit:
 
     def __init__(self, context: ReplayState) -> None:
         self._context: ReplayState = proxy(context)  # A cycle would keep the history in memory.
+        self.changed_calls: list[str] = []  # the calls that a dry run has made with other arguments
         self._has_caught_up = False
         self._waiting: set[str] = set()  # the names of the branches that have called `catch_up`
         self._lock = asyncio.Lock()

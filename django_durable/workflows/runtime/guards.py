@@ -1,7 +1,7 @@
 """Detects things that a body does that would not survive a replay.
 
 These are durable calls from other threads, queries outside steps, asyncio timers in a run that is suspended,
-and calls that are never awaited.
+calls that are never awaited, arguments that change, and histories that grow without end.
 
 A thread that was given the body's context variables gets an error when it takes a step number. Any other
 thread looks like code outside a run, because Python doesn't record who started it. The only evidence is that
@@ -75,6 +75,16 @@ TIMER_IS_LOST = (
 NEVER_AWAITED = (
     "Run %s %s never awaited a call (%s), so %s had no effect. In an async workflow, add await. In a "
     "synchronous one, use the call without the prefix a."
+)
+OTHER_ARGUMENTS = (
+    "Run %s %s replayed call %d, %s, with other arguments than the recorded ones. The call only returned its "
+    "recorded result, so work may be skipped or done twice. Read rows, clocks and random numbers in a step, "
+    "sort sets, and use patch() when you change the calls of a workflow."
+)
+LONG_HISTORY = 1000  # records
+LONG_REPLAY = (
+    "Run %s %s replays %d records each time it wakes, which slows it down and delays other runs. "
+    "Use continue_as_new() to keep its history short."
 )
 
 sync_bodies: dict[int, Run] = {}  # the runs whose sync body is executing, by thread id
@@ -221,6 +231,20 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
     for coroutine, title, line in calls:
         if has_ended or coroutine() is None:
             _warn_about_line(context, "never_awaited", NEVER_AWAITED, line, title)
+
+
+def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> None:
+    """Warn that the current call is replayed with other arguments. A dry run collects such calls instead."""
+    line = find_project_line(compat.walk_stack(inspect.currentframe()))
+    call = f"{title} ({line or UNKNOWN_LINE})"
+    if context.is_dry_run:
+        context.fit.changed_calls.append(call)
+    else:
+        warn_once(context.run, "other_arguments", OTHER_ARGUMENTS, number, call)
+
+
+def warn_about_long_replay(context: WorkflowContext) -> None:
+    warn_once(context.run, "long_replay", LONG_REPLAY, len(context.history))
 
 
 def _warn_about_line(context: WorkflowContext, event: str, message: str, line: str, *args: object) -> None:

@@ -31,6 +31,7 @@ from django_durable.runs.writes import Change, CommittedBefore, Evidence, Receip
 from django_durable.workflows.calls.sleep import database_time, sleep_until, to_seconds
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.follow_ups import build_owner_mark, build_undo, check_not_copied
+from django_durable.workflows.replay.digests import build_digest, has_changed
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import (
     Commit,
@@ -54,6 +55,7 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
+from django_durable.workflows.runtime.guards import warn_about_arguments
 from django_durable.workflows.runtime.threads import wait_for_commit
 from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
 from django_durable.workflows.steps.limits import check_run, wait_in_body
@@ -82,8 +84,11 @@ def _begin(
     if recorded is not None:
         if step.undo:
             check_not_copied(context, recorded)
+        if recorded.digest and has_changed(recorded.digest, context.run.id, number, step, (args, kwargs)):
+            warn_about_arguments(context, number, step.title)
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
     call = (AtomicStepCall if step.atomic else RecordedStepCall)(context, number, step, args, kwargs)
+    call.digest = build_digest(context.run.id, number, (args, kwargs))
     if context.is_async and step.is_async and not (step.undo or step.limit_key or -number in context.history):
         return OnLoop(call.execute_on_loop)
     return call.execute()
@@ -93,6 +98,7 @@ class RecordedStepCall(StepCall):
     """A step that a workflow body calls. Its failed attempts are recorded under its negated number."""
 
     receipt: Receipt | None = None  # An async body waits for the checkpoint with this.
+    digest: str | None = None  # of the arguments, before the step could change them
     _recorded_errors: tuple[str, ...] = ()
     _snoozed = 0.0  # the total of the delays that the step has asked for in this execution
     has_recorded_attempts = False  # whether this execution has written the record of failed attempts
@@ -317,7 +323,14 @@ class RecordedStepCall(StepCall):
         self, output: str | None, error: str | None, attempts: int, seconds: float
     ) -> Checkpoint:
         checkpoint = Checkpoint.of(
-            self.context.run, self.number, self.step.name, output, error, attempts=attempts, seconds=seconds
+            self.context.run,
+            self.number,
+            self.step.name,
+            output,
+            error,
+            attempts=attempts,
+            seconds=seconds,
+            digest=self.digest,
         )
         if self.step.undo and not (self.step.atomic and error):
             return checkpoint._replace(fingerprints=build_owner_mark(self.context))

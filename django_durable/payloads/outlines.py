@@ -1,0 +1,142 @@
+"""Reduces any value to an outline: a short list of strings that is the same in every process.
+
+Unlike serializing, this calls none of the value's own code, and reads only a bounded part of it. An outline
+leaves out whatever may differ between two executions of a correct workflow, such as the fields of a row.
+Digests of outlines are stored, so a change to them needs a new salt in `workflows.replay.digests`.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Collection, Iterable
+from dataclasses import MISSING, fields
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
+from enum import Enum
+from inspect import getattr_static
+from itertools import chain
+from types import MemberDescriptorType, NoneType
+from typing import Any
+from uuid import UUID
+
+from django.db.models import Model
+from django.utils.safestring import SafeString
+
+from django_durable.payloads.classes import is_dataclass, is_namedtuple
+from django_durable.payloads.model_references import Reference
+
+Outline = list[str]
+
+OPAQUE = "?"  # stands for a value that is not looked into
+MAX_VALUES = 256  # per outline
+MAX_CHARACTERS = 1000  # from each end of a string
+
+
+def _outline_text(text: str) -> str:
+    return f"{len(text)}'{text[:MAX_CHARACTERS]}{text[-MAX_CHARACTERS:]}"
+
+
+def _outline_bytes(data: bytes | bytearray) -> str:
+    return f"{len(data)}b{data[:MAX_CHARACTERS].hex()}{data[-MAX_CHARACTERS:].hex()}"
+
+
+SCALARS: dict[type, Callable[[Any], str]] = {
+    NoneType: str,
+    bool: str,
+    int: lambda number: str(number & (2**128 - 1)),
+    float: "{:.12g}".format,  # The last digits of sum(), for example, depend on the version of Python.
+    Decimal: lambda number: _outline_text(str(number)),
+    str: _outline_text,
+    SafeString: _outline_text,
+    bytes: _outline_bytes,
+    bytearray: _outline_bytes,
+    UUID: str,
+    date: str,
+    timedelta: str,
+    # The offset of a zone depends on the host's time zone database.
+    datetime: lambda moment: str(moment.replace(tzinfo=None)),
+    time: lambda moment: str(moment.replace(tzinfo=None)),
+}
+
+
+def build_outline(value: Any, budget: int = MAX_VALUES) -> Outline:
+    """Return the outline of a value. It covers at most `budget` of the values that are nested in it."""
+    kind = type(value)  # isinstance() would evaluate a lazy object.
+    if type(kind) is type and kind in SCALARS:  # A metaclass can make its classes unhashable.
+        return [SCALARS[kind](value)]
+    if kind is list or kind is tuple:
+        return _outline_in_order(len(value), value, budget)
+    if kind is dict or kind is set or kind is frozenset:
+        return _outline_unordered(value, budget)
+    if kind is Reference:
+        _, key, _ = value._reference
+        return _outline_in_order(1, [key], budget)
+    if issubclass(kind, Model):
+        return _outline_instance(value, budget)
+    if issubclass(kind, Enum):
+        # A model's field holds either a member of its choices or that member's value.
+        return build_outline(value._value_ if issubclass(kind, str | int) else value._name_, budget)
+    if is_dataclass(kind) or is_namedtuple(kind):
+        return _outline_record(value, budget)
+    return [OPAQUE]
+
+
+def _outline_in_order(length: int, members: Iterable[Any], budget: int) -> Outline:
+    """Outline the first members. Each may use half of the budget that is left, which also ends a cycle."""
+    outline = [f"[{length}"]
+    for member in members:
+        if len(outline) > budget:
+            break
+        outline += build_outline(member, (budget - len(outline)) // 2)
+    return outline
+
+
+def _outline_unordered(collection: dict[Any, Any] | set[Any] | frozenset[Any], budget: int) -> Outline:
+    """Outline a set or a dict regardless of its order. If it is too large to sort, use only its length."""
+    outline = [f"{{{len(collection)}"]
+    if len(collection) > budget:
+        return outline
+    members: Collection[Any] = collection.copy()  # A step on another thread may be changing it.
+    if isinstance(members, dict):
+        if all(type(key) is str for key in members):
+            return _outline_in_order(len(members), chain.from_iterable(sorted(members.items())), budget)
+        members = members.items()
+    share = budget // (len(members) + 1)
+    return [*outline, *chain.from_iterable(sorted(build_outline(member, share) for member in members))]
+
+
+def _outline_instance(instance: Model, budget: int) -> Outline:
+    """Outline a model instance like a reference to it, by its primary key. Its model may be renamed."""
+    parts = tuple(vars(instance).get(field.attname) for field in instance._meta.pk_fields)
+    if instance._state.adding or any(part is None for part in parts):
+        return [OPAQUE]
+    return _outline_in_order(1, [parts[0] if len(parts) == 1 else parts], budget)
+
+
+def _outline_record(record: Any, budget: int) -> Outline:
+    """Outline the required fields of a dataclass or a named tuple.
+
+    A deploy may add fields with defaults, and a client keeps its caches and counters in them. A record that
+    holds an opaque value, such as a connection, is opaque as a whole.
+    """
+    kind = type(record)
+    if is_dataclass(kind):
+        values = [
+            _read_field(record, field.name)
+            for field in fields(kind)
+            if field.init and field.compare and field.default is MISSING and field.default_factory is MISSING
+        ]
+    else:
+        defaults = getattr(kind, "_field_defaults", {})
+        named = zip(kind._fields, tuple.__iter__(record), strict=False)
+        values = [value for name, value in named if name not in defaults]
+    outline = _outline_in_order(len(values), values, budget)
+    return [OPAQUE] * len(outline) if OPAQUE in outline else outline
+
+
+def _read_field(instance: Any, name: str) -> Any:
+    """Read an attribute from its slot or from `__dict__`, without calling a property."""
+    value = getattr_static(instance, name, MISSING)
+    try:
+        return value.__get__(instance) if type(value) is MemberDescriptorType else value
+    except AttributeError:  # The slot is empty.
+        return MISSING

@@ -1,0 +1,100 @@
+"""Hashes the arguments of a step, so that a replay notices if they have changed.
+
+A digest consists of two short keyed hashes. The second covers the arguments. The first covers what must be
+equal for a comparison to mean anything:
+
+* The key, which is derived from SECRET_KEY.
+* The run's id. A fork has another one, and a workflow may pass its id to a step.
+* The number of opaque values. For example, an instance is opaque until a step saves it, which a replay skips.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterator
+from functools import lru_cache
+from hashlib import blake2s
+from itertools import chain
+from typing import NamedTuple
+
+from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
+from django.utils.crypto import salted_hmac
+
+from django_durable.payloads.outlines import MAX_VALUES, OPAQUE, Outline, build_outline
+from django_durable.registry import Call, StepDeclaration, get_signature
+
+SALT = "django_durable.digests"
+LENGTH = 8  # hex digits of each hash
+
+
+class OutlinedCall(NamedTuple):
+    """The outlines of a call's arguments."""
+
+    args: list[Outline]
+    kwargs: dict[str, Outline]
+
+    @classmethod
+    def of(cls, call: Call) -> OutlinedCall:
+        args, kwargs = call
+        if len(args) + len(kwargs) > MAX_VALUES:
+            return cls([build_outline(call)], {})
+        return cls([*map(build_outline, args)], {name: build_outline(each) for name, each in kwargs.items()})
+
+    def hash(self, run_id: str, number: int, secret: str | bytes) -> str:
+        """Return the digest. It includes the step number, so that it doesn't reveal which calls are equal."""
+        parts = list(chain.from_iterable(self.args))
+        for name in sorted(self.kwargs):
+            parts += [f"{name}=", *self.kwargs[name]]
+        hasher = blake2s(key=_derive_key(secret), digest_size=LENGTH // 2)
+        hasher.update(f"{run_id} {number} {parts.count(OPAQUE)} ".encode())
+        first = hasher.hexdigest()
+        hasher.update("\0".join(parts).encode(errors="surrogatepass"))
+        return first + hasher.hexdigest()
+
+    def iter_spellings(self, step: StepDeclaration) -> Iterator[OutlinedCall]:
+        """Yield other ways to write the call: by position or by keyword, and with or without the defaults."""
+        names = step.parameters
+        if len(self.args) > len(names):
+            return
+        parameters = get_signature(step.function).parameters.values()
+        defaults = {
+            each.name: build_outline(each.default) for each in parameters if each.default is not each.empty
+        }
+        given = dict(zip(names, self.args, strict=False)) | self.kwargs
+        without_defaults = {name: each for name, each in given.items() if each != defaults.get(name)}
+        for arguments in (given, without_defaults, defaults | given):
+            for count in range(len(names) + 1):
+                positional = names[:count]
+                if arguments.keys() >= set(positional):
+                    keywords = {name: each for name, each in arguments.items() if name not in positional}
+                    yield OutlinedCall([arguments[name] for name in positional], keywords)
+
+
+def build_digest(run_id: str, number: int, call: Call) -> str | None:
+    """Return the digest to store with a step's checkpoint, or None if the project has no SECRET_KEY."""
+    secrets = _list_secrets()
+    return OutlinedCall.of(call).hash(run_id, number, secrets[0]) if secrets else None
+
+
+def has_changed(digest: str, run_id: str, number: int, step: StepDeclaration, call: Call) -> bool:
+    """Return whether the call is known to have other arguments than those of the stored digest."""
+    outlined = OutlinedCall.of(call)
+    for secret in _list_secrets():
+        current = outlined.hash(run_id, number, secret)
+        if current == digest:
+            return False
+        if current[:LENGTH] == digest[:LENGTH]:
+            return all(each.hash(run_id, number, secret) != digest for each in outlined.iter_spellings(step))
+    return False
+
+
+def _list_secrets() -> list[str | bytes]:
+    try:
+        return [settings.SECRET_KEY, *settings.SECRET_KEY_FALLBACKS]
+    except ImproperlyConfigured:  # A worker doesn't need a SECRET_KEY.
+        return []
+
+
+@lru_cache
+def _derive_key(secret: str | bytes) -> bytes:
+    return salted_hmac(SALT, "", secret, algorithm="sha256").digest()

@@ -1,0 +1,305 @@
+"""A replay warns if a step's arguments have changed, and stays quiet about correct workflows."""
+
+from __future__ import annotations
+
+import asyncio
+import json
+import linecache
+import re
+import threading
+import tracemalloc
+from collections import namedtuple
+from dataclasses import dataclass, field, make_dataclass
+from datetime import UTC, date, datetime, timedelta
+from decimal import Decimal
+from enum import Enum
+from io import StringIO
+from uuid import uuid4
+
+import pytest
+from django.core.management import call_command
+from django.db.models import TextChoices
+from django.test import override_settings
+from django.utils.functional import SimpleLazyObject, lazy
+
+from django_durable import arecv, control, now, recv, retrieve, send, step, workflow, workflow_id
+from django_durable.models import StepOutput
+from django_durable.testing import drain
+from tests.support.declarations import undeclare
+from tests.testapp.models import Customer
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db
+
+Point = namedtuple("Point", "x y")
+Color = Enum("Color", "RED BLUE")
+State = TextChoices("State", "PAID")
+
+
+@dataclass(slots=True)
+class Letter:
+    to: object
+    token: object = field(default_factory=uuid4)
+
+
+class Untouchable:
+    def __getattribute__(self, name):
+        pytest.fail(f"{name} was read")
+
+
+@step
+def mail(what, urgent=False):
+    pass
+
+
+def deploy(calls):
+    """Declare a workflow that makes these calls, and then waits twice."""
+    undeclare("campaign")
+
+    @workflow(name="campaign")
+    def campaign(*args):
+        calls(*args)
+        recv()
+        recv()
+
+    return campaign
+
+
+def begin(calls, *args):
+    run = deploy(calls).enqueue(*args)
+    drain()
+    return run
+
+
+@pytest.fixture
+def finish(caplog):
+    """Return a function that takes a run through two replays, and returns the warnings about arguments."""
+
+    def finish(run, calls=None):
+        if calls is not None:
+            deploy(calls)
+        for _ in range(2):
+            send(run, None)
+            drain()
+        assert run.status == "SUCCESS"
+        return [
+            each.getMessage() for each in caplog.records if getattr(each, "event", "") == "other_arguments"
+        ]
+
+    return finish
+
+
+def read_line(warning):
+    path, number = re.search(r"\((\S+):(\d+)\)", warning).groups()
+    return linecache.getline(path, int(number)).strip()
+
+
+def run_command(*arguments):
+    out = StringIO()
+    call_command(*arguments, stdout=out, stderr=StringIO())
+    return out.getvalue()
+
+
+@pytest.mark.parametrize(
+    "options", [{}, {"atomic": True}, {"undo": step(name="apologize")(lambda what: None)}]
+)
+def test_one_warning_names_the_run_the_step_and_the_line_but_no_value(finish, options):
+    greet = step(name="greet", **options)(lambda what: None)
+    customers = ["ann@example.com", "bob@example.com"]
+
+    def greet_all():
+        for customer in customers:
+            greet(customer)
+
+    run = begin(greet_all)
+    customers.reverse()
+    (warning,) = finish(run)
+    assert run.id in warning
+    assert "'greet'" in warning
+    assert read_line(warning) == "greet(customer)"
+    assert "example.com" not in warning + str(list(StepOutput.objects.values()))
+
+
+@pytest.mark.parametrize("changes", [True, False])
+def test_the_tasks_of_an_async_workflow_are_compared(finish, changes):
+    customers = [1, 2]
+
+    async def greet(customer):
+        await mail.acall(customer)
+
+    @workflow(name="async_campaign")
+    async def campaign():
+        await asyncio.gather(*map(greet, customers))
+        await arecv()
+        await arecv()
+
+    run = campaign.enqueue()
+    drain()
+    customers.sort(reverse=changes)
+    assert list(map(read_line, finish(run))) == ["await mail.acall(customer)"] * changes
+
+
+def find_warned(pairs):
+    """Replay the call with the first value of each pair with the second. Return those that get a warning."""
+    steps = {name: step(name=name)(lambda value: None) for name in pairs}
+    run = begin(lambda: [steps[name](pair[0]) for name, pair in pairs.items()])
+    deploy(lambda: [steps[name](pair[1]) for name, pair in pairs.items()])
+    replay = control.replay(run.id)
+    assert (replay.fits, replay.replayed) == (True, len(pairs))
+    return [warning.split("'")[1] for warning in replay.warnings]
+
+
+def test_changes_are_noticed_in_each_kind_of_value():
+    pairs = {
+        "none": (None, False),
+        "sign": (1, -1),
+        "type": (1, "1"),
+        "float": (1_800_000_000.1, 1_800_000_000.2),
+        "decimal": (Decimal("9.90"), Decimal("9.95")),
+        "surrogate": ("\ud800", "\ud801"),
+        "bytes": (b"a", b"b"),
+        "uuid": (uuid4(), uuid4()),
+        "date": (date(2026, 1, 1), date(2026, 1, 2)),
+        "datetime": (datetime(2026, 1, 1, tzinfo=UTC), datetime(2026, 1, 1, 1, tzinfo=UTC)),
+        "timedelta": (timedelta(1), timedelta(2)),
+        "enum": (Color.RED, Color.BLUE),
+        "order": ([1, 2], [2, 1]),
+        "nested": ({"a": [{"b": (1,)}]}, {"a": [{"b": (2,)}]}),
+        "int keys": ({1: "a", 2: "b"}, {1: "b", 2: "a"}),
+        "set": ({1, 2}, {1, 3}),
+        "dataclass": (Letter(1), Letter(2)),
+        "named tuple": (Point(1, 2), Point(2, 1)),
+        "row": (Customer.objects.create(), Customer.objects.create()),
+        "beside a client": ([object(), 1], [object(), 2]),
+        "after a long list": ([[0] * 10_000, 1], [[0] * 10_000, 2]),
+        "length": ([0] * 10_000, [0] * 10_001),
+        "end of a text": ("a" * 10_000 + "b", "a" * 10_000 + "c"),
+    }
+    assert find_warned(pairs) == list(pairs)
+
+
+def test_values_that_may_differ_in_a_correct_workflow_get_no_warning():
+    cycle = []
+    cycle += [cycle, {"again": cycle}]
+    many = range(0, 1 << 30, 1 << 20)  # These collide in a set, which keeps them in the order of insertion.
+    newer_letter = make_dataclass("Letter", ["to", ("language", str, "en")])
+    pairs = {
+        "set": (set(many[:2]), set(many[1::-1])),
+        "large set": (set(many), {*reversed(many)}),
+        "dict": ({"a": 1, "b": 2}, {"b": 2, "a": 1}),
+        "mixed keys": ({1: 1, "b": 2, object(): 3}, {object(): 3, "b": 2, 1: 1}),
+        "rounding": (0.9999999999999999, 1.0),
+        "nan": (float("nan"), float("nan")),
+        "huge int": (10**5000, 10**5000),
+        "client": (object(), threading.Lock()),
+        "function": (lambda: 1, lambda: 2),
+        "record with a client": (Point(1, object()), Point(2, object())),
+        "connected later": ({"session": object()}, {"session": None}),
+        "optional field": (Letter(1), Letter(1)),
+        "new field": (Letter(1), newer_letter(1)),
+        "empty slot": (object.__new__(Letter), object.__new__(Letter)),
+        "choice": (State.PAID, "PAID"),
+        "cycle": (cycle, cycle),
+    }
+    assert find_warned(pairs) == []
+
+
+def test_looking_at_an_argument_does_not_evaluate_or_consume_it(finish, django_assert_num_queries):
+    numbers = iter([1, 2])
+    rows = Customer.objects.all()
+    values = [numbers, rows, SimpleLazyObject(pytest.fail), lazy(pytest.fail, str)(), Untouchable()]
+    assert not finish(begin(lambda: [mail(value, [value]) for value in values]))
+    assert list(numbers) == [1, 2]
+    with django_assert_num_queries(1):
+        list(rows)
+
+
+def test_a_row_is_compared_without_being_loaded(finish, monkeypatch):
+    customers = [Customer.objects.create(), Customer.objects.create()]
+    monkeypatch.setattr(Customer, "from_db", lambda *args, **kwargs: pytest.fail("a row was loaded"))
+    run = begin(lambda first, second: mail(first), *customers)
+    assert finish(run, lambda first, second: mail(second))
+
+
+def test_steps_may_change_save_and_delete_their_arguments(finish):
+    apply = step(name="apply")(lambda value, method: getattr(value, method)())
+
+    def calls(stored):
+        new = Customer()
+        apply(new, "save")
+        apply(stored, "delete")
+        apply([1], "clear")
+        mail(new)
+        mail(stored, now())
+
+    assert not finish(begin(calls, Customer.objects.create()))
+
+
+def test_large_arguments_are_not_copied(finish):
+    large = ["x" * 20_000_000, [[[0] * 1000] * 1000] * 1000, dict.fromkeys(range(200_000))]
+    run = begin(lambda: mail(large))
+    control.replay(run.id)
+    tracemalloc.start()
+    try:
+        assert not control.replay(run.id).warnings
+        _, peak = tracemalloc.get_traced_memory()
+    finally:
+        tracemalloc.stop()
+    assert peak < 1_000_000
+
+
+def test_a_deploy_may_write_the_same_call_in_another_way(finish):
+    run = begin(lambda: [mail(1), mail(what=2, urgent=True), mail(3), mail(4, False), mail(5)])
+    renamed = step(name=mail.name)(lambda subject, language="en": None)
+    assert not finish(run, lambda: [mail(what=1), mail(2, True), mail(3, urgent=False), mail(4), renamed(5)])
+
+
+@pytest.mark.parametrize("keeps_old_key", [True, False])
+def test_records_are_compared_as_long_as_their_key_is_known(finish, settings, keeps_old_key):
+    run = begin(lambda: mail(1))
+    settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY] * keeps_old_key
+    settings.SECRET_KEY = "another key"
+    assert not control.replay(run.id).warnings
+    assert len(finish(run, lambda: mail(2))) == keeps_old_key
+
+
+def test_without_a_secret_key_nothing_is_stored_or_compared(finish):
+    with override_settings(SECRET_KEY=""):
+        run = begin(lambda: mail(1))
+    assert not StepOutput.objects.exclude(digest=None).exists()
+    assert not finish(run, lambda: mail(2))
+
+
+def test_digests_do_not_reveal_which_calls_are_equal():
+    for _ in range(2):
+        begin(lambda: [mail(1), mail(1)])
+    assert len({record.digest[-8:] for record in StepOutput.objects.filter(name=mail.name)}) == 4
+
+
+def test_a_fork_may_pass_its_own_id_to_a_copied_step(finish):
+    run = begin(lambda: mail(f"receipt-{workflow_id()}"))
+    (copy,) = control.fork(run.id, from_step=2)
+    assert not finish(retrieve(copy))
+
+
+def test_an_imported_run_may_pass_its_new_id_to_a_copied_step(finish, tmp_path):
+    run = begin(lambda: mail(workflow_id()))
+    file = tmp_path / "run.json"
+    file.write_text(run_command("durable_runs", "export", run.id))
+    run_command("durable_runs", "import", str(file), "--id", "copy")
+    control.resume("copy")
+    assert not finish(retrieve("copy"))
+
+
+def test_durable_replay_lists_each_changed_call_and_succeeds(caplog):
+    runs = [begin(lambda: [mail(1), echo.enqueue(1)]) for _ in range(2)]
+    deploy(lambda: [mail(2), echo.enqueue(2)])
+    for argument in ("--unfinished", runs[0].id):
+        text = run_command("durable_replay", argument)
+        assert text.count(__file__) == 2
+        assert "no mismatch" not in text
+        assert runs[0].id in text
+    report = json.loads(run_command("durable_replay", "--unfinished", "--format", "json"))
+    assert report["mismatches"] == []
+    assert [group["runs"] for group in report["warnings"]] == [2, 2]
+    assert "other arguments" not in caplog.text

@@ -1,0 +1,45 @@
+"""A run that keeps waking with a long history is told to use continue_as_new()."""
+
+from __future__ import annotations
+
+import pytest
+
+from django_durable import arecv, recv, send, step, workflow
+from django_durable.testing import drain
+
+pytestmark = [pytest.mark.django_db, pytest.mark.slow]
+
+
+@step
+def work():
+    pass
+
+
+@workflow
+def sync_loop(steps, waits):
+    for _ in range(steps):
+        work()
+    for _ in range(waits):
+        recv()
+
+
+@workflow
+async def async_loop(steps, waits):
+    for _ in range(steps):
+        await work.acall()
+    for _ in range(waits):
+        await arecv()
+
+
+@pytest.mark.parametrize(
+    ("loop", "steps", "waits", "expected"),
+    [(sync_loop, 1001, 4, 1), (async_loop, 1001, 4, 1), (sync_loop, 1001, 1, 0), (sync_loop, 990, 4, 0)],
+)
+def test_only_a_long_history_that_is_replayed_repeatedly_gets_a_warning(caplog, loop, steps, waits, expected):
+    run = loop.enqueue(steps, waits)
+    drain()
+    for _ in range(waits):
+        send(run, None)
+        drain()
+    assert run.status == "SUCCESS"
+    assert sum(run.id in line and "continue_as_new()" in line for line in caplog.messages) == expected
