@@ -3,14 +3,17 @@
 from __future__ import annotations
 
 import logging
-from collections.abc import Callable, Iterator
+import os
+from collections.abc import Callable, Collection, Iterator
 from functools import partial
 from types import NoneType
+from typing import Any
 
 from django.db import Error
 from django.db.models import Count
 from prometheus_client import REGISTRY, CollectorRegistry, Counter, Histogram, start_http_server
 from prometheus_client.core import GaugeMetricFamily, Metric
+from prometheus_client.multiprocess import MultiProcessCollector
 from prometheus_client.registry import Collector
 
 from django_durable.core.run import Cancelled, Completed, Deferred, Failed, NoLongerOwned, Parked, Waiting
@@ -144,6 +147,32 @@ class Process:
             self._recovered.inc(facts["returned"])
 
 
+class SharedMetrics(Collector):
+    """Collects the metrics that all processes write to PROMETHEUS_MULTIPROC_DIR, and the rest of this one's.
+
+    The package's own metrics remain those of this worker, so that the sum over all ports is right.
+    """
+
+    def __init__(self, names: Collection[str] | None = None) -> None:
+        self._files = MultiProcessCollector(None)  # type: ignore[no-untyped-call]
+        self._names = names
+
+    def collect(self) -> Iterator[Metric]:
+        metrics = {metric.name: metric for metric in REGISTRY.collect()}
+        for metric in self._files.collect():  # type: ignore[no-untyped-call]
+            if not metric.name.startswith("durable_"):
+                metrics[metric.name] = metric
+        for metric in metrics.values():
+            if self._names is not None:
+                metric.samples = [each for each in metric.samples if each.name in self._names]
+            if self._names is None or metric.samples:
+                yield metric
+
+    def restricted_registry(self, names: Collection[str]) -> SharedMetrics:
+        """Select samples by name. The server calls this for a request with `name[]`."""
+        return SharedMetrics(names)
+
+
 def connect(registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
     """Start collecting metrics for this process, and return a function that stops it."""
     return subscribe(Process(registry))
@@ -151,7 +180,9 @@ def connect(registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
 
 def serve(port: int, registry: CollectorRegistry = REGISTRY) -> Callable[[], None]:
     """Serve this process's metrics on a port from a thread. Return a function that stops the server."""
-    server, thread = start_http_server(port, registry=registry)
+    is_shared = registry is REGISTRY and os.environ.get("PROMETHEUS_MULTIPROC_DIR")
+    served: Any = SharedMetrics() if is_shared else registry
+    server, thread = start_http_server(port, registry=served)
     disconnect = connect(registry)
 
     def stop() -> None:
