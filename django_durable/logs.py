@@ -36,6 +36,7 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.payloads import errors as recorded_errors
 from django_durable.payloads.classes import type_name
 from django_durable.payloads.redaction import redacted_failure, redacts
+from django_durable.workflows.processes.process_logs import apply_filters
 from django_durable.workflows.runtime.context import enclosing_workflow, step_here
 
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
@@ -110,7 +111,8 @@ def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
     """Filter out the records that Django's own console handler already prints when DEBUG is on."""
     if record.name.partition(".")[0] != "django":
         return True
-    return not any(_is_console(each) and each.filter(record) for each in logging.getLogger("django").handlers)
+    handlers = logging.getLogger("django").handlers
+    return not any(_is_console(each) and apply_filters(each, record) for each in handlers)
 
 
 def connect() -> Callable[[], None]:

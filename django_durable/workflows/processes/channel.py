@@ -87,13 +87,18 @@ class Inbox:
         return message
 
 
+class LogLevels(NamedTuple):
+    loggers: dict[str, int]
+    disabled: int  # the argument of `logging.disable()`
+
+
 class Environment(NamedTuple):
     """What a process takes over from the worker. Tests change some of it after the project has loaded."""
 
     directory: str
     path: list[str]
     databases: dict[str, tuple[str, dict[str, int]]]  # the name and the timeouts of each alias
-    log_levels: dict[str, int]
+    log_levels: LogLevels
     recycling: Recycling
 
 

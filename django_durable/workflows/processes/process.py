@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import asyncio
-import logging
 import os
 import pickle
 import signal
@@ -61,7 +60,7 @@ from django_durable.workflows.processes.channel import (
     Message,
     Target,
 )
-from django_durable.workflows.processes.process_logs import ForwardingHandler
+from django_durable.workflows.processes.process_logs import LogSender, adopt_levels, get_levels
 from django_durable.workflows.processes.process_loop import call_async
 from django_durable.workflows.processes.process_tree import measure_resident_memory
 from django_durable.workflows.runtime import hosting
@@ -168,7 +167,8 @@ class CallServer:
 
     def __init__(self, channel: socket.socket, logs: socket.socket) -> None:
         self._worker = WorkerLink(channel)
-        self._log_handler = ForwardingHandler(logs)
+        self._logs = LogSender(logs)
+        self._log_levels = get_levels()
         self._failovers = Inbox(logs)
         self._recycling = Recycling()
         self._calls = 0
@@ -219,8 +219,8 @@ class CallServer:
     def _adopt(self, environment: Environment) -> None:
         os.chdir(environment.directory)
         sys.path[:], self._recycling = environment.path, environment.recycling
-        for name, level in environment.log_levels.items():
-            logging.getLogger(name).setLevel(level)
+        adopt_levels(environment.log_levels, self._log_levels)
+        self._log_levels = environment.log_levels
         for alias, (name, timeouts) in environment.databases.items():
             database = connections.settings.get(alias)
             if database is None:  # The worker's code has added it.
@@ -248,7 +248,7 @@ class CallServer:
                 hosting.release_thread()
                 self._worker.send(Kind.RETIRING, after=result)
                 return
-            self._worker.send(Kind.READY, bytes(self._log_handler.mark_end_of_call()), after=result)
+            self._worker.send(Kind.READY, bytes(self._logs.mark_end_of_call()), after=result)
             hosting.clean_up(call.run)
         self._ignore_stop_signals()  # A handler that this call has left must not cut off the next one.
         sys.stdout.flush()
@@ -259,7 +259,7 @@ class CallServer:
         self._calls += 1
         self._is_reused = target.limits.reuses_process
         if self._calls == 1:
-            self._log_handler.install()
+            self._logs.install()
             if self._is_reused:
                 locks.join_pool(self._worker)
                 hosting.call_project_code(process_started.send_robust, None, isolated=False)

@@ -1,23 +1,31 @@
-"""Forwards the log records of a task process to the handlers of its worker, one line of JSON each."""
+"""Forwards the log records of a task process to the handlers of its worker, one line of JSON each.
+
+A handler's work is split. Its filters and its formatter run in the task process, where they see the original
+record and the task's state. The worker emits the result, so only one process rotates a file, a queue has its
+listener, a kill loses no buffer, and a slow handler doesn't count toward a time limit.
+
+A handler that only one of the two processes has does all of its work there.
+"""
 
 from __future__ import annotations
 
 import json
 import logging
+import os
 import socket
 import threading
 import traceback
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from contextvars import copy_context
-from typing import Any
+from typing import Any, cast
 
 from django_durable import compat
 from django_durable.database import tenants
 from django_durable.database.kept import close_all
 from django_durable.exceptions.tracebacks import show_traceback
 from django_durable.payloads import serializer
-from django_durable.workflows.processes.channel import CHUNK_SIZE
+from django_durable.workflows.processes.channel import CHUNK_SIZE, LogLevels
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 
 END_OF_CALL = b"."
@@ -25,50 +33,169 @@ END_OF_CALL = b"."
 logger = logging.getLogger("django_durable.worker")
 
 
-def get_levels() -> dict[str, int]:
-    """Return the lowest level that each logger of this process lets through."""
-    disabled_below = compat.get_disabled_level() + 1
-    return {each.name: max(each.getEffectiveLevel(), disabled_below) for each in compat.get_loggers()}
+def get_levels() -> LogLevels:
+    return LogLevels({each.name: each.level for each in compat.get_loggers()}, compat.get_disabled_level())
 
 
-class ForwardingHandler(logging.Handler):
+def adopt_levels(levels: LogLevels, previous: LogLevels) -> None:
+    """Set the worker's levels, except for those that this process has changed from the `previous` ones."""
+    for name, level in levels.loggers.items():
+        each = logging.getLogger(name)
+        if each.level != level and each.level == previous.loggers.get(name, logging.NOTSET):
+            each.setLevel(level)
+    if compat.get_disabled_level() == previous.disabled:
+        logging.disable(levels.disabled)
+
+
+def _walk_loggers(name: str) -> Iterator[logging.Logger]:
+    """Yield a logger and those to which it propagates."""
+    each: logging.Logger | None = logging.getLogger(name)
+    while each is not None:
+        yield each
+        each = each.parent if each.propagate else None
+
+
+def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
+    """Return a logger's handlers, by keys that are equal in processes that have configured them alike."""
+    handlers: dict[str, logging.Handler] = {}
+    for handler in owner.handlers.copy():
+        formatter = handler.formatter
+        if isinstance(formatter, PreparedFormatter):
+            formatter = formatter.original
+        classes = [type(each).__name__ for each in (handler, formatter, *handler.filters)]
+        key = f"{owner.name} {handler.name} {handler.level} {classes}"
+        while key in handlers:
+            key += "+"
+        handlers[key] = handler
+    return handlers
+
+
+class LogSender:
+    """The task process's end of the log socket."""
+
     def __init__(self, worker: socket.socket) -> None:
-        super().__init__()
-        self.worker = worker
+        self._worker = worker
         self._has_sent = False
+        self._create_lock()
+        os.register_at_fork(after_in_child=self._create_lock)
+
+    def _create_lock(self) -> None:
+        self._lock = threading.RLock()
 
     def install(self) -> None:
-        """Replace all handlers of this process."""
-        for each in compat.get_loggers():
-            each.handlers, each.propagate = [], True
-        logging.root.addHandler(self)
+        """Divert the output of all current handlers to the worker."""
+        diversions: dict[int, Diversion] = {}
+        for owner in compat.get_loggers():
+            for key, handler in _identify_handlers(owner).items():
+                if type(handler).handle is logging.Handler.handle:
+                    diversion = diversions.setdefault(id(handler), Diversion(self, handler))
+                    diversion.keys[owner.name] = key
+                else:  # It may ignore its filters, so leave everything to the worker's copy.
+                    owner.removeHandler(handler)
+            if owner is logging.root or not owner.propagate:
+                owner.addHandler(ForwardingHandler(self, owner))
+        for diversion in diversions.values():
+            diversion.handler.filters.insert(0, diversion)
 
-    def emit(self, record: logging.LogRecord) -> None:
-        try:
+    def send(self, record: logging.LogRecord, **delivery: object) -> None:
+        line = _dump({"record": _encode(record), **delivery})
+        with self._lock:
             self._has_sent = True
-            self.worker.sendall(_encode(record).encode() + b"\n")
-        except Exception:
-            self.handleError(record)
+            self._worker.sendall(line.encode() + b"\n")
 
     def mark_end_of_call(self) -> bool:
         """Send a mark for which the worker can wait, if there are new records. Return whether there are."""
-        self.acquire()
+        with self._lock:
+            if not self._has_sent:
+                return False
+            self._has_sent = False
+            self._worker.sendall(b"\n" + END_OF_CALL + b"\n")  # An alarm may have cut off the last line.
+        return True
+
+
+class Diversion:
+    """A handler's first filter, which sends the worker what the handler would emit, and rejects the record.
+
+    The handler stays in place, so the project's code can still change its level, filters and formatter.
+    """
+
+    def __init__(self, sender: LogSender, handler: logging.Handler) -> None:
+        self.handler = handler
+        self.keys: dict[str, str] = {}  # by the name of each logger that has the handler
+        self._sender = sender
+
+    def filter(self, record: logging.LogRecord) -> bool:
         try:
-            has_sent, self._has_sent = self._has_sent, False
-            if has_sent:
-                self.worker.sendall(b"\n" + END_OF_CALL + b"\n")  # An alarm may have cut off the last line.
-        finally:
-            self.release()
-        return has_sent
+            if accepted := apply_filters(self.handler, record):
+                self._sender.send(accepted, handler=self.keys, text=self._format(accepted))
+        except Exception:
+            self.handler.handleError(record)
+        return False
+
+    def _format(self, record: logging.LogRecord) -> str | None:
+        """Return the formatter's text, or None if the worker has to format the record."""
+        try:
+            text = logging.Handler.format(self.handler, record)
+        except Exception:  # It may need a field that emit() adds. Otherwise, the worker reports the error.
+            return None
+        return text if isinstance(text, str) else None
 
 
-def _encode(record: logging.LogRecord) -> str:
+def apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
+    """Return the record as the handler's own filters leave it, or None if they reject it."""
+    filterer = logging.Filterer()
+    filterer.filters = [each for each in handler.filters if not isinstance(each, Diversion)]
+    result: object = filterer.filter(record)
+    if isinstance(result, logging.LogRecord):  # Since Python 3.12, a filter can replace the record.
+        return result
+    return record if result else None
+
+
+class ForwardingHandler(logging.Handler):
+    """Sends each record to the handlers that only the worker has, such as that of `assertLogs()`."""
+
+    def __init__(self, sender: LogSender, owner: logging.Logger) -> None:
+        super().__init__()
+        self._sender = sender
+        self._owner = owner
+
+    def emit(self, record: logging.LogRecord) -> None:
+        if self._owner.propagate and self._owner is not logging.root:
+            return  # The record will reach another of these handlers.
+        handlers = [handler for owner in _walk_loggers(record.name) for handler in owner.handlers]
+        diversions = [each for handler in handlers for each in handler.filters if isinstance(each, Diversion)]
+        try:
+            self._sender.send(record, diverted=[key for each in diversions for key in each.keys.values()])
+        except Exception:
+            self.handleError(record)
+
+
+def _dump(value: object) -> str:
+    return json.dumps(value, default=str, skipkeys=True)
+
+
+def _encode(record: logging.LogRecord) -> dict[str, Any]:
     fields = vars(record) | {"exc_info": None}
     if record.args or not isinstance(record.msg, dict):  # Structured loggers pass a dict to their formatter.
-        fields |= {"msg": record.getMessage(), "args": None}
+        fields |= _encode_message(record)
     if record.exc_info and record.exc_info[1] is not None:
         fields["exc_info"] = serializer.encode_error(record.exc_info[1])
-    return json.dumps(fields, default=str, skipkeys=True)
+    return fields
+
+
+def _encode_message(record: logging.LogRecord) -> dict[str, Any]:
+    """Keep the arguments apart for the worker's filters, unless JSON would change the message."""
+    message = record.getMessage()
+    if record.args:
+        with suppress(Exception):  # An argument may be circular, or have a broken __str__().
+            args = _decode_arguments(json.loads(_dump(record.args)))
+            if str(record.msg) % args == message:
+                return {"msg": str(record.msg), "args": args}
+    return {"msg": message, "args": None}
+
+
+def _decode_arguments(args: Any) -> Any:
+    return tuple(args) if isinstance(args, list) else args
 
 
 class LogReceiver:
@@ -112,12 +239,15 @@ class LogReceiver:
 
 def _handle_line(line: bytes) -> None:
     try:
-        fields = json.loads(line)
+        delivery = json.loads(line)
     except ValueError:  # The code has forked, and two of its processes wrote long lines at once.
         logger.warning("An isolated process sent a garbled log record: %r", line)
         return
     try:
-        _call_handlers(_decode(fields))
+        if "handler" in delivery:
+            _emit(delivery["record"], delivery["handler"], delivery["text"])
+        else:
+            _call_other_handlers(delivery["record"], delivery["diverted"])
     except Exception:
         traceback.print_exc()  # Logging the error could call the same handler again.
 
@@ -127,16 +257,58 @@ def _decode(fields: dict[str, Any]) -> logging.LogRecord:
         error = serializer.decode_error(fields["exc_info"])
         show_traceback(error, "an isolated process")
         fields["exc_info"] = (type(error), error, None)
+    fields["args"] = _decode_arguments(fields["args"])
     return logging.makeLogRecord(fields)
 
 
-def _call_handlers(record: logging.LogRecord) -> None:
+def _emit(fields: dict[str, Any], keys: dict[str, str], text: str | None) -> None:
+    """Emit a record that has passed the filters of the process's copy of a handler."""
+    matches = (_identify_handlers(logging.getLogger(name)).get(key) for name, key in keys.items())
+    handler = next((each for each in matches if each is not None), None)
+    if handler is None:  # The worker has removed it, or has changed it and treats it as another handler.
+        return
+    record = _decode(fields)
+    handler.acquire()
+    formatter = handler.formatter
+    try:
+        # Without a lock, two threads could each restore the other's formatter.
+        if text is not None and formatter is not None and handler.lock is not None:
+            handler.formatter = cast("logging.Formatter", PreparedFormatter(formatter, record, text))
+        handler.emit(record)
+    finally:
+        handler.formatter = formatter
+        handler.release()
+
+
+class PreparedFormatter:
+    """Stands in for a formatter while its handler emits a record that a task process has formatted."""
+
+    def __init__(self, original: logging.Formatter, record: logging.LogRecord, text: str) -> None:
+        self.original = original
+        self._fields = vars(record).copy()
+        self._message = record.getMessage()
+        self._text = text
+
+    def format(self, record: logging.LogRecord) -> str:
+        # A handler may edit the record first. Django's AdminEmailHandler removes the traceback.
+        is_unchanged = vars(record) == self._fields and record.getMessage() == self._message
+        return self._text if is_unchanged else self.original.format(record)
+
+    def __getattr__(self, name: str) -> Any:
+        return getattr(self.original, name)
+
+
+def _call_other_handlers(fields: dict[str, Any], diverted: list[str]) -> None:
     """Do what `Logger.callHandlers()` does. Sentry hooks that method, and has already seen the record."""
-    handlers: list[logging.Handler] = []
-    each: logging.Logger | None = logging.getLogger(record.name)
-    while each is not None:
-        handlers += each.handlers
-        each = each.parent if each.propagate else None
-    for handler in handlers or filter(None, [logging.lastResort]):
+    handlers: dict[str, logging.Handler] = {}
+    for owner in _walk_loggers(fields["name"]):
+        handlers |= _identify_handlers(owner)
+    others = [handler for key, handler in handlers.items() if key not in diverted]
+    if not handlers and logging.lastResort is not None:
+        others = [logging.lastResort]
+    if not others:
+        return
+    record = _decode(fields)
+    for handler in others:
         if record.levelno >= handler.level:
             handler.handle(record)
