@@ -28,6 +28,7 @@ from django_durable.inspection.dry_run import Replay
 from django_durable.inspection.filters import Counts, Filters, build_filters, count, find
 from django_durable.models import Queue, WorkflowStatus
 from django_durable.models.executor import set_latest
+from django_durable.models.pause import add_pause, check_names, remove_pause
 from django_durable.models.queue import QueueQuerySet
 from django_durable.runs import commands
 from django_durable.runs.enqueue import attributes_text
@@ -183,6 +184,23 @@ def unpause(queues: str | Iterable[str]) -> int:
     return changed
 
 
+def pause_workflows(names: str | Iterable[str]) -> int:
+    """Pause workflows or tasks by name, and return how many of them were not already paused.
+
+    Within a few seconds, none of their runs starts, wakes or retries, but running code finishes. If a name
+    has no code in this process and no unfinished run, raise UnknownWorkflow and pause none of them.
+    """
+    return _change_pauses("pause_workflows", names, add_pause)
+
+
+def unpause_workflows(names: str | Iterable[str]) -> int:
+    """Unpause workflows or tasks by name, and return how many of them were paused.
+
+    If a name is unknown, raise UnknownWorkflow and change none of them.
+    """
+    return _change_pauses("unpause_workflows", names, remove_pause)
+
+
 def set_latest_version(name: str) -> None:
     """Choose the app version whose workers execute the runs that have no version.
 
@@ -245,6 +263,21 @@ def _change(verb: str, ids: Runs, act: Callable[..., commands.Changes]) -> list[
     return changed
 
 
+def _change_pauses(verb: str, given: str | Iterable[str], change: Callable[[str, str], bool]) -> int:
+    names = [check_identifier("workflow name", name) for name in to_list("workflow name", given)]
+
+    def change_all() -> int:
+        check_names(names)
+        count = 0
+        for name in names:
+            changes = [change(name, using) for using in routing.visible()]
+            count += any(changes)
+        return count
+
+    changed: int = calls.as_step(verb, change_all)
+    return changed
+
+
 def _check_queue_names(queues: str | Iterable[str]) -> list[str]:
     return [check_identifier("queue name", name) for name in to_list("queue name", queues)]
 
@@ -278,4 +311,6 @@ awhy_waiting = twin(why_waiting)
 awhy_queue_waits = twin(why_queue_waits)
 apause = twin(pause)
 aunpause = twin(unpause)
+apause_workflows = twin(pause_workflows)
+aunpause_workflows = twin(unpause_workflows)
 aset_latest_version = twin(set_latest_version)

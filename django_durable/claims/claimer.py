@@ -26,7 +26,7 @@ from uuid import UUID
 from django.db import OperationalError, connections
 from psycopg.errors import LockNotAvailable
 
-from django_durable.claims.cursors import Cursors, TimerCursors
+from django_durable.claims.cursors import MANY_PAUSED_RUNS, Cursors, TimerCursors
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.limited import ClaimResult, LimitedClaim
 from django_durable.claims.rates import uncount_starts
@@ -121,8 +121,8 @@ class Claimer:
     def identity(self, identity: WorkerIdentity) -> None:
         """Set the identity. Drop the cursors if this worker may now start runs that they have skipped."""
         if identity.ready != self._identity.ready:
-            self.cursors.forget()
-            self.wake_cursors.forget()
+            self.cursors.reset(identity.paused)
+            self.wake_cursors.reset(identity.paused)
         self._identity = identity
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
@@ -143,6 +143,8 @@ class Claimer:
             "from_front": from_front,
             "lookbacks": statements.plain_array(map(wake_cursors.get_lookback, queues)),
             "horizon": horizon,
+            "measured": list(filter(cursors.is_allowed_for, queues)) if self.identity.paused else [],
+            "many": MANY_PAUSED_RUNS,
             **self.identity.ready,
         }
         queries = [("select_queue_work", params), *arrival_poll, *lag_check]
@@ -165,7 +167,11 @@ class Claimer:
         for queue in queues:
             self.hints[queue].has_woken, self.hints[queue].wakes_in = False, horizon
             self.wake_cursors.advance(queue, None)
-        for queue, has_queued, first_wake, next_wake, *limits in rows:
+        for queue, has_queued, first_wake, next_wake, many_are_queued, many_are_due, *limits in rows:
+            if many_are_queued:
+                self.cursors.use_during_pause(queue)
+            if many_are_due:
+                self.wake_cursors.use_during_pause(queue)
             hints = self.hints[queue]
             hints.limits, hints.wakes_in = QueueLimits(*limits), next_wake or horizon
             hints.has_woken = first_wake is not None and first_wake <= 0 and not hints.limits.paused
@@ -194,8 +200,9 @@ class Claimer:
             return False
         if hints.needs_plan:
             return hints.limits.is_only_fair and hints.has_woken is False
+        may_need_plan = self.cursors.is_used_for(queue) and self.cursors.get_simple(queue) is None
         # A woken run that is released would lose its slot in the limit of its key.
-        return not (hints.limits.any_keys and (hints.has_woken or self.cursors.is_used_for(queue)))
+        return not (hints.limits.any_keys and (hints.has_woken or may_need_plan))
 
     def claim(
         self,
@@ -275,10 +282,13 @@ class Claimer:
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
             return FrontReader(claim), []
+        # A plan would halve the rate of a queue that has several priorities, for as long as a pause lasts.
+        build_reader = partial(CursorReader, claim, rank_by_rank=bool(self.identity.paused))
         if with_batch and (cursors := self.cursors.get_simple(claim.queue)) is not None:
-            return CursorReader(claim, cursors), claim.add_all(self.cursors.build_poll())
-        cursors = self.cursors.load(claim.queue, limits)
-        return FrontReader(claim) if cursors is None else CursorReader(claim, cursors), []
+            return build_reader(cursors), claim.add_all(self.cursors.build_poll())
+        has_limited_keys = self.hints[claim.queue].has_limited_keys
+        cursors = self.cursors.load(claim.queue, limits, has_limited_keys=has_limited_keys)
+        return FrontReader(claim) if cursors is None else build_reader(cursors), []
 
     def _needs_plan(self, reader: Reader, request: Request) -> bool:
         hints = self.hints[reader.claim.queue]
@@ -317,7 +327,8 @@ class Claimer:
         woken = claim.woken
         if hints.has_woken and len(woken) < request.slots and (woken or queued is not None):
             hints.has_woken = False
-        return ClaimResult([*woken, *(queued or ())], has_more=queued is None)
+        has_other_ranks = isinstance(reader, CursorReader) and len(reader.cursors) > 1
+        return ClaimResult([*woken, *(queued or ())], has_more=queued is None or has_other_ranks)
 
     def _take_planned(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""

@@ -3,7 +3,8 @@
 While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
 front reads them all. Cursors skip them. With CURSORS "auto", each poll asks the server whether the horizon is
 old and the table has many dead rows. A queue also gets cursors if its claims keep listing many groups,
-because they save the next claims that work. The setting can also force or forbid cursors.
+because they save the next claims that work. So does a long queue while a workflow is paused, because they
+skip the paused runs too. The setting can also force or forbid cursors.
 
 To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
 snapshot of the last poll. So the next poll finds a row of any priority, even if it was committed late. One
@@ -48,6 +49,8 @@ OLD_HORIZON = 100
 MANY_GROUPS = 300
 # The seconds for which a queue keeps its cursors after either. Autovacuum looks at a table once a minute.
 KEEP_FOR = 60.0
+# Skipping this many paused runs also takes about 3 ms. A longer queue gets cursors until the pauses change.
+MANY_PAUSED_RUNS = 500
 # The maximum number of cursors per queue. With more, one full pass takes a third of a second.
 MAX_CURSORS = 20_000
 # The seconds to wait before trying again, if a queue needed more or the server rejected a statement.
@@ -87,6 +90,8 @@ class CursorSwitch:
 
     def __init__(self, using: str) -> None:
         self.using = using
+        self.paused: tuple[str, ...] = ()  # the workflows whose runs the cursors may have passed
+        self._needed_for_pause: set[str] = set()
         self._needed_until: dict[str, float] = {}
         self._off_until: dict[str, float] = {}
         self._has_warned = False
@@ -94,6 +99,16 @@ class CursorSwitch:
     def forget(self, queue: str | None = None) -> None:
         """Drop the cursors of this queue, or of all, so that the next read is a full pass."""
         raise NotImplementedError
+
+    def reset(self, paused: tuple[str, ...]) -> None:
+        """Drop all cursors, because the worker may now start runs that they have passed."""
+        self.paused = paused
+        self._needed_for_pause.clear()
+        self.forget()
+
+    def use_during_pause(self, queue: str) -> None:
+        """Turn cursors on for a queue until the next `reset()`."""
+        self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
         """Build the query whose row `choose` needs, unless there is nothing to choose."""
@@ -127,7 +142,8 @@ class CursorSwitch:
 
     def is_used_for(self, queue: str) -> bool:
         """Return whether to read the queue from cursors."""
-        return (queue in self._needed_until or settings().cursors == "always") and self.is_allowed_for(queue)
+        is_needed = queue in self._needed_until or queue in self._needed_for_pause
+        return (is_needed or settings().cursors == "always") and self.is_allowed_for(queue)
 
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
         """Turn cursors on for these queues while vacuum is held back. Turn off those that expired."""
@@ -262,13 +278,15 @@ class Cursors(CursorSwitch):
         """Keep the queue's next claim from reusing the last poll."""
         self._polled_at.pop(queue, None)
 
-    def load(self, queue: str, limits: QueueLimits) -> QueueCursors | None:
+    def load(self, queue: str, limits: QueueLimits, *, has_limited_keys: bool) -> QueueCursors | None:
         """Return the queue's cursors, after a poll or a full pass if one is due.
 
         Return None if the queue should be read from the front. A paused queue gets an empty set of cursors.
         """
         self._poll_unless_fresh(queue)
-        by_group = limits.any_keys or not limits.is_plain
+        # Groups need planned claims, which are slower. A pause must not cause them for unrelated limits.
+        has_keys = has_limited_keys if queue in self._needed_for_pause else limits.any_keys
+        by_group = has_keys or not limits.is_plain
         if limits.paused and self._is_still_paused(queue):
             return QueueCursors((), by_group=by_group)
         known = self._cursors.get(queue)
@@ -343,7 +361,8 @@ class Cursors(CursorSwitch):
     def _read_whole_queue(self, queue: str, by_group: bool) -> list[Arrival]:
         """Return the first position of each group and rank."""
         walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
-        rows = statements.fetch(walk, {"queue": queue, "most": MAX_CURSORS + 1}, self.using)
+        params = {"queue": queue, "most": MAX_CURSORS + 1, "paused": list(self.paused) or None}
+        rows = statements.fetch(walk, params, self.using)
         group = () if by_group else (WHOLE_QUEUE,)
         return [Arrival(queue, *group, *row) for row in rows]
 

@@ -24,13 +24,14 @@ class WorkerIdentity:
 
     A worker without a version claims any run. A worker with a version claims runs of that version, and also
     unversioned runs if its version is the newest. Queued runs of the `skipped` workflows are left to other
-    workers.
+    workers. Runs of the `paused` workflows neither start nor wake.
     """
 
     executor: UUID
     version: str | None = None
     is_newest: bool = True
     skipped: tuple[str, ...] = ()
+    paused: tuple[str, ...] = ()
 
     @classmethod
     def load(cls, executor: UUID, using: str) -> WorkerIdentity:
@@ -42,7 +43,12 @@ class WorkerIdentity:
     @property
     def ready(self) -> dict[str, Any]:
         """The SQL parameters that select the runs which this worker may start."""
-        return {"version": self.version, "newest": self.is_newest, "skipped": list(self.skipped) or None}
+        return {
+            "version": self.version,
+            "newest": self.is_newest,
+            "skipped": [*self.skipped, *self.paused] or None,
+            "paused": list(self.paused) or None,
+        }
 
     def may_start(self, app_version: str | None) -> bool:
         """Return whether this worker may start a run of this version. SQL does the same with `ready`."""

@@ -129,8 +129,9 @@ class FrontReader:
 class CursorReader:
     """Reads rows for one planner from the cursors of one queue; the counterpart of `FrontReader`."""
 
-    def __init__(self, claim: Claim, cursors: QueueCursors) -> None:
+    def __init__(self, claim: Claim, cursors: QueueCursors, *, rank_by_rank: bool = False) -> None:
         self.claim = claim
+        self.rank_by_rank = rank_by_rank
         self.cursors = cursors
         self._first: tuple[list[GroupCursor], Position, Rows] | None = None  # the prefetched window
         self._seen: dict[GroupCursor, list[Candidate]] = {}
@@ -140,12 +141,14 @@ class CursorReader:
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim the first runs without a plan. Return None if the claim needs one.
 
-        The queue must have a single rank. Peers may have locked all the rows that the statement reads, and
-        the remaining rows of that rank must then be claimed before those of the next.
+        The statement reads a single rank. So several ranks need a plan, unless the reader goes `rank_by_rank`
+        and leaves the others to the next claims.
         """
-        if len(self.cursors) != 1:
-            return None if self.cursors else []
-        (cursor,) = self.cursors.get_cursors(WHOLE_QUEUE, HEAD, slots * ROWS_PER_SLOT)
+        if not self.cursors:
+            return []
+        if len(self.cursors) > 1 and not self.rank_by_rank:
+            return None
+        cursor = self.cursors.get_cursors(WHOLE_QUEUE, HEAD, slots * ROWS_PER_SLOT)[0]
         runs, seen = self.claim.take_after(cursor, slots)
         if runs:
             self._seen[cursor] = seen

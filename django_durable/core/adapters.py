@@ -29,6 +29,8 @@ class Adapter(Protocol):
     args_pattern: str
     kwargs_pattern: str
 
+    limit_key_prefix: str  # With the name of a task appended, this is the task's limit key.
+
     def get_body(self) -> object:
         """Return the function that the workflows of all its tasks share."""
 

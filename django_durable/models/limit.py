@@ -18,6 +18,7 @@ from django.db.models.functions import Concat, Now
 from django.utils.translation import gettext_lazy as _
 
 from django_durable import compat
+from django_durable.core.adapters import adapters
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.validators import (
     check_aware_datetime,
@@ -27,7 +28,7 @@ from django_durable.core.validators import (
     mark_alters_data,
 )
 from django_durable.database import routing, statements
-from django_durable.database.notifications import notify_workers
+from django_durable.database.notifications import ANYTHING, RUNS_AND_TIMERS, notify_workers
 from django_durable.database.retry import after_attempt, retry_on_outage
 from django_durable.database.statements import ClockTimestamp, Seconds, aware, text_array
 from django_durable.exceptions import InvalidIdentifier, InvalidLimit, InvalidOption
@@ -57,6 +58,8 @@ NOT_A_PATTERN = (
     "(--pattern on the command line)."
 )
 UNIX_TIME = 1_000_000_000  # This many seconds are a time since 2001, rather than a hold of over 31 years.
+# The holds with this prefix are pauses of workflows (see `pause`). No limit key can contain a tab.
+PAUSE_PREFIX = "pause\t"
 LATE_WAITER = timedelta(minutes=1)
 
 logger = logging.getLogger("django_durable.limits")
@@ -114,7 +117,7 @@ def read_limits(keys: Iterable[str], using: str) -> dict[str, KeyLimit]:
 def read_holds(using: str) -> dict[str, datetime]:
     """Return when each current hold ends, sorted by key."""
     holds = LimitHold.objects.using(using).filter(until__gt=ClockTimestamp()).order_by("key")
-    return {hold.key: aware(hold.until) for hold in holds}
+    return {hold.key: aware(hold.until) for hold in holds.exclude(key__startswith=PAUSE_PREFIX)}
 
 
 def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]:
@@ -164,13 +167,21 @@ def _wake_waiters(keys: Collection[str], using: str) -> None:
         notify_workers(using)
 
 
+def _is_key_of_task(key: str) -> bool:
+    """Return whether a hold on this key also pauses a task, which workers learn by rereading their queues."""
+    return any(key.startswith(adapter.limit_key_prefix) for adapter in adapters)
+
+
 def _write_hold(params: dict[str, Any], using: str) -> None:
     if not connections[using].in_atomic_block:
         retry_on_outage(partial(statements.change, "insert_hold", params, using), using)
     elif (postponed := after_attempt.get()) is not None:
         postponed.append(partial(_write_hold, params, using))
+        return
     else:
         statements.change("insert_hold", params, using)
+    if _is_key_of_task(params["key"]):
+        notify_workers(using, ANYTHING)
 
 
 class LimitQuerySet(SettableQuerySet["Limit"]):
@@ -252,7 +263,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         if not hold.delete()[0]:
             return False
         _wake_waiters([key], using)
-        notify_workers(using)
+        notify_workers(using, ANYTHING if _is_key_of_task(key) else RUNS_AND_TIMERS)
         return True
 
     async def alift(self, key: str) -> bool:

@@ -11,6 +11,7 @@ from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
 from contextvars import copy_context
+from dataclasses import replace
 from datetime import timedelta
 from typing import Any, Self
 from uuid import UUID, uuid4
@@ -31,6 +32,7 @@ from django_durable.maintenance.recovery import requeue_runs
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
 from django_durable.maintenance.turns import pass_turns
 from django_durable.models import Executor, Queue, StepOutput
+from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.sync import create_missing_queues
 from django_durable.runs.headers import restored
 from django_durable.runs.writer import Writer
@@ -247,6 +249,7 @@ def _claim_ready(claimer: Claimer, queues: tuple[str, ...], using: str) -> list[
     cancel_overdue(using)
     while pass_turns(using):
         enqueue_delayed(using)
+    claimer.identity = replace(claimer.identity, paused=tuple(list_paused_names(read_pauses(using))))
     names = queues or tuple(Queue.objects.using(using).values_list("name", flat=True))
     runs = [run for name in names for run in claimer.claim(name, SLOTS).runs]
     if connections[using].in_atomic_block:

@@ -24,7 +24,7 @@ from django_durable.workflows.runtime.driver import after_calls, is_draining, is
 
 ENQUEUES = {"enqueue()", "enqueue_by_name()", "enqueue_many()", "run_now()", "start()"}
 # These calls can make an existing run ready.
-WAKES = {"send()", "send_many()", "shift()", "set_delay()", "unpause()"}
+WAKES = {"send()", "send_many()", "shift()", "set_delay()", "unpause()", "unpause_workflows()"}
 WAKES |= {"cancel()", "fork()", "resume()", "retry()", "rewind()"}
 MAX_SKIPS = 200  # how many delays in a row are skipped
 ENDLESS = (

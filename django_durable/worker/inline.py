@@ -31,6 +31,7 @@ from django_durable.maintenance.recovery import BATCH, requeue_runs
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.limit import read_limits
+from django_durable.models.pause import list_paused_names, parse_pauses, select_pauses
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
@@ -52,7 +53,8 @@ logger = logging.getLogger("django_durable.start")
 def start(name: str, options: Options, call: Call) -> Handle:
     """Enqueue a run, and execute it in this process once the caller's transaction commits.
 
-    Raise InvalidOption if that would bypass a delay, a limit or a pause.
+    Raise InvalidOption if that would bypass a delay, a limit or the pause of a queue. A run of a paused
+    workflow stays queued.
     """
     if current() is not None:
         raise InsideWorkflow(f"{name}.start()")
@@ -194,11 +196,13 @@ def _get_executor(using: str) -> LocalExecutor:
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
-    """Claim the run, unless a worker claimed it first or its queue or key is now paused or limited."""
-    run = WorkflowStatus.objects.using(using).filter(pk=workflow_id).only("queue", "limit_key").first()
+    """Claim the run, unless a worker claimed it first, or a pause or a limit now applies to it."""
+    runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id).annotate(pauses=select_pauses())
+    run = runs.only("name", "queue", "limit_key").first()
     if (
         run is None
         or run.queue is None
+        or run.name in list_paused_names(parse_pauses(run.pauses))
         or _is_restricted(run.queue, using)
         or _is_limited(run.limit_key, using)
     ):

@@ -18,6 +18,7 @@ BENCHMARKS = (
     "growth",
     "isolation",
     "load",
+    "paused",
     "pinned",
     "schedules",
     "servers",

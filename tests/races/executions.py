@@ -16,7 +16,7 @@ from tests.support.worker_jobs import claim_ready, submit
 from tests.testapp.workflows import echo
 
 USING = "default"
-ANYBODY = {"version": None, "newest": True, "skipped": None}
+ANYBODY = {"version": None, "newest": True, "skipped": None, "paused": None}
 ENDINGS: dict[str, Outcome] = {
     "complete": Completed("1"),
     "fail": Failed("{}"),

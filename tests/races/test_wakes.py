@@ -161,6 +161,13 @@ def test_two_workers_never_claim_the_same_woken_run(race, two, limits):
 def claim_woken():
     from uuid import uuid4
 
-    mine = {"executor": uuid4(), "token": uuid4(), "version": None, "newest": True, "skipped": None}
+    mine = {
+        "executor": uuid4(),
+        "token": uuid4(),
+        "version": None,
+        "newest": True,
+        "skipped": None,
+        "paused": None,
+    }
     runs = WorkflowStatus.objects.claim_woken("default", 5, mine)
     assert [run.id for run in runs] == ["w"]

@@ -36,7 +36,7 @@ COPIES = [f"copy{number}" for number in range(20)]
 TOKENS = [TOKEN] * len(IDS)
 NOW = datetime.now(UTC)
 GIVEN_UP = {"id": IDS[0], "token": TOKEN, "step": 1, "name": "durable.given_up"}
-READY = {"version": None, "newest": True, "skipped": None}
+READY = {"version": None, "newest": True, "skipped": None, "paused": None}
 MINE = {"queue": QUEUE, "ahead": False, "alone": True, "executor": ME, "token": TOKEN, **READY}
 OUT = {"keys": "full", "partitions": ["p1"], "key_groups": ["k1"]}
 COUNTED = {"queue": QUEUE, "executor": ME, "oldest": "oldest"}
@@ -179,12 +179,16 @@ CLAIM = {
     "select_waiting_after_cursor": Wanted({"queue": QUEUE, **READY, "keys": [], **CURSORS}),
     "select_waiting_of_groups_after_cursor": Wanted({"queue": QUEUE, **READY, "keys": [], **CURSORS}),
     "select_new_arrivals": Wanted({"xmax": "xmax", "running": ["0"], "most": 1000}, sorts=True),
-    "select_waiting_groups_and_priorities": Wanted({"queue": QUEUE, "most": 100}, 700, walks_graves=True),
-    "select_waiting_priorities": Wanted({"queue": QUEUE}, walks_graves=True),
+    "select_waiting_groups_and_priorities": Wanted(
+        {"queue": QUEUE, "most": 100, "paused": None}, 700, walks_graves=True
+    ),
+    "select_waiting_priorities": Wanted({"queue": QUEUE, "paused": None}, walks_graves=True),
     "select_queue_work": Wanted(
         {
             "queues": [QUEUE, "other"],
             "from_front": ["other"],
+            "measured": [],
+            "many": 500,
             "lookbacks": [1.0, 1.0],
             "horizon": 10.0,
             **READY,
@@ -385,6 +389,7 @@ NOT_EXPLAINED = {
     "select_vacuum_lag": "reads only the statistics of the table",
     "select_broken_invariants": "reads all runs, on request",
     "update_turns": "needs a lock and rows of its own; tests/runs/test_turns.py counts what it reads",
+    "update_discarded": "is sent once, to a copy of a database that has no workers",
     "select_overdue_runs": "reads the runs that are due, for a health check",
     "select_unrecovered_runs": "reads the runs that have a worker, for a health check",
     "select_interrupted_runs": "reads the runs that have a worker, for a health check",

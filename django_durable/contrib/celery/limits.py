@@ -12,6 +12,8 @@ from django_durable import control
 from django_durable.contrib.celery.project import get_app
 from django_durable.models import Limit
 
+KEY_PREFIX = "celery:"
+
 
 def get_time_limits(
     task: Any, given: Sequence[float | None] | None = None
@@ -26,7 +28,7 @@ def get_time_limits(
 def get_limit_key(task: Any) -> str | None:
     """Return the limit key of the task's attempts, if it has a rate limit."""
     is_limited = rate(task.rate_limit) and not get_app().conf.worker_disable_rate_limits
-    return f"celery:{task.name}" if is_limited else None
+    return f"{KEY_PREFIX}{task.name}" if is_limited else None
 
 
 def write_rate_limits() -> None:

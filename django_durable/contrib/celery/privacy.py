@@ -12,7 +12,7 @@ from typing import Any
 from celery.backends.base import DisabledBackend
 
 from django_durable import integration
-from django_durable.contrib.celery import attempts, outcomes, revocations
+from django_durable.contrib.celery import attempts, limits, outcomes, revocations
 from django_durable.contrib.celery.messages import DESCRIPTIONS, Message
 from django_durable.contrib.celery.models import ChordMember, get_rows
 from django_durable.contrib.celery.project import get_app
@@ -30,6 +30,7 @@ class CeleryAdapter:
     message_pattern = r'^\{"(args": ?\[\], ?"kwargs": ?\{"args":|state": ?"RETRY")'
     args_pattern = f'"argsrepr": ?{JSON_STRING}'
     kwargs_pattern = f'"kwargsrepr": ?{JSON_STRING}'
+    limit_key_prefix = limits.KEY_PREFIX
 
     def get_body(self) -> object:
         return run_task

@@ -1,5 +1,5 @@
 -- List every group and rank that has queued runs. This is the full pass, which rebuilds a queue's cursors.
---   indexes    durable_group_line, one seek per group and rank
+--   indexes    durable_group_line, one seek per group and rank, and a scan of the paused runs at its front
 --   planner    no sorts
 --   locks      nothing
 --   returns    group_key, rank, line of the first row of each, in index order
@@ -7,7 +7,7 @@ WITH RECURSIVE walk AS (
     (
         SELECT w.group_key, w.rank, w.group_line, 1 AS step
         FROM durable_workflow_status AS w
-        WHERE w.queue = %(queue)s AND w.group_line IS NOT NULL
+        WHERE w.queue = %(queue)s AND w.group_line IS NOT NULL AND {{is_not_paused}}
         ORDER BY w.group_key, w.rank, w.group_line
         LIMIT 1
     )
@@ -17,7 +17,7 @@ WITH RECURSIVE walk AS (
     CROSS JOIN LATERAL (
         SELECT w.group_key, w.rank, w.group_line
         FROM durable_workflow_status AS w
-        WHERE w.queue = %(queue)s AND w.group_line IS NOT NULL
+        WHERE w.queue = %(queue)s AND w.group_line IS NOT NULL AND {{is_not_paused}}
             AND (w.group_key, w.rank) > (walk.group_key, walk.rank)
         ORDER BY w.group_key, w.rank, w.group_line
         LIMIT 1

@@ -1,19 +1,18 @@
 -- Claim the first runs after the cursor of a queue without limits or fairness, in one statement.
 -- It skips rows that other claims have locked, but returns them, because the cursor must not advance past them. If too
--- few unlocked rows remain, it claims nothing.
---   indexes    durable_line, one seek; then the rows by ctid. The status check, which has no index, drops runs that
---              another worker claimed after the statement began
+-- few unlocked rows remain, or if a row has a limited key, it claims nothing.
+--   indexes    durable_line, one seek; durable_limit_patterns; then the rows by ctid. The status check, which has no
+--              index, drops runs that another worker claimed after the statement began
 --   planner    no sorts
 --   locks      FOR NO KEY UPDATE SKIP LOCKED on the rows it claims
 --   returns    id, rank, line of each row read, then claimed_run_columns, or nulls if it was not claimed; no rows if
---              the queue is now paused or limited, or if any key has a limit
+--              the queue is now paused or limited
 WITH plain AS MATERIALIZED (
     SELECT {{claim_settings}}
     FROM durable_queue AS q
-    WHERE {{queue_without_limits}} AND {{read_committed}} AND NOT {{any_limits}}
-        AND {{slots_left}} IS NOT NULL
+    WHERE {{queue_without_limits}} AND {{read_committed}} AND {{slots_left}} IS NOT NULL
 ), seen AS MATERIALIZED (
-    SELECT w.id, w.rank, w.line, w.ctid AS tid
+    SELECT w.id, w.rank, w.line, w.limit_key, w.ctid AS tid
     FROM durable_workflow_status AS w
     WHERE w.queue = %(queue)s AND w.line IS NOT NULL AND w.rank = %(rank)s AND w.line > %(line)s AND {{may_start_now}}
         AND EXISTS (SELECT FROM plain)
@@ -23,6 +22,7 @@ WITH plain AS MATERIALIZED (
     SELECT w.ctid AS tid
     FROM durable_workflow_status AS w
     WHERE w.ctid = ANY(ARRAY(SELECT seen.tid FROM seen)) AND w.status = 'ENQUEUED' AND {{is_not_held}}
+        AND NOT EXISTS (SELECT FROM seen WHERE {{has_limit_or_hold seen.limit_key}})
     ORDER BY w.rank, w.line
     LIMIT {{slots_left}}
     FOR NO KEY UPDATE SKIP LOCKED

@@ -27,12 +27,7 @@ WITH plain AS MATERIALIZED (
     LIMIT {{slots_left}}
     FOR NO KEY UPDATE SKIP LOCKED
 ), limited AS MATERIALIZED (
-    SELECT FROM head
-    WHERE head.limit_key IS NOT NULL AND (
-        (SELECT true FROM durable_limit AS l WHERE l.key = head.limit_key)
-        OR head.limit_key ^@ ANY(ARRAY(SELECT left(p.key, -1) FROM durable_limit AS p WHERE p.pattern))
-        OR {{is_on_hold head.limit_key}}
-    )
+    SELECT FROM head WHERE {{has_limit_or_hold head.limit_key}}
 ), taken AS (
     UPDATE durable_workflow_status AS w
     SET {{started_columns}}, {{dequeued_columns}}

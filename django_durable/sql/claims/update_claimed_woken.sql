@@ -25,7 +25,7 @@ WITH allowed AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w
     WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND {{is_due w.wake_at}}
-        AND w.claim_seq IS NOT NULL AND {{allowed_version}}
+        AND w.claim_seq IS NOT NULL AND {{allowed_version}} AND {{is_not_paused}}
     ORDER BY w.wake_at
     LIMIT coalesce((SELECT worker.capacity FROM worker WHERE worker.of_partition IS NULL), 0)
     FOR NO KEY UPDATE SKIP LOCKED
@@ -35,7 +35,7 @@ WITH allowed AS MATERIALIZED (
         SELECT w.id, w.wake_at, coalesce(w.partition_key, '') AS partition
         FROM durable_workflow_status AS w
         WHERE w.queue = %(queue)s AND w.status = 'WAITING' AND {{is_due w.wake_at}}
-            AND w.claim_seq IS NOT NULL AND {{allowed_version}}
+            AND w.claim_seq IS NOT NULL AND {{allowed_version}} AND {{is_not_paused}}
         ORDER BY w.wake_at
         LIMIT coalesce((SELECT 10000 FROM worker WHERE worker.of_partition IS NOT NULL AND worker.capacity > 0), 0)
     ) AS first

@@ -44,6 +44,7 @@ from django_durable.worker.services.timing import (
     LISTENING_INTERVAL,
     MAX_PAUSE,
     MIN_INTERVAL,
+    REREAD_INTERVAL,
     SOON,
     WORKER_LIMIT,
     Cooldown,
@@ -187,6 +188,7 @@ class Poller:
 
     def tick(self) -> float:
         """Poll the queues that are due and claim runs. Return the seconds until the next tick."""
+        self.slots.runner.paused_names = self.served_queues.paused_names
         executor = self.executor
         if executor is None:
             return math.inf
@@ -259,6 +261,8 @@ class Poller:
             self._plan_follow_up()
             if claimer.wake_cursors.is_used_for(queue):
                 state.poll_by(state.polled_at + COMMIT_MARGIN)  # Only a poll advances that cursor.
+            if claimer.identity.paused and result.has_more:
+                state.poll_by(state.polled_at + REREAD_INTERVAL)  # Only a poll notices paused runs piling up.
             states = self._queues.copy()  # Work on a copy, because other threads read the dictionary.
             states[queue] = states.pop(queue)
             self._queues = states
@@ -325,12 +329,16 @@ class Poller:
             state.queue, state.interval = served[name], max(served[name].interval, shortest)
 
     def _get_claimer(self, executor: UUID) -> Claimer:
-        """Return the claimer, updating its identity for the current lease, version and unknown workflows."""
+        """Return the claimer, updating its identity for the current lease, version and workflows to skip."""
         now, using = time.monotonic(), self.served_queues.using
         claimer = self._claimer = self._claimer or Claimer(executor, using)
+        paused = self.served_queues.paused_names
+        if claimer.identity.paused != paused:
+            claimer.identity = replace(claimer.identity, paused=paused)
+            self._notified.add(None)
         identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
         if identity.executor != executor or identity.skipped != skipped or now > self._check_version_at:
-            claimer.identity = replace(WorkerIdentity.load(executor, using), skipped=skipped)
+            claimer.identity = replace(WorkerIdentity.load(executor, using), skipped=skipped, paused=paused)
             self._check_version_at = (
                 math.inf if claimer.identity.version is None else now + LISTENING_INTERVAL
             )

@@ -17,6 +17,7 @@ from django_durable.claims.claimer import ClaimResult
 from django_durable.core.retry import Backoff
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.models import Queue
+from django_durable.models.pause import list_paused_names, parse_pauses, select_pauses
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Job
 from django_durable.worker.services.listener import Listener
@@ -95,7 +96,7 @@ class ServedQueue(NamedTuple):
 
 
 class ServedQueues(Job):
-    """Keeps track of the unpaused queues that the worker polls.
+    """Keeps track of the unpaused queues that the worker polls, and of the paused workflows.
 
     If a read fails, the previous set is kept, because an empty one would stop all work.
     """
@@ -121,6 +122,7 @@ class ServedQueues(Job):
         self.lease = lease
         self.on_change = on_change
         self.queues: dict[str, ServedQueue] = {}
+        self.paused_names: tuple[str, ...] = ()
         self.is_read = False
         self._read_at = -math.inf
         self._missing: set[str] = set()
@@ -132,9 +134,10 @@ class ServedQueues(Job):
 
     def tick(self) -> float:
         self._read_at = time.monotonic()
-        rows = Queue.objects.using(self.using).only(
-            "name", "paused_at", "polling_interval", "worker_concurrency"
-        )
+        fields = ("name", "paused_at", "polling_interval", "worker_concurrency")
+        rows = list(Queue.objects.using(self.using).only(*fields).annotate(pauses=select_pauses()))
+        pauses = parse_pauses(rows[0].pauses) if rows else []
+        paused_names = tuple(list_paused_names(pauses))
         found = {row.name: row for row in rows if self.serves(row.name)}
         self._warn_about_missing(found)
         self._warn_about_slow_polls(found.values())
@@ -143,10 +146,12 @@ class ServedQueues(Job):
             for name, row in found.items()
             if row.paused_at is None
         }
-        if queues != self.queues or not self.is_read:
+        if queues != self.queues or paused_names != self.paused_names or not self.is_read:
+            self.paused_names = paused_names
             self.queues, self.is_read = queues, True
             self.on_change()
-        return LISTENING_INTERVAL if self.listener.is_listening else REREAD_INTERVAL
+        interval = LISTENING_INTERVAL if self.listener.is_listening else REREAD_INTERVAL
+        return min([interval, *(pause.seconds_left for pause in pauses)])
 
     def serves(self, name: str) -> bool:
         return name not in self.exclude and (not self.only or name in self.only)

@@ -46,7 +46,7 @@ def wait_for(
             for hook in before_polls:
                 hook()
         left = math.inf if until is None else _count_seconds_left(context, until)
-        suspends = context is not None and left > settings().suspend_after
+        suspends = context is not None and left > (0 if context.is_paused else settings().suspend_after)
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None
         suspension = expected._replace(until=wake_at) if suspends and expected is not None else None
         found = (expected or Wait()) if poll is None else poll(suspension)

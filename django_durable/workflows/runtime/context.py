@@ -211,6 +211,7 @@ class WorkflowContext:
     cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
     _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
     stopping: threading.Event | None = None  # is set once the worker shuts down
+    get_paused_names: Callable[[], tuple[str, ...]] | None = None
     batches_children: bool = True  # False once a batch has rejected children of this run
     may_be_followed: bool = False  # whether it has followed or replaced a deduplication id, perhaps its own
 
@@ -235,6 +236,11 @@ class WorkflowContext:
         self.process_calls: list[object] = []  # its calls that have a task process
         self.obstacles: list[tuple[Obstacle, float]] = []  # what its code is waiting for, and since when
         self.unawaited: list[AwaitableCall] = []  # It may include calls that have begun.
+
+    @property
+    def is_paused(self) -> bool:
+        """Whether the workflow has been paused. Even a short wait then suspends the run."""
+        return self.get_paused_names is not None and self.run.name in self.get_paused_names()
 
     @cached_property
     def lost_connections(self) -> UserCodeRetryState:

@@ -202,7 +202,11 @@ class BatchLoop:
         elif context.is_async:
             yield Pause(0)  # Async runs share their threads.
         paused = Queue.objects.using(context.using).filter(pk=context.run.queue, paused_at__isnull=False)
-        while self.is_queue_paused or (context.stopping is not None and context.stopping.is_set()):
+        while (
+            self.is_queue_paused
+            or context.is_paused
+            or (context.stopping is not None and context.stopping.is_set())
+        ):
             yield Wait(until=context.run.started_at)
             self.is_queue_paused = retry_on_outage(paused.exists, context.using)
         if time.monotonic() >= self._leaves_slot_at:

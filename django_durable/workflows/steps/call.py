@@ -251,6 +251,7 @@ class RecordedStepCall(StepCall):
     def _wait(self, seconds: float, *, is_short: bool) -> Operation:
         """Record the attempts so far, and wait for the next one. Only a short wait keeps the slot."""
         context = self.context
+        is_short = is_short and not context.is_paused
         until = 0.0 if is_short else database_time(context) + seconds
         self._record_attempts(until)
         if is_short:

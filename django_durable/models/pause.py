@@ -1,0 +1,125 @@
+"""Pauses of workflows and tasks by name.
+
+A pause changes no run. It is stored as an endless hold, and workers leave the name out of their claims. A
+hold on the limit key of a Celery task has the same effect while it lasts.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping
+from datetime import datetime
+from typing import NamedTuple
+
+from django.contrib.postgres.expressions import ArraySubquery
+from django.db.models import Q, QuerySet
+from django.db.models.functions import JSONObject, Now
+
+from django_durable import discovery
+from django_durable.core.adapters import adapters
+from django_durable.core.validators import check_identifier
+from django_durable.database import routing
+from django_durable.database.notifications import ANYTHING, notify_workers
+from django_durable.exceptions import UnknownWorkflow
+from django_durable.models.limit import PAUSE_PREFIX, LimitHold
+from django_durable.models.queue import HELD_UNTIL
+from django_durable.models.workflow import WorkflowStatus
+from django_durable.registry import workflows
+
+
+class WorkflowPause(NamedTuple):
+    """The pause of one workflow. It has a `limit_key` if it comes from a hold, and so ends by itself."""
+
+    name: str
+    until: datetime
+    seconds_left: float
+    limit_key: str | None
+
+
+def check_names(names: Iterable[str]) -> None:
+    """Raise UnknownWorkflow for a name that has no code in this process, no pause and no unfinished run."""
+    for name in names:
+        check_identifier("workflow name", name)
+        if not workflows.knows(name):
+            discovery.import_available()  # This declares Celery's tasks.
+        if not (workflows.knows(name) or any(_is_in_use(name, using) for using in routing.visible())):
+            raise UnknownWorkflow(name, workflows.meant_by(name))
+
+
+def add_pause(name: str, using: str) -> bool:
+    """Pause a workflow. Return False if it was already paused."""
+    if _filter_by_name(name, using).exists():
+        return False
+    hold = LimitHold(key=PAUSE_PREFIX + list_names(name)[0], until=HELD_UNTIL)
+    LimitHold.objects.using(using).bulk_create([hold], ignore_conflicts=True)
+    notify_workers(using, ANYTHING)
+    return True
+
+
+def remove_pause(name: str, using: str) -> bool:
+    """Resume a workflow. Return False if it was not paused."""
+    deleted, _ = _filter_by_name(name, using).delete()
+    if deleted:
+        notify_workers(using, ANYTHING)
+    return bool(deleted)
+
+
+def read_pauses(using: str) -> list[WorkflowPause]:
+    return parse_pauses(_select_holds().using(using))
+
+
+def select_pauses() -> ArraySubquery:
+    """Build an annotation for `parse_pauses()`, so that a query of another table can read the pauses too."""
+    return ArraySubquery(_select_holds())
+
+
+def parse_pauses(holds: Iterable[Mapping[str, str]]) -> list[WorkflowPause]:
+    pauses = []
+    for hold in holds:
+        key = hold["key"]
+        until = datetime.fromisoformat(hold["until"])
+        seconds_left = (until - datetime.fromisoformat(hold["now"])).total_seconds()
+        if key.startswith(PAUSE_PREFIX):
+            pauses.append(WorkflowPause(key.removeprefix(PAUSE_PREFIX), until, seconds_left, None))
+        elif task := _find_task(key):
+            pauses.append(WorkflowPause(task, until, seconds_left, key))
+    return pauses
+
+
+def list_paused_names(pauses: Iterable[WorkflowPause]) -> list[str]:
+    """Return the names of the runs that these pauses hold back."""
+    return sorted({name for pause in pauses for name in list_names(pause.name)})
+
+
+def list_names(name: str) -> tuple[str, ...]:
+    """Return a workflow's current name and then its aliases, which older runs may have."""
+    if not workflows.knows(name):
+        return (name,)
+    declaration = workflows.get(name)
+    return (declaration.name, *declaration.aliases)
+
+
+def _is_in_use(name: str, using: str) -> bool:
+    runs = WorkflowStatus.objects.using(using).active().filter(name=name)
+    return _filter_by_name(name, using).exists() or runs.exists()
+
+
+def _filter_by_name(name: str, using: str) -> QuerySet[LimitHold]:
+    return LimitHold.objects.using(using).filter(pk__in=[PAUSE_PREFIX + each for each in list_names(name)])
+
+
+def _select_holds() -> QuerySet[LimitHold, Mapping[str, str]]:
+    is_pause = Q(key__startswith=PAUSE_PREFIX)
+    for adapter in adapters:
+        is_pause |= Q(key__startswith=adapter.limit_key_prefix)
+    holds = LimitHold.objects.filter(is_pause, until__gt=Now()).order_by("key")
+    return holds.values_list(JSONObject(key="key", until="until", now=Now()), flat=True)
+
+
+def _find_task(key: str) -> str | None:
+    """Return the name of the adapter's task that has this limit key. This process may not have loaded it."""
+    for adapter in adapters:
+        name = key.removeprefix(adapter.limit_key_prefix)
+        is_other_workflow = workflows.knows(name) and workflows.get(name).function is not adapter.get_body()
+        if name != key and not is_other_workflow:
+            return name
+    return None
