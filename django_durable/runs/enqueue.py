@@ -15,6 +15,7 @@ from django.db.models.fields.json import KeyTextTransform
 from django.db.models.functions import Cast
 
 from django_durable.conf import settings
+from django_durable.core.adapters import adapters
 from django_durable.core.header_keys import AFTER_HEADER, CALL_HEADER, FORMAT_HEADER, TURN_HEADER
 from django_durable.core.options import Options
 from django_durable.core.run import from_microseconds
@@ -425,14 +426,20 @@ def _insert(
     answer = statements.fetch(statement, params, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
-    if not queue_exists and makes_queue:
+    if not queue_exists and (makes_queue or _belongs_to_adapter(params["name"])):
         # If the settings declare the queue, this creates it with its limits.
         create_missing_queues(using)
         Queue.objects.using(using).get_or_create(name=params["queue"])
+        queue_exists = True
     if inserted:
         notify_workers(using, _choose_subject(params))
-        _announce(list(inserted), params, queue_exists=queue_exists or makes_queue)
+        _announce(list(inserted), params, queue_exists=queue_exists)
     return inserted
+
+
+def _belongs_to_adapter(name: str) -> bool:
+    """Return whether this is a task of another library, such as Celery, whose queues need no declaration."""
+    return name in workflows and any(workflows.get(name).function is each.get_body() for each in adapters)
 
 
 def _choose_subject(params: dict[str, Any]) -> str:

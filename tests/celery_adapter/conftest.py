@@ -52,7 +52,6 @@ def app(_installed, db):
     cached = (runs.declare, worker.load_app, attempts._warn_about_threads)
     for function in (*cached, channel._warn_about_events):
         function.cache_clear()
-    runs.forget_queues()  # The `flush` of the tests' project doesn't send post_migrate.
     project.calls.clear()
     project.app.set_current()
     project.app.set_default()

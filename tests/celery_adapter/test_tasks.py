@@ -79,6 +79,20 @@ def test_a_queue_is_created_again_after_the_rollback_or_flush_of_a_projects_test
         echo.delay(3)
 
 
+@pytest.mark.django_db(transaction=True)
+@pytest.mark.parametrize("is_from_workflow", [False, True])
+def test_a_queue_comes_back_after_another_process_has_deleted_it(is_from_workflow, execute):
+    def send(number):
+        echo.apply_async([number], queue="mail")
+
+    call = workflow(send).enqueue if is_from_workflow else send
+    for number in (1, 2):
+        call(number)
+        drain()
+        execute("DELETE FROM durable_queue WHERE name = 'mail'")
+    assert calls == [1, 2]
+
+
 def test_countdown_priority_and_expiry():
     echo.apply_async(["later"], countdown=60)
     expired = echo.apply_async(["expired"], countdown=60, expires=90)

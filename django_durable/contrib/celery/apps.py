@@ -4,7 +4,6 @@ from __future__ import annotations
 
 from django.apps import AppConfig
 from django.core.checks import register
-from django.db.models.signals import post_migrate
 
 from django_durable.contrib.celery import project, transport
 from django_durable.signals import code_loaded, process_started, process_stopping
@@ -27,7 +26,7 @@ class CeleryConfig(AppConfig):
 
         # These need the models.
         from django_durable import integration
-        from django_durable.contrib.celery import beat, checks, pool, privacy, replacements, runs, worker
+        from django_durable.contrib.celery import beat, checks, pool, privacy, replacements, worker
         from django_durable.integration import adapters
 
         for app in project.list_apps():
@@ -36,7 +35,6 @@ class CeleryConfig(AppConfig):
         adapters.add(privacy.adapter)
         register(checks.check_celery, "durable")
         integration.prefork_sources.append(pool.read_prefork)
-        post_migrate.connect(runs.forget_queues)
         code_loaded.connect(worker.load_project)
         process_started.connect(worker.start_process)
         process_stopping.connect(worker.stop_process)

@@ -15,7 +15,7 @@ from celery.app.task import Context
 from celery.exceptions import SoftTimeLimitExceeded, WorkerLostError
 from celery.utils.functional import maybe_list
 from celery.utils.time import maybe_timedelta
-from django.db import Error, connections, transaction
+from django.db import Error
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
 from django_durable import continue_as_new, control, integration, sleep, step, workflow
@@ -47,8 +47,6 @@ KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its
 NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
 
 logger = logging.getLogger("django_durable.celery")
-
-_known_queues: set[str] = set()
 
 
 def send(message: Message) -> None:
@@ -85,7 +83,6 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
     The run gets the task's id if that is free. An attempt that is repeated after a crash finds the run that
     it has already enqueued.
     """
-    create_queue(message.queue)
     sent_by = {} if sender is None else {"sent_by": sender}
     attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.headers.get("shadow")) else {})
 
@@ -114,24 +111,6 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
 
 def get_database(queue: str) -> str:
     return Queue.objects.for_queue(queue).db
-
-
-def create_queue(name: str) -> None:
-    """Create the queue on its first use, as Celery does."""
-    if name not in _known_queues:
-        queues = Queue.objects.for_queue(name)
-        queues.bulk_create([Queue(name=name)], ignore_conflicts=True)
-        transaction.on_commit(partial(_remember_queue, name, queues.db), using=queues.db)
-
-
-def _remember_queue(name: str, using: str) -> None:
-    if not connections[using].in_atomic_block:  # Tests also call commit hooks, and then roll back.
-        _known_queues.add(name)
-
-
-def forget_queues(**_: Any) -> None:
-    """Create the queues again after a flush, as in a TransactionTestCase."""
-    _known_queues.clear()
 
 
 @cache
