@@ -749,7 +749,7 @@ BEGIN
     WHERE optional.value IS NOT NULL;
     INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
     VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
-    ON CONFLICT DO NOTHING;
+    ON CONFLICT (workflow_id, idempotency_key) WHERE idempotency_key IS NOT NULL DO NOTHING;
     sent := FOUND;
     UPDATE durable_workflow_status AS w
     SET wake_at = clock_timestamp(), updated_at = clock_timestamp()

@@ -8,6 +8,6 @@ WITH {{new_call}}, sent AS (
     SELECT receiver.id, %(topic)s::text, %(payload)s::text, %(serialization)s::text, %(idempotency_key)s::text,
         clock_timestamp()
     FROM new_call, unnest(%(receivers)s::text[]) AS receiver (id)
-    ON CONFLICT DO NOTHING
+    ON CONFLICT (workflow_id, idempotency_key) WHERE idempotency_key IS NOT NULL DO NOTHING
 ), done AS (TABLE new_call), {{record_call}}
 SELECT w.id, w.status FROM durable_workflow_status AS w WHERE w.id = ANY(%(receivers)s::text[])

@@ -5,5 +5,5 @@
 INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
 SELECT receiver.id, %(topic)s, %(payload)s, %(serialization)s, %(idempotency_key)s, clock_timestamp()
 FROM unnest(%(receivers)s::text[]) AS receiver (id)
-ON CONFLICT DO NOTHING
+ON CONFLICT (workflow_id, idempotency_key) WHERE idempotency_key IS NOT NULL DO NOTHING
 RETURNING workflow_id

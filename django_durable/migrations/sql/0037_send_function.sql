@@ -1,0 +1,35 @@
+-- Make durable_send ignore only a repeated idempotency key, and not a collision of primary keys.
+SELECT set_config('search_path', relnamespace::regnamespace::text, true)
+FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
+CREATE OR REPLACE FUNCTION durable_send(
+    workflow_id text, message json, topic text DEFAULT '', idempotency_key text DEFAULT NULL
+) RETURNS boolean
+LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit = off AS $$
+#variable_conflict use_column
+DECLARE
+    sent boolean;
+BEGIN
+    PERFORM FROM durable_workflow_status AS w WHERE w.id = $1 FOR KEY SHARE;
+    IF NOT FOUND THEN
+        RAISE EXCEPTION USING ERRCODE = 'no_data_found', MESSAGE = 'no run has the id ' || coalesce($1, 'null');
+    ELSIF $2 IS NULL THEN
+        RAISE EXCEPTION USING ERRCODE = 'invalid_parameter_value', MESSAGE = 'the message must be JSON';
+    END IF;
+    PERFORM durable_check_json('the message', $2::text);
+    PERFORM durable_check_identifier(optional.kind, optional.value)
+    FROM (VALUES ('topic', nullif($3, '')), ('idempotency key', $4)) AS optional (kind, value)
+    WHERE optional.value IS NOT NULL;
+    INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+    VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
+    ON CONFLICT (workflow_id, idempotency_key) WHERE idempotency_key IS NOT NULL DO NOTHING;
+    sent := FOUND;
+    UPDATE durable_workflow_status AS w
+    SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
+    WHERE sent AND w.id = $1 AND w.status || '' = 'WAITING' AND w.wait_topic IN ('message ' || coalesce($3, ''), 'any');
+    IF FOUND THEN
+        PERFORM pg_notify('durable_line', 'runs and timers');
+        PERFORM pg_notify('durable_line', '');
+    END IF;
+    RETURN sent;
+END
+$$
