@@ -7,6 +7,8 @@ from typing import Any
 
 from django.apps import AppConfig
 from django.core.checks import CheckMessage, register
+from django.core.exceptions import ImproperlyConfigured
+from django.core.management.base import CommandError
 from django.core.signals import setting_changed
 from django.db import DatabaseError, connections
 from django.db.backends.signals import connection_created
@@ -23,8 +25,8 @@ def _check_modules(**_: Any) -> list[CheckMessage]:
     return []
 
 
-def _sync_declarations(*, using: str, **arguments: Any) -> None:
-    """Write the declared queues and schedules after `migrate` or `flush`.
+def _prepare_database(*, using: str, **arguments: Any) -> None:
+    """Repair a restored database, and write the declared queues and schedules, after `migrate` or `flush`.
 
     An alias that the settings don't name may be a replica. It is written to only by an explicit `migrate`,
     which is what passes a plan, and only if it accepts writes.
@@ -38,12 +40,22 @@ def _sync_declarations(*, using: str, **arguments: Any) -> None:
     if may_be_replica and "plan" not in arguments:
         return
     try:
+        _repair(using)
         sync_queues(using=using, **arguments)
         discovery.import_all()  # A schedule that seems to be undeclared would be deleted.
         sync_after_migrate(using=using, **arguments)
     except DatabaseError as error:
         if not (may_be_replica and classify_error(error) is ErrorKind.READ_ONLY):
             raise
+
+
+def _repair(using: str) -> None:
+    from django_durable.models.repair import repair_database
+
+    try:
+        repair_database(using)
+    except ImproperlyConfigured as error:
+        raise CommandError(str(error)) from None
 
 
 def _find_declaration(name: str) -> Any:
@@ -106,4 +118,4 @@ class DurableConfig(AppConfig):
         _load_eager_mode()
         setting_changed.connect(_load_eager_mode, dispatch_uid="django_durable.eager")
         post_migrate.connect(_complete_schema, sender=self, dispatch_uid="django_durable.schema")
-        post_migrate.connect(_sync_declarations, sender=self, dispatch_uid="django_durable.declarations")
+        post_migrate.connect(_prepare_database, sender=self, dispatch_uid="django_durable.declarations")

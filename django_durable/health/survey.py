@@ -14,7 +14,7 @@ from functools import cached_property
 from operator import itemgetter
 from typing import Any
 
-from django.db.models import OuterRef, Q, QuerySet, Subquery
+from django.db.models import F, OuterRef, Q, QuerySet, Subquery
 from django.db.models.functions import Greatest, Now
 from django.utils.text import capfirst
 from django.utils.translation import gettext as _
@@ -43,6 +43,8 @@ from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
+from django_durable.models.queue import HELD_UNTIL
+from django_durable.models.repair import find_lagging_sequences, list_worker_databases
 from django_durable.models.schedule import Schedule
 from django_durable.schedules.management import is_in_code
 
@@ -156,6 +158,9 @@ class Survey:
             *self._find_failed_undos(),
             *self._find_quarantined_runs(),
             *self._find_violations(),
+            *self._find_lagging_sequences(),
+            *self._find_future_heartbeats(),
+            *self._find_future_timers(),
             *self._find_notices(),
         ]
         return _sort(found)
@@ -359,6 +364,34 @@ class Survey:
     def _find_violations(self) -> Iterator[Problem]:
         for each in violations(self.using) if self.deep else unrecovered_runs(self.using):
             yield Problem("invariant", Severity.OUTAGE, f"{capfirst(str(each))}.")
+
+    def _find_lagging_sequences(self) -> Iterator[Problem]:
+        if not self.deep:
+            return
+        for alias in list_worker_databases(self.using):
+            for sequence in find_lagging_sequences(alias):
+                text = f"The sequence {sequence} is behind its rows, as after a restore."
+                yield Problem("sequence", Severity.OUTAGE, text, f"run `migrate` on database {alias!r}.")
+
+    def _find_future_heartbeats(self) -> Iterator[Problem]:
+        """Report workers that look alive only because the clock was set back, and nobody has noticed."""
+        workers = self.workers.alive
+        if workers and all(worker.heartbeat_at > worker.clock + OVERDUE for worker in workers):
+            text = _("No worker has responded since the database's clock was set back.")
+            yield Problem("clock", Severity.OUTAGE, text, _("check that a worker is running."))
+
+    def _find_future_timers(self) -> Iterator[Problem]:
+        """Report runs whose timers were set by a clock that was ahead. Their times may still be intended."""
+        if not self.deep:
+            return
+        is_asleep = Q(status=Status.WAITING, wake_at__gt=Now())
+        is_delayed = Q(status=Status.DELAYED, delay_until__gt=Now()) & ~Q(delay_until=HELD_UNTIL)
+        runs = self._runs.filter(is_asleep | is_delayed, updated_at__gt=Now() + OVERDUE)
+        for run, ahead in runs.values_list("pk", F("updated_at") - Now())[:MAX_EXPLAINED]:
+            text = (
+                f"Run '{run}' began to wait before the clock was set back, so it may be {_round(ahead)} late."
+            )
+            yield Problem("clock", Severity.STUCK, text, "cancel it, and enqueue or fork it again.", run=run)
 
     def _find_notices(self) -> Iterator[Problem]:
         asking, lost = count_approvals_and_lost_workers(self.using, self.most + 1)

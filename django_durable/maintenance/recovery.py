@@ -7,7 +7,8 @@ as lost too. A frozen worker may still hold locks on its runs, so recovery termi
 them.
 
 No worker can renew its lease during a database outage. A worker that was disconnected therefore gives the
-others a grace period to renew their leases before it treats any of them as lost.
+others a grace period to renew their leases before it treats any of them as lost. So does a worker whose
+machine has slept, which the monotonic clock doesn't show.
 """
 
 from __future__ import annotations
@@ -74,16 +75,20 @@ class Recovery:
         *,
         grace: float = 0.0,
         clock: Callable[[], float] = time.monotonic,
+        get_executor: Callable[[], UUID | None] = lambda: None,
     ) -> None:
         """Set up recovery. Durations are in seconds.
 
         The database must have been reachable for `grace` seconds before any worker counts as lost.
+        `get_executor` returns the id of the calling worker, as long as it trusts its lease.
         """
         self.using = using
         self.lease = lease
         self.batch = batch
         self.grace = grace
         self.clock = clock
+        self.get_executor = get_executor
+        self._offset = math.inf  # by how much the database's clock was ahead of `clock` in the last pass
         self._orphans: dict[UUID, float] = {}
         self._reached_since = -math.inf  # since when the database has been reachable without a long gap
         self._reached_last = math.inf
@@ -91,11 +96,23 @@ class Recovery:
     def run_once(self) -> Recovered:
         """Recover the runs of lost workers for up to about a second, one batch per transaction."""
         try:
-            lost = statements.fetch("select_lost_workers", {}, self.using)
+            lost, [(now,)] = statements.fetch_all(
+                [("select_lost_workers", {}), ("select_time", {})], self.using
+            )
+            self._allow_for_sleep(now.timestamp(), lost)
             return self._recover(lost) if self._is_grace_over() else Recovered()
         except Error:
             self._reached_last = -math.inf
             raise
+
+    def _allow_for_sleep(self, database_time: float, lost: list[tuple[UUID, bool]]) -> None:
+        """Start the grace period again if time has passed that this process knows nothing about."""
+        now = self.clock()
+        offset = database_time - now
+        if offset - self._offset > self.lease * LONGEST_GAP or (self.get_executor(), True) in lost:
+            # Unlike after an outage, the other workers see no reason to hurry, so they get twice as long.
+            self._reached_since = now + self.grace
+        self._offset = offset
 
     def _is_grace_over(self) -> bool:
         """Return whether the database has been reachable for `grace` seconds.

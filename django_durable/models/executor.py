@@ -8,6 +8,7 @@ from typing import Self
 from uuid import UUID
 
 from django.db import models
+from django.db.models.functions import Greatest
 from django.utils.translation import gettext_lazy as _
 
 from django_durable.core import formats
@@ -139,10 +140,16 @@ def get_latest_version(using: str) -> str | None:
     return AppVersion.objects.using(using).values_list("name", flat=True).first()
 
 
+def build_promotion_time() -> models.Func:
+    """Return an expression for now, or for just after the last promotion if the clock was set back since."""
+    last = models.Subquery(AppVersion.objects.values("promoted_at")[:1])
+    return Greatest(ClockTimestamp(), last + timedelta.resolution)
+
+
 def set_latest(name: str) -> None:
     """Make a version the latest, as after a rollback. Raise DoesNotExist if it is not registered."""
     versions = AppVersion.objects.using(routing.current())
-    if not versions.filter(pk=name).update(promoted_at=ClockTimestamp()):
+    if not versions.filter(pk=name).update(promoted_at=build_promotion_time()):
         known = ", ".join(map(repr, versions.values_list("pk", flat=True)[:10]))
         raise AppVersion.DoesNotExist(
             f"version {name!r} is not registered (registered: {known or 'none'}). "

@@ -4,7 +4,7 @@ After each `migrate`, the default queue and the queues in DURABLE['QUEUES'] are 
 declared queue is owned by the code, so its limits are reset each time. A queue that is no longer declared
 keeps its limits and its runs, and becomes editable again.
 
-After `loaddata` has loaded runs, `adopt_loaded_runs()` prepares them for the workers of this database.
+After `loaddata` has loaded runs, the database is repaired as after any other restore.
 """
 
 from __future__ import annotations
@@ -16,20 +16,22 @@ from typing import Any
 from django.apps import apps as installed
 from django.core.exceptions import ImproperlyConfigured, ValidationError
 from django.db import connections, models, router, transaction
-from django.db.models.signals import post_save
+from django.db.models.signals import post_save, pre_save
 
 from django_durable import compat
 from django_durable.conf import settings
 from django_durable.core.validators import check_identifier
-from django_durable.database import routing, statements
+from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import quoted, suggestion
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.base import to_field_type
+from django_durable.models.repair import repair_database
 from django_durable.models.workflow import WorkflowStatus
 from django_durable.registry import workflows
 
+FOREIGN_XID = 2**63 - 1  # a transaction id that no server reaches
 DECLARABLE_FIELDS = {
     field.name: field for field in Queue._meta.concrete_fields if field.editable and field.name != "name"
 }
@@ -139,7 +141,14 @@ def _format_errors(error: ValidationError) -> str:
 
 
 def register() -> None:
+    pre_save.connect(_mark_loaded_run, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
     post_save.connect(_on_run_saved, sender=WorkflowStatus, dispatch_uid="django_durable.loaded_runs")
+
+
+def _mark_loaded_run(instance: WorkflowStatus, raw: bool, **_: Any) -> None:
+    """Make the repair replace a fixture's transaction id. A running worker would overlook an old one."""
+    if raw and instance.enqueued_xid is not None:
+        instance.enqueued_xid = FOREIGN_XID
 
 
 def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
@@ -154,7 +163,6 @@ class _AdoptOnCommit(partial[None]):
 
 
 def adopt_loaded_runs(using: str) -> None:
-    """Advance the sequences past the loaded runs, update their transaction ids and notify the workers."""
-    statements.fetch("select_raised_sequences", {}, using)
-    statements.change("update_enqueued_xids", {}, using)
+    """Repair the database, and notify the workers even if that changed nothing."""
+    repair_database(using)
     notify_workers(using, ANYTHING)

@@ -132,7 +132,7 @@ class Scheduler:
         with transaction(self.using), short_lock_waits(self.using):
             params = {**self.may_fire, "batch": batch, "lookback": lookback}
             rows = statements.fetch("lock_due_schedules", params, self.using)
-            self._locked = [DueSchedule(*map(_in_utc, row)) for row in rows]
+            self._locked = [DueSchedule(*map(in_utc, row)) for row in rows]
             fired = [fire(row) for row in self._locked]
             enqueue_runs(fired, self.using)
             if fired:
@@ -141,7 +141,8 @@ class Scheduler:
         return len(fired)
 
 
-def _in_utc(value: Any) -> Any:
+def in_utc(value: Any) -> Any:
+    """Attach the time zone to a column's value if it is a time."""
     return value.replace(tzinfo=UTC) if isinstance(value, datetime) else value
 
 

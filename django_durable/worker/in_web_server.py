@@ -50,7 +50,7 @@ class BackgroundWorker:
     def start(self) -> None:
         """Start the worker, unless it is already running, and return immediately."""
         # These import the models.
-        from django_durable.worker.startup import wait_for_triggers
+        from django_durable.worker.startup import wait_until_prepared
         from django_durable.worker.worker import Worker, check_gevent
 
         if self._thread is not None and self._thread.is_alive():
@@ -63,7 +63,7 @@ class BackgroundWorker:
 
         def work(worker: Worker) -> None:
             try:
-                wait_for_triggers(self.options.using, worker.requests)
+                wait_until_prepared(self.options.using, worker.requests)
                 close_all()
                 worker.run()
                 while not (worker.requests.wants_stop or self.options.burst):  # It has reached `max_tasks`.

@@ -25,6 +25,7 @@ from django_durable.database.prepared import is_behind_pooler
 from django_durable.diagnostics.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
+from django_durable.models.repair import list_worker_databases, repair_database
 from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
@@ -41,6 +42,7 @@ FEW_CONNECTIONS = (
     "This worker needs up to %d connections to database %r, but only %d are available (%d are missing), "
     "so runs will wait for one. Raise %s, or lower --slots."
 )
+REPAIR_POSTPONED = "Could not check database %r for a restore. The worker will do so before it registers: %s"
 UNCOUNTED = "Could not check how many connections database %r has left: %s"
 TOO_FEW_CONNECTIONS = (
     "A worker needs at least {} connections to database {!r}, but only {} are available. Raise {}, "
@@ -79,12 +81,22 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
         requests.wait(CHECK_INTERVAL)
 
 
-def wait_for_triggers(using: str, requests: StopRequests) -> None:
-    """Wait until the triggers are in place, for a worker that can't refuse to start by exiting."""
+def prepare_database(using: str) -> None:
+    """Check the triggers and repair a restore. Raise ImproperlyConfigured if a person has to step in."""
+    require_triggers(using)
+    try:
+        for alias in list_worker_databases(using):
+            repair_database(alias)
+    except DatabaseError as error:  # such as on a standby that has yet to be promoted
+        logger.info(REPAIR_POSTPONED, using, first_line(error), extra={"event": "repair_postponed"})
+
+
+def wait_until_prepared(using: str, requests: StopRequests) -> None:
+    """Wait until `prepare_database()` succeeds, for a worker that can't refuse to start by exiting."""
     is_logged = False
     while not requests.wants_stop:
         try:
-            return require_triggers(using)
+            return prepare_database(using)
         except OperationalError:  # The database is down, and the worker will wait for it.
             return None
         except ImproperlyConfigured as error:
@@ -119,9 +131,9 @@ def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
 def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
     """Adapt the options to the available connections.
 
-    Raise ImproperlyConfigured if there aren't enough, or if the triggers would not fire on them.
+    Raise ImproperlyConfigured if there aren't enough, or if the database can't be prepared.
     """
-    require_triggers(options.using)
+    prepare_database(options.using)
     limits = _find_connection_limits(options.using)
     if not limits:
         return options

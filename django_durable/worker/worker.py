@@ -41,6 +41,7 @@ from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat,
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.login import RetryLogin
 from django_durable.worker.services.maintenance import (
+    CorrectFutureTimes,
     MaintenanceTimer,
     MoveFollowUps,
     Prune,
@@ -146,6 +147,8 @@ class WorkerThreads:
         self.maintenance_timer = MaintenanceTimer(
             using, self.listener, schedules=options.schedules, on_work=self.poller.notify
         )
+        self.future_times = CorrectFutureTimes(using, settings.lease, on_work=self._recovered)
+        self.pruning = Prune(Pruner(using, settings.retention))
         self.job_threads = {thread.name: thread for thread in self._build_threads()}
         self.watchdog: Watchdog = Watchdog(
             self.job_threads,
@@ -180,6 +183,11 @@ class WorkerThreads:
     def is_drained(self) -> bool:
         """Whether all runs have ended, and everything is written."""
         return self.slots.is_idle and not self.writer.backlog
+
+    @property
+    def has_housekeeping(self) -> bool:
+        """Whether maintenance has a pass to finish. Under cron, no other worker would continue it."""
+        return self.options.maintains and (self.pruning.is_busy or self.future_times.is_busy)
 
     def finish(self, deadline: float) -> bool:
         """Release the remaining runs and stop all threads by the monotonic `deadline`.
@@ -216,10 +224,11 @@ class WorkerThreads:
             jobs = [
                 *([SyncSchedules(using)] if self.options.schedules else []),
                 self.maintenance_timer,
-                RecoverCrashedWorkers(using, lease, on_work=self._recovered),
+                self.future_times,
+                RecoverCrashedWorkers(using, lease, self._recovered, lambda: self.heartbeat.executor),
                 # A worker without a version takes the runs of all versions.
                 *([MoveFollowUps(using, lease, self._recovered)] if self.settings.app_version else []),
-                Prune(Pruner(using, self.settings.retention)),
+                self.pruning,
                 ReportUnservedQueues(using, is_registered=lambda: self.heartbeat.executor is not None),
                 ReportOldWorkers(using),
                 ReportBlockedSteps(self.slots, using),
@@ -410,7 +419,7 @@ class Worker:
         last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
         timer = self.threads.maintenance_timer
         is_busy = not self.threads.is_drained or time.monotonic() < self.threads.short_sleeps_end_at
-        if is_busy or taken != self._taken:
+        if is_busy or self.threads.has_housekeeping or taken != self._taken:
             self._awaited_timer, self._awaited_poll, self._taken = None, None, taken
         elif self._awaited_poll is None:
             if self._awaited_timer is None:

@@ -15,6 +15,7 @@ from concurrent.futures import Future, wait
 from contextlib import suppress
 from functools import partial
 from typing import Any
+from weakref import WeakValueDictionary
 
 from asgiref.sync import async_to_sync
 
@@ -164,6 +165,7 @@ class Runner:
         self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
+        self._executions: WeakValueDictionary[str, Execution] = WeakValueDictionary()  # the last of each run
         self._endings: dict[str, Future[None]] = {}
 
     def run(self, run: Run) -> Outcome:
@@ -207,9 +209,14 @@ class Runner:
         )
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
-    def _begin(self, execution: Execution) -> Parked | None:
-        """Start the execution's clock. Return an outcome if the run has crashed too often to be executed."""
+    def _begin(self, execution: Execution) -> Parked | Deferred | None:
+        """Start the execution's clock. Return an outcome if the run must not be executed now."""
         execution.started_at, run = time.monotonic(), execution.run
+        previous = self._executions.get(run.id) if run.crashes else None
+        if previous is not None and previous.started_at is not None:
+            # This worker was taken for dead, perhaps while it slept, and is still inside the run's step.
+            return Deferred(DELAY_AFTER_CRASH, forgiven=1, keeps_position=True, is_short_sleep=True)
+        self._executions[run.id] = execution
         if run.crashes and run.crashes > settings().max_recovery_attempts:
             return Parked(serializer.encode_error(WorkflowParked(run.id)))
         return None

@@ -79,6 +79,12 @@ class Postgres(Endpoint, devdb.Server):
         self.query(sql.SQL("ALTER SYSTEM SET {} = {}").format(sql.Identifier(name), value))
         self.query("SELECT pg_reload_conf()")
 
+    def restore_from(self, source, *options):
+        """Dump the database of another server with these options of pg_dump, and restore it here."""
+        dump = self.data / "source.dump"
+        self._run("pg_dump", "-d", source.url(), "--format=custom", "-f", dump, *options)
+        self._run("pg_restore", "-d", self.url(), "--exit-on-error", dump)
+
     def freeze(self):
         """Suspend every process of the server. Its connections stay open and get no answer."""
         self._signal(signal.SIGSTOP)

@@ -363,9 +363,12 @@ MAINTENANCE = {
         {"status": "SUCCESS", "age": timedelta(30), "resume_at": None, "many": 100}, 500
     ),
     "select_keep_periods": Wanted({}, 50, is_full_pass=True),
+    "update_future_starts": Wanted({"after": "", "buckets": 100, "batch": 100}, 1500, sorts=True),
     "delete_old_starts": Wanted({"after": "", "buckets": 100, "batch": 100}, 1500),
 }
 SCHEDULES = {
+    "select_schedule_times": Wanted({"after": "", "batch": 50}, is_full_pass=True),
+    "update_future_schedules": Wanted({"names": ["s1"], "next": [NOW], "tolerance": "5 minutes"}),
     "lock_due_schedules": Wanted({**SCHEDULABLE, **DUE}, 50, sorts=True),
     "update_fired_schedules": Wanted(
         {"names": ["s2"], "next": [NOW], "fired": [NOW], "problems": [None]}, 50
@@ -401,6 +404,8 @@ NOT_EXPLAINED = {
     "select_status_counts": "counts each status up to a bound; tests/admin checks its plan",
     "select_throughput": "counts finished runs up to a bound; tests/admin checks its plan",
     "select_runs_without_queue": "counts what stands in line, up to a bound",
-    "select_raised_sequences": "after rows were loaded, all of them are read",
-    "update_enqueued_xids": "after rows were loaded, all in line are written",
+    **dict.fromkeys(
+        ("select_highest_numbers", "update_enqueued_xids"),
+        "tests/models/test_repair.py counts what they read",
+    ),
 }

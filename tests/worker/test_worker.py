@@ -9,6 +9,7 @@ import signal
 import sys
 import threading
 import time
+from datetime import UTC, datetime
 from pathlib import Path
 from typing import Any
 
@@ -17,6 +18,7 @@ from django.core.management import CommandError, call_command
 from django.db import connection
 
 from django_durable import Status, asleep, workflow
+from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool import slots
@@ -53,6 +55,24 @@ def test_a_burst_does_all_that_is_ready_and_leaves_nothing_behind():
 def test_a_burst_ends_when_there_are_no_runs():
     burst()
     assert not Executor.objects.exists()
+
+
+@pytest.mark.slow
+def test_a_burst_finishes_its_pruning(settings):
+    settings.DURABLE = {"RETENTION": {"SUCCESS": 3600}}
+    long_ago = datetime(2020, 1, 1, tzinfo=UTC)
+    WorkflowStatus.objects.bulk_create(WorkflowFactory.build_batch(8000, completed_at=long_ago))
+    burst()
+    assert not WorkflowStatus.objects.exists()
+
+
+def test_a_burst_ends_although_its_pruning_fails(monkeypatch, caplog):
+    def fail(pruner):
+        raise RuntimeError("cannot prune")
+
+    monkeypatch.setattr(Pruner, "run_once", fail)
+    burst()
+    assert "cannot prune" in caplog.text
 
 
 def test_a_burst_executes_the_runs_that_its_runs_enqueue():

@@ -4,22 +4,7 @@
 --   indexes    durable_rate_window, to skip from bucket to bucket and read the old starts; then durable_rate_start_pkey
 --   locks      FOR UPDATE SKIP LOCKED
 --   returns    number of deleted starts, number of buckets checked, the last bucket or null
-WITH RECURSIVE walk AS (
-    (
-        SELECT s.bucket, 1 AS step
-        FROM durable_rate_start AS s
-        WHERE s.bucket > %(after)s
-        ORDER BY s.bucket
-        LIMIT 1
-    )
-    UNION ALL
-    SELECT next.bucket, walk.step + 1
-    FROM walk
-    CROSS JOIN LATERAL (
-        SELECT s.bucket FROM durable_rate_start AS s WHERE s.bucket > walk.bucket ORDER BY s.bucket LIMIT 1
-    ) AS next
-    WHERE walk.step < %(buckets)s
-), patterns AS MATERIALIZED (
+WITH RECURSIVE {{bucket_walk}}, patterns AS MATERIALIZED (
     SELECT l.key, l.window FROM durable_limit AS l WHERE l.pattern
 ), scanned AS MATERIALIZED (
     SELECT walk.bucket, statement_timestamp() - make_interval(

@@ -25,6 +25,8 @@ from django_durable.database.errors import is_unavailable
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.maintenance.recovery import forget
 from django_durable.models import AppVersion, Executor
+from django_durable.models.executor import build_promotion_time
+from django_durable.models.repair import list_worker_databases, repair_database
 from django_durable.signals import executor_lost
 from django_durable.worker.services.base import FailureLog, Job
 
@@ -189,10 +191,13 @@ class Registration:
 
     def register(self, executor_id: UUID) -> None:
         """Insert the executor's row. A worker also registers its app version if that is new."""
+        if self.is_worker:  # The database may have been down at startup, or have been replaced since.
+            for alias in list_worker_databases(self.using):
+                repair_database(alias)
         with transaction.atomic(using=self.using):
             if self.is_worker and self.app_version is not None:
                 version = AppVersion(
-                    name=self.app_version, registered_at=ClockTimestamp(), promoted_at=ClockTimestamp()
+                    name=self.app_version, registered_at=ClockTimestamp(), promoted_at=build_promotion_time()
                 )
                 AppVersion.objects.using(self.using).bulk_create([version], ignore_conflicts=True)
             Executor.objects.using(self.using).create(

@@ -4,14 +4,16 @@ from __future__ import annotations
 
 import math
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 from typing import NamedTuple
+from uuid import UUID
 
 from django_durable.claims.cursors import COMMIT_MARGIN, TimerCursors
 from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database import statements
 from django_durable.database.locks import LONG_LOCK, report_lock
 from django_durable.instrumentation import Span, report
+from django_durable.maintenance.future_times import correct_future_times
 from django_durable.maintenance.recovery import Recovery
 from django_durable.maintenance.retention import Pruner
 from django_durable.maintenance.timers import cancel_overdue, enqueue_delayed, enqueue_woken
@@ -170,9 +172,11 @@ class RecoverCrashedWorkers(Job):
 
     name = "recovery"
 
-    def __init__(self, using: str, lease: float, on_work: Callable[[], None]) -> None:
+    def __init__(
+        self, using: str, lease: float, on_work: Callable[[], None], get_executor: Callable[[], UUID | None]
+    ) -> None:
         self.interval = lease / HEARTBEATS_PER_LEASE
-        self.recovery = Recovery(using, lease, grace=self.interval * (1 - SPREAD))
+        self.recovery = Recovery(using, lease, grace=self.interval * (1 - SPREAD), get_executor=get_executor)
         self.on_work = on_work
 
     def tick(self) -> float:
@@ -188,6 +192,43 @@ class RecoverCrashedWorkers(Job):
             report(Span("recovery", facts))
             self.on_work()  # Even a run that was parked or had been cancelled may leave its turn.
         return 0.0 if done.is_cut_short else vary(self.interval)
+
+
+class CorrectFutureTimes(Job):
+    """Looks for the traces of a clock that was set back: at startup, and then about once per lease."""
+
+    name = "future times"
+
+    def __init__(self, using: str, lease: float, on_work: Callable[[], None]) -> None:
+        self.using = using
+        self.interval = lease / HEARTBEATS_PER_LEASE
+        self.on_work = on_work
+        self.is_busy = True  # until a pass has ended, if only with an error
+        self._pass: Iterator[int] | None = None
+        self._idle_batches = 0
+
+    def tick(self) -> float:
+        if self._pass is None:
+            self._pass = correct_future_times(self.using)
+            self._idle_batches = 0
+        try:
+            corrected = next(self._pass, None)
+        except Exception:
+            self._end_pass()
+            raise
+        if corrected is None:
+            self._end_pass()
+            # A small database takes three batches. A larger one is checked less often, at the same cost.
+            return vary(self.interval * self._idle_batches)
+        if corrected:
+            self.on_work()
+        else:
+            self._idle_batches += 1
+        return 0.0
+
+    def _end_pass(self) -> None:
+        self._pass = None
+        self.is_busy = False
 
 
 class MoveFollowUps(Job):
@@ -214,9 +255,15 @@ class Prune(Job):
 
     def __init__(self, pruner: Pruner) -> None:
         self.pruner = pruner
+        self.is_busy = True  # until a pass has ended, if only with an error
 
     def tick(self) -> float:
-        done = self.pruner.run_once()
+        try:
+            done = self.pruner.run_once()
+        except Exception:
+            self.is_busy = False
+            raise
+        self.is_busy = done.is_cut_short
         if done.total:
             report(Span("prune", {"runs": dict(done.runs), "starts": done.starts}))
         return 0.0 if done.is_cut_short else vary(PRUNE_INTERVAL)

@@ -1,0 +1,92 @@
+"""Corrects the leases, rates and schedules that lie in the future because the database's clock was set back.
+
+The timers of runs and the holds on limit keys stay as they are, since they may name a date on purpose.
+"""
+
+from __future__ import annotations
+
+import logging
+from collections.abc import Iterator
+from datetime import datetime, timedelta
+from itertools import chain
+from typing import NamedTuple
+
+from django_durable.core.cron import build_times
+from django_durable.database import statements
+from django_durable.database.notifications import notify_workers
+from django_durable.exceptions import InvalidOption
+from django_durable.maintenance.retention import BATCH, BUCKETS
+from django_durable.schedules.firing import in_utc
+
+# Schedules wait out a correction up to this size. After a larger one, only the id of an occurrence's run
+# keeps it from firing again, and that run may have been deleted.
+SMALL_CORRECTION = timedelta(minutes=5)
+CORRECTED = (
+    "Corrected %d times of leases, rates and schedules, because the clock of database %r was set back."
+)
+
+logger = logging.getLogger("django_durable.maintenance")
+
+
+class ScheduleTimes(NamedTuple):
+    """The timing of an active schedule. `now` is the database's current time."""
+
+    name: str
+    cron: str | None
+    interval: timedelta | None
+    zone: str
+    origin: datetime | None
+    next_at: datetime
+    last_fired_at: datetime | None
+    now: datetime
+
+    def is_ahead(self) -> bool:
+        """Return whether the schedule would skip an occurrence that is more than a small correction away."""
+        try:
+            times = build_times(self.cron, self.interval, self.zone, self.origin)
+            occurrence = times.after(self.now + SMALL_CORRECTION)
+        except InvalidOption:  # The scheduler records the problem when the schedule is due.
+            return False
+        return occurrence < self.next_at and occurrence != self.last_fired_at
+
+
+def correct_future_times(using: str) -> Iterator[int]:
+    """Check all leases, rates and schedules in batches. Yield the number of corrections after each batch."""
+    total = 0
+    for count in chain([_correct_leases(using)], _correct_starts(using), _correct_schedules(using)):
+        if count:
+            notify_workers(using)
+        total += count
+        yield count
+    if total:
+        logger.warning(CORRECTED, total, using, extra={"event": "clock_set_back", "database": using})
+
+
+def _correct_leases(using: str) -> int:
+    return statements.change("update_future_leases", {}, using)
+
+
+def _correct_starts(using: str) -> Iterator[int]:
+    after = ""
+    while True:
+        params = {"after": after, "buckets": BUCKETS, "batch": BATCH}
+        [(count, buckets, last)] = statements.fetch("update_future_starts", params, using)
+        yield count
+        if count == BATCH:
+            continue
+        if buckets < BUCKETS:
+            return
+        after = last
+
+
+def _correct_schedules(using: str) -> Iterator[int]:
+    after = ""
+    while True:
+        rows = statements.fetch("select_schedule_times", {"after": after, "batch": BATCH}, using)
+        schedules = [ScheduleTimes(*map(in_utc, row)) for row in rows]
+        ahead = {each.name: each.next_at for each in schedules if each.is_ahead()}
+        params = {"names": list(ahead), "next": list(ahead.values()), "tolerance": SMALL_CORRECTION}
+        yield statements.change("update_future_schedules", params, using) if ahead else 0
+        if len(schedules) < BATCH:
+            return
+        after = schedules[-1].name

@@ -1,0 +1,121 @@
+"""Repairs the sequences and transaction ids of rows that were copied from another server.
+
+A logical replica and a fixture have the rows, but not the values of their sequences. New rows would collide
+with them, or overtake them in a queue. Any copy may have transaction ids that the server has not reached, and
+every poll would mistake those runs for new arrivals.
+"""
+
+from __future__ import annotations
+
+import logging
+
+from django.apps import apps
+from django.core.exceptions import ImproperlyConfigured
+from django.db import ProgrammingError, connections, models, router
+
+from django_durable.database import statements
+from django_durable.database.errors import get_sqlstate
+from django_durable.database.notifications import ANYTHING, notify_workers
+from django_durable.database.statements import ROWS_PER_STATEMENT, plain_array, text_array
+from django_durable.exceptions.messages import first_line
+from django_durable.models.queue import Turn
+from django_durable.models.workflow import WorkflowStatus
+
+SAMPLE_SIZE = 100  # how many rows of each kind are read from a database that shows no sign of a restore
+# Other sessions may draw numbers between the check of a sequence and setval(). Locking them out would block
+# every enqueue behind the longest open transaction, so the sequence skips more numbers than they could draw.
+HEADROOM = 1_000_000_000
+RUN_COLUMNS = [(WorkflowStatus._meta.db_table, "seq"), (WorkflowStatus._meta.db_table, "claim_seq")]
+INSUFFICIENT_PRIVILEGE = "42501"
+ADVANCED = "Advanced the sequence %s in database %r, because it was behind its rows, as after a restore."
+NOT_PERMITTED = (
+    "The sequence {sequence} in database {using!r} is behind its rows, as after a restore, and this role may "
+    "not repair it ({error}). Run `manage.py migrate` as the owner of the tables."
+)
+
+logger = logging.getLogger("django_durable.maintenance")
+
+
+def repair_database(using: str) -> None:
+    """Repair this database if it needs it. That is safe while workers and the application use it.
+
+    Raise ImproperlyConfigured if a sequence lags and the role may not change it.
+    """
+    if connections[using].vendor != "postgresql":
+        return
+    had_foreign_xids = _has_runs(using) and _replace_foreign_xids(using)
+    if had_foreign_xids or find_lagging_sequences(using, most=SAMPLE_SIZE):
+        for sequence, highest in find_lagging_sequences(using).items():
+            _advance(sequence, highest, using)
+        notify_workers(using, ANYTHING)
+
+
+def list_worker_databases(using: str) -> list[str]:
+    """Return a worker's database, and any other in which a router keeps the tables of an optional app."""
+    optional = [model for model in _list_models() if model._meta.app_label != WorkflowStatus._meta.app_label]
+    aliases = dict.fromkeys([using, *map(router.db_for_write, optional)])
+    return [alias for alias in aliases if connections[alias].vendor == "postgresql"]
+
+
+def find_lagging_sequences(using: str, most: int | None = None) -> dict[str, int]:
+    """Map each sequence that is behind its rows to their highest number.
+
+    This reads all unfinished runs that are not queued, or the latest `most` of each kind.
+    """
+    # Read the rows first. Otherwise a number that is drawn in between would look like a lag.
+    highest = _read_highest_numbers(using, most)
+    params = {"sequences": text_array(highest), "highest": plain_array(highest.values())}
+    return dict(statements.fetch("select_lagging_sequences", params, using))
+
+
+def _read_highest_numbers(using: str, most: int | None) -> dict[str, int | None]:
+    """Map each sequence to the highest number in its rows."""
+    primary_keys = {(model._meta.db_table, "id"): model for model in _list_models()}
+    run_numbers = {}
+    if _has_runs(using):
+        (row,) = statements.fetch("select_highest_numbers", {"newest": SAMPLE_SIZE, "most": most}, using)
+        run_numbers = dict(zip(RUN_COLUMNS, row, strict=True))
+    tables, columns = zip(*primary_keys, *run_numbers, strict=True)
+    params = {"tables": text_array(tables), "columns": text_array(columns)}
+    highest = {}
+    for table, column, sequence in statements.fetch("select_sequences", params, using):
+        if (table, column) in run_numbers:
+            highest[sequence] = run_numbers[table, column]
+        else:
+            rows = primary_keys[table, column]._base_manager.using(using)
+            highest[sequence] = rows.order_by("pk").values_list("pk", flat=True).last()
+    return highest
+
+
+def _list_models() -> list[type[models.Model]]:
+    """Return the models of the package's installed apps whose primary keys come from a sequence."""
+    own = [model for model in apps.get_models() if model.__module__.startswith("django_durable.")]
+    return [model for model in own if isinstance(model._meta.pk, models.AutoField)]
+
+
+def _has_runs(using: str) -> bool:
+    """Return whether the database has the tables of runs. That of their turns is the last to be migrated."""
+    return Turn._meta.db_table in connections[using].introspection.table_names()
+
+
+def _replace_foreign_xids(using: str) -> bool:
+    """Replace the transaction ids of another server, and return whether there were any."""
+    found = False
+    while statements.change("update_enqueued_xids", {"batch": ROWS_PER_STATEMENT}, using):
+        found = True
+    return found
+
+
+def _advance(sequence: str, highest: int, using: str) -> None:
+    params = {"sequence": sequence, "highest": highest, "headroom": HEADROOM}
+    try:
+        _, [(value,)] = statements.fetch_all(
+            [("lock_sequence_repair", {}), ("update_sequence", params)], using
+        )
+    except ProgrammingError as error:
+        if get_sqlstate(error) != INSUFFICIENT_PRIVILEGE:
+            raise
+        message = NOT_PERMITTED.format(sequence=sequence, using=using, error=first_line(error))
+        raise ImproperlyConfigured(message) from None
+    if value is not None:
+        logger.info(ADVANCED, sequence, using, extra={"event": "sequence_repaired", "database": using})
