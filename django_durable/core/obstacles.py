@@ -15,3 +15,4 @@ class Obstacle(StrEnum):
     LOGIN = "login"  # The database rejects the worker's login. This obstacle has no run.
     PROCESS = "process"  # The run needs a process, which is still starting.
     RECYCLING = "recycling"  # The worker has stopped claiming, and exits once this run has ended.
+    TASK = "task"  # The run waits for a task, and keeps its slot because too many others are waiting.

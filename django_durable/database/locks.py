@@ -69,7 +69,7 @@ def join_pool(pool: Pool) -> None:
     _local.pool = pool
 
 
-def _get_pool() -> Pool | None:
+def get_pool() -> Pool | None:
     return getattr(_local, "pool", None)
 
 
@@ -78,7 +78,7 @@ def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
 
     A run that keeps a task process is too expensive for MAX_BLOCKED, so only one for each slot may leave.
     """
-    pool = _get_pool()
+    pool = get_pool()
     return nullcontext() if pool is None or (keeps_process and pool.aside >= pool.size) else pool.step_aside()
 
 
@@ -116,7 +116,8 @@ def retry_while_locked(
     if connections[using].in_atomic_block:
         with short_lock_waits(None):
             return attempt()
-    pool, began = _get_pool(), time.monotonic()
+    pool = get_pool()
+    began = time.monotonic()
     for failures in count(1):
         try:
             with short_lock_waits(None if pool is None else using):

@@ -59,7 +59,7 @@ class ThreadPool(Generic[T]):
         self.name = name
         self.size = size
         self.daemon = daemon
-        self.aside = 0  # the number of threads that are waiting for a lock
+        self.aside = 0  # the number of threads that are waiting for a lock or a task
         self._returning: deque[threading.Lock] = deque()  # one for each thread that is waiting for a place
         self._on_step_aside = on_step_aside
         self._handle = handle
@@ -113,20 +113,27 @@ class ThreadPool(Generic[T]):
         if self.aside >= locks.MAX_BLOCKED or not close_spare_connections():
             yield
             return
+        self.leave_place()
+        try:
+            yield
+        finally:
+            self.take_place()
+
+    def is_full(self) -> bool:
+        """Return whether another item would have to wait."""
+        return self._count_free_places() + len(self._sleeping) <= 0
+
+    def leave_place(self) -> None:
         with self._lock:
             self.aside += 1
         self._fill_place()
         self._on_step_aside()
-        try:
-            yield
-        finally:
-            self._take_place()
 
-    def _count_free_places(self) -> int:
-        return self.size - len(self._threads) + self.absent
+    def take_place(self, timeout: float | None = None) -> None:
+        """Wait until this thread has a place again. A thread that is between two items gives up its own.
 
-    def _take_place(self) -> None:
-        """Wait until this thread has a place again. A thread that is between two items gives up its own."""
+        After `timeout` seconds, continue anyway. The next thread that finishes an item then leaves the pool.
+        """
         granted = threading.Lock()
         with self._lock:
             has_place = self._count_free_places() > 0 or not self._is_open
@@ -136,7 +143,16 @@ class ThreadPool(Generic[T]):
                 if self._sleeping:
                     self._sleeping.pop(0).set()
             self.aside -= 1
-        granted.acquire()
+        if not granted.acquire(timeout=-1 if timeout is None else timeout):
+            with self._lock:
+                if granted in self._returning:
+                    self._returning.remove(granted)
+
+    def _count_free_places(self) -> int:
+        return self.size - len(self._threads) + self.absent
+
+    def _is_crowded(self) -> bool:
+        return bool(self._returning) or self._count_free_places() < 0
 
     def _fill_place(self) -> None:
         """Give a free place to a returning thread, or else to a waiting item."""
@@ -207,7 +223,7 @@ class ThreadPool(Generic[T]):
         """Return when the pool is closed, or when a returning thread needs this one's place."""
         while True:
             self._is_one_waking = False
-            while not (must_leave := bool(self._returning)) and (item := self._take()) is not None:
+            while not (must_leave := self._is_crowded()) and (item := self._take()) is not None:
                 if self._waiting:
                     self._wake_another()
                 self._handle(item)
@@ -218,7 +234,7 @@ class ThreadPool(Generic[T]):
     def _sleep(self, woken: threading.Event) -> None:
         """Block until there may be something to do."""
         with self._lock:
-            if self._waiting or self._returning or not self._is_open:
+            if self._waiting or self._is_crowded() or not self._is_open:
                 return
             woken.clear()
             self._sleeping.append(woken)

@@ -25,7 +25,8 @@ class Kind(IntEnum):
     ENVIRONMENT = auto()  # an Environment, before the first call and whenever it has changed
     CALL = auto()  # an IsolatedCall
     DISCONNECT = auto()  # Others are waiting for a database connection.
-    HAS_SLOT = auto()  # the answer to WANTS_SLOT
+    HAS_SLOT = auto()  # the answer to WANTS_SLOT and ENDS_LOAN
+    LENDERS = auto()  # the answer to OFFERS_SLOT: what `Loan.offer()` has returned
     MEMORY_LIMIT = auto()  # in megabytes, or 0 for none; sent to the supervisor on the lifeline
     FAILOVER = auto()  # a database and a time; sent on the log socket, and announced with a signal
 
@@ -35,6 +36,8 @@ class Kind(IntEnum):
     STOPS_WAITING = auto()  # for a connection
     LEAVES_SLOT = auto()  # It is waiting for a lock.
     WANTS_SLOT = auto()
+    OFFERS_SLOT = auto()  # It is waiting for a task.
+    ENDS_LOAN = auto()  # the seconds that it waits for a slot
     PAUSES_TIMEOUT = auto()
     RESUMES_TIMEOUT = auto()
     RESULT = auto()  # an IsolatedResult

@@ -41,6 +41,7 @@ from django_durable.workflows.processes.supervision import Exit
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 from django_durable.workflows.runtime.context import enclosing_workflow, step_context
 from django_durable.workflows.runtime.driver import is_draining, is_eager, record_loss
+from django_durable.workflows.runtime.loans import SlotLoan
 from django_durable.workflows.runtime.threads import wait_uncancellable
 
 # The maximum number of concurrent processes across a worker's async runs. Sync runs have one per slot.
@@ -256,6 +257,7 @@ class ProcessCall:
         self._seconds_used: list[float] = []  # at each pause of the timeouts that hasn't ended
         self._connection_waits: list[ExitStack] = []
         self._aside: ExitStack | None = None  # None unless the call has ever left its slot
+        self._loan = SlotLoan(self._context, keeps_process=True)
 
     def run(self, pickled: bytes) -> ProcessEnding:
         """Return once the process is back in the pool, or is gone along with the programs that it started."""
@@ -277,6 +279,7 @@ class ProcessCall:
             running.remove(self)
             for wait in filter(None, [*self._connection_waits, self._aside]):
                 wait.close()
+            self._loan.end(timeout=0)
         return self._conclude(Exit(0) if is_kept else process.exit, is_late=is_late)
 
     def _wait_for(self, *kinds: Kind) -> bool:
@@ -292,7 +295,8 @@ class ProcessCall:
                 self._handle(message)
                 if message.kind in kinds:
                     break
-            elif not process.has_exited:
+            # Offers may follow each other too closely for receive() to time out.
+            if not process.has_exited and (message is None or message.kind == Kind.OFFERS_SLOT):
                 self._check()
                 if time.monotonic() >= due and not process.is_sending_result:
                     return False
@@ -321,6 +325,13 @@ class ProcessCall:
                 self._aside.close()
                 self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
                 self._process.send(Message(Kind.HAS_SLOT))
+            case Kind.OFFERS_SLOT:
+                self._process.send(Message(Kind.LENDERS, b"%d" % self._loan.offer()))
+            case Kind.ENDS_LOAN:
+                asked = time.monotonic()
+                self._loan.end(float(message.payload))
+                self._began += time.monotonic() - asked
+                self._process.send(Message(Kind.HAS_SLOT))
             case Kind.PAUSES_TIMEOUT:
                 self._seconds_used.append(time.monotonic() - self._began)
                 self._began = math.inf
@@ -334,7 +345,7 @@ class ProcessCall:
         """Wait until the process is ready for another call or has exited. Return whether it is ready."""
         process = self._process
         # If the call has left its slot, the run that took it may have started one process too many.
-        if Kind.READY in self._replies and self._aside is None:
+        if Kind.READY in self._replies and self._aside is None and not self._loan.was_lent:
             while self._replies[Kind.READY] and not process.logs.wait_for_end_of_call(CHECK_INTERVAL):
                 self._check()
             return True

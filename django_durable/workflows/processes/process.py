@@ -64,7 +64,13 @@ from django_durable.workflows.processes.process_logs import LogSender, adopt_lev
 from django_durable.workflows.processes.process_loop import call_async
 from django_durable.workflows.processes.process_tree import measure_resident_memory
 from django_durable.workflows.runtime import hosting
-from django_durable.workflows.runtime.context import WorkflowContext, running_workflow, step_here
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    enclosing_workflow,
+    running_workflow,
+    step_here,
+)
+from django_durable.workflows.runtime.loans import Loan, SlotLoan
 
 SHORTEST_ALARM = 0.001  # seconds
 LONGEST_POSTPONEMENT = 0.5  # seconds that a soft timeout waits for atomic() to begin or end a transaction
@@ -160,6 +166,39 @@ class WorkerLink:
         finally:
             self.send(Kind.WANTS_SLOT)
             self.inbox.receive()
+
+
+class ProcessLoan:
+    """The `Loan` of a task process, whose slot belongs to a thread of the worker."""
+
+    def __init__(self, worker: WorkerLink) -> None:
+        self._worker = worker
+        self._is_offered = False
+
+    def offer(self) -> int:
+        self._is_offered = True
+        self._worker.send(Kind.OFFERS_SLOT)
+        return int(self._receive(Kind.LENDERS))
+
+    def end(self, timeout: float) -> None:
+        if self._is_offered:
+            self._is_offered = False
+            self._worker.send(Kind.ENDS_LOAN, b"%f" % timeout)
+            self._receive(Kind.HAS_SLOT)
+
+    def _receive(self, kind: Kind) -> bytes:
+        while True:  # An earlier answer is left if a soft timeout has interrupted the wait for it.
+            message = self._worker.inbox.receive()
+            if message is not None and message.kind == kind:
+                return message.payload
+
+
+def create_loan() -> Loan:
+    """Return the loan of the current run's slot, wherever its code is executing."""
+    worker = _worker_link.get()
+    if worker is None or worker.is_in_fork or threading.current_thread() is not threading.main_thread():
+        return SlotLoan(enclosing_workflow())
+    return ProcessLoan(worker)
 
 
 class CallServer:

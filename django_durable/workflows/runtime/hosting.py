@@ -229,15 +229,16 @@ class Companion:
 def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
     """Give up this thread's connections if they are scarce, because its companion may be waiting for one."""
     if not future.done() and has_open_connections():
-        _lend_despite_loop()
+        call_despite_loop(lend_connections)
         loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
 
 
-def _lend_despite_loop() -> None:
+def call_despite_loop(function: Callable[[], R]) -> R:
+    """Call a function that closes this thread's connections, which Django refuses to do under a loop."""
     loop = compat.get_running_loop()
-    compat.set_running_loop(None)  # Django refuses to close a connection under a loop.
+    compat.set_running_loop(None)
     try:
-        lend_connections()
+        return function()
     finally:
         compat.set_running_loop(loop)
 
@@ -256,7 +257,7 @@ def call_on_thread(function: Callable[[], R]) -> R:
     with ThreadPoolExecutor(1) as thread:
         future = thread.submit(copy_context().run, call, _here.guard)
         while not wait([future], CHECK_INTERVAL).done:
-            _lend_despite_loop()
+            call_despite_loop(lend_connections)
         return future.result()
 
 

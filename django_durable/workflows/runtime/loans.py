@@ -1,0 +1,96 @@
+"""Lends the slot of a run to other runs while its code waits for a task, which may need that very slot.
+
+The thread steps aside as it does for a lock (`database.locks`). But nothing else would end this wait, so it
+also does that if it has to keep a connection or a process.
+"""
+
+from __future__ import annotations
+
+import logging
+from contextlib import ExitStack
+from typing import Protocol, runtime_checkable
+
+from django_durable.core.obstacles import Obstacle
+from django_durable.database import locks
+from django_durable.database.kept import close_spare_connections
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.hosting import call_despite_loop
+
+# How many runs may wait without a slot if they keep a process or a connection, unless there are more slots.
+MAX_COSTLY = 32
+REFUSED = (
+    "Run %s is waiting for a task and keeps its slot, because %d other runs are already waiting. The task "
+    "may not start until you add a worker."
+)
+
+logger = logging.getLogger("django_durable.worker")
+
+
+@runtime_checkable
+class Places(locks.Pool, Protocol):
+    """The threads of a worker."""
+
+    def is_full(self) -> bool: ...
+
+    def leave_place(self) -> None: ...
+
+    def take_place(self, timeout: float | None = None) -> None: ...
+
+
+class Loan(Protocol):
+    def offer(self) -> int:
+        """Lend the slot if no other one is free. Call this regularly during the wait.
+
+        Return the number of runs that wait without a slot, or 0 if this one keeps its slot.
+        """
+
+    def end(self, timeout: float) -> None:
+        """Take the next free slot, or continue without one after `timeout` seconds."""
+
+
+class SlotLoan:
+    """The `Loan` of the current thread's slot. Outside a worker, it does nothing."""
+
+    def __init__(self, context: WorkflowContext | None, *, keeps_process: bool = False) -> None:
+        self.was_lent = False
+        self._context = context
+        self._pool = locks.get_pool()
+        self._keeps_process = keeps_process
+        self._lent_to: Places | None = None
+        self._refusal: ExitStack | None = None
+
+    def offer(self) -> int:
+        pool = self._pool
+        if self._context is None or not isinstance(pool, Places):
+            return 0
+        if self._lent_to is None and not pool.is_full():
+            self._withdraw_refusal()
+            return 0
+        keeps_connection = not call_despite_loop(close_spare_connections)
+        if self._lent_to is None:
+            is_costly = keeps_connection or self._keeps_process
+            if pool.aside >= (max(MAX_COSTLY, pool.size) if is_costly else locks.MAX_BLOCKED):
+                self._report_refusal(self._context, pool.aside)
+                return 0
+            self._withdraw_refusal()
+            pool.leave_place()
+            self._lent_to = pool
+            self.was_lent = True
+        return pool.aside
+
+    def end(self, timeout: float) -> None:
+        self._withdraw_refusal()
+        if self._lent_to is not None:
+            self._lent_to.take_place(timeout)
+            self._lent_to = None
+
+    def _report_refusal(self, context: WorkflowContext, waiting: int) -> None:
+        if self._refusal is None:
+            self._refusal = ExitStack()
+            self._refusal.enter_context(context.waiting_for(Obstacle.TASK))
+            logger.warning(REFUSED, context.run.id, waiting, extra={"event": "too_many_waits"})
+
+    def _withdraw_refusal(self) -> None:
+        if self._refusal is not None:
+            self._refusal.close()
+            self._refusal = None
