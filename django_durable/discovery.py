@@ -10,7 +10,7 @@ from __future__ import annotations
 
 import logging
 import sys
-from collections.abc import Iterator
+from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from functools import cache
 from importlib import import_module
@@ -29,6 +29,7 @@ NOT_IMPORTED = "Could not import %s. Any workflows or tasks that it declares are
 
 logger = logging.getLogger("django_durable.tasks")
 
+task_modules: set[str] = set()  # where the tasks of other libraries, such as Celery, are declared
 _postponed: set[str] = set()
 _required: list[str] = []  # the postponed modules that use this package
 
@@ -44,6 +45,17 @@ def import_early() -> None:
             _postponed.add(name)
             if is_required:
                 _required.append(name)
+
+
+def list_task_modules() -> list[str]:
+    """Return the modules that another process must also import to know the same tasks as this one."""
+    names = [getattr(settings, "ROOT_URLCONF", ""), *task_modules]
+    return [name for name in names if name in sys.modules]
+
+
+def postpone(names: Iterable[str]) -> None:
+    """Import these modules along with the postponed ones."""
+    _postponed.update(name for name in names if name not in sys.modules)
 
 
 def import_postponed() -> None:

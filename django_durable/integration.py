@@ -31,6 +31,7 @@ from django_durable.database.retry import (
 from django_durable.database.statements import fetch, text_array
 from django_durable.decorators import Enqueuer, Step
 from django_durable.diagnostics.arguments import HIDDEN, redact_arguments
+from django_durable.discovery import task_modules
 from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
 from django_durable.instrumentation import Span, report
 from django_durable.logs import mark_as_expected
@@ -104,6 +105,7 @@ __all__ = [
     "retry_later",
     "retry_while_locked",
     "settings",
+    "task_modules",
     "text_array",
     "transaction",
 ]

@@ -1,4 +1,4 @@
-"""Worker processes that are forked from their supervisor, and so share the memory of the loaded project."""
+"""Forks worker processes and fork servers, which then share the memory of the loaded project."""
 
 from __future__ import annotations
 
@@ -8,29 +8,61 @@ import signal
 import sys
 import traceback
 from collections.abc import Callable
-from typing import BinaryIO, NoReturn
-from weakref import WeakSet
+from typing import NoReturn
 
 from django_durable.core.os_signals import fork_signals
 from django_durable.instrumentation import flush_telemetry
+from django_durable.registry import isolated_steps
+from django_durable.worker.options import WorkerOptions, pin_to_core
+from django_durable.worker.signals import StopRequests
+from django_durable.workflows.processes import fork_server
+from django_durable.workflows.processes.process_pool import pool
 
-_pipes: WeakSet[BinaryIO] = WeakSet()  # the parent's ends
+NOT_LOADED = "A new interpreter could not load the project, so isolated code runs in forks of this worker."
+
+logger = logging.getLogger("django_durable.worker")
+
+
+def expects_isolated_code(options: WorkerOptions) -> bool:
+    return options.prefork is not None or bool(isolated_steps)
+
+
+def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
+    """Start the fork server of a worker that has its own process, and hasn't started its threads yet.
+
+    A fork is cheap, so it is made even if no code is known to be isolated: a call may bring a time limit.
+    """
+    server = pool.fork_server
+    if server.is_started or not fork_server.is_supported():
+        return
+    if options.core is not None:
+        pin_to_core(options.core)
+    # In a new interpreter, the project's threads keep running, so later processes see what they have
+    # refreshed. On macOS, the worker's first connection has started libraries that crash after a fork.
+    if sys.platform == "darwin" or fork_server.list_lost_threads():
+        if not expects_isolated_code(options):
+            return
+        server.start_as_interpreter(lambda: requests.wants_stop)
+        if server.is_started:
+            return
+        logger.warning(NOT_LOADED, extra={"event": "fork_server_not_loaded"})  # A port may be in use.
+    fork_server.prepare_for_forks([])
+    with fork_server.blocking_stop_signals():
+        requests.restore()  # This ends its thread.
+        server.start_as_fork()
+        requests.install()
 
 
 class ForkedProcess:
-    """Calls a function in a new process whose standard input is a pipe. It is used like `Popen`."""
+    """Calls a function in a new process. It is used like `Popen`."""
 
-    def __init__(self, function: Callable[[], object]) -> None:
-        reader, writer = os.pipe()
-        self.stdin = os.fdopen(writer, "wb")
+    def __init__(self, function: Callable[[], object], stdin: int) -> None:
         self.returncode: int | None = None
-        _pipes.add(self.stdin)
         _flush_streams()
         with fork_signals.enabled():  # The child starts with the default signal handlers.
             self.pid = os.fork()
             if not self.pid:
-                _run_child(function, reader)
-        os.close(reader)
+                _run_child(function, stdin)
 
     def poll(self) -> int | None:
         return self._reap(os.WNOHANG)
@@ -48,14 +80,12 @@ class ForkedProcess:
         return self.returncode
 
 
-def _run_child(function: Callable[[], object], reader: int) -> NoReturn:
+def _run_child(function: Callable[[], object], stdin: int) -> NoReturn:
     """Call the function and exit. An exception must not return to the parent's code."""
     code = 1
     try:
-        for pipe in list(_pipes):  # Otherwise no child would notice that the parent has died.
-            pipe.close()
-        os.dup2(reader, 0)
-        os.close(reader)
+        os.dup2(stdin, 0)
+        os.close(stdin)
         function()
         code = 0
     except SystemExit as ended:

@@ -176,7 +176,8 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> WorkerOptions:
     """Build the options from parsed arguments, with defaults from the settings. Invalid settings raise."""
-    queues, exclude = tuple(dict.fromkeys(given["queues"])), tuple(given["exclude"])
+    queues = tuple(dict.fromkeys(given["queues"]))
+    exclude = tuple(dict.fromkeys(given["exclude"]))
     if queues and set(queues) <= set(exclude):
         raise ImproperlyConfigured(f"--exclude removes every queue that --queue names: {', '.join(queues)}")
     values = {field.name: given[field.name] for field in fields(WorkerOptions) if field.name in OPTIONS}

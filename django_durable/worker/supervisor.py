@@ -2,16 +2,21 @@
 
 from __future__ import annotations
 
+import json
 import logging
 import math
 import os
+import shlex
+import socket
 import subprocess
 import sys
 import threading
 import time
 from collections.abc import Callable, Sequence
 from contextlib import suppress
+from functools import partial
 from pathlib import Path
+from typing import NamedTuple
 
 from django.apps import apps
 
@@ -26,16 +31,34 @@ INSTALLED = "site-packages"
 
 CHECK_INTERVAL = 0.2
 GRACE = 10.0  # seconds to wait for workers beyond their shutdown timeout
-HEALTHY = 10.0  # seconds after which a crash no longer counts as a failed start
+HEALTHY = 10.0  # seconds after which a crash no longer delays the next start
 BACKOFF = Backoff(1.0, 30.0)  # after the second failed start in a row
-BURST_TRIES = 3  # failed starts after which a burst gives up on a child
+START_TRIES = 3  # failed starts in a row after which a child counts as broken
 FAILED = 1  # exit code of a process that ended with an error
 STOP, FORCE = b".", b"!"  # the requests that a parent writes to the standard input of its children
-
-# A command line to start, or a function to call in a fork of this process.
-ChildCommand = Sequence[str] | Callable[[], object]
+STARTED = b"."  # what a child writes back once it is about to claim runs
+CHILD_ARGUMENTS = "DURABLE_CHILD_ARGUMENTS"  # an environment variable with additions to the command line
+CANNOT_START = (
+    "A worker process exited with code %d while it was starting (attempt %d). Its error is above, in the "
+    "standard error output.%s"
+)
+LOADS_AGAIN = (
+    " It loads the project again with `{}`. If only one process can do that, for example because it opens "
+    "a port, use --preload."
+)
 
 logger = logging.getLogger("django_durable.worker")
+
+_pipes: set[int] = set()  # the parent's ends
+
+
+class Program(NamedTuple):
+    arguments: Sequence[str]
+    environment: dict[str, str] | None = None
+
+
+# A program to start, or a function to call in a fork of this process.
+ChildCommand = Program | Callable[[], object]
 
 
 class CodeChanges:
@@ -113,15 +136,24 @@ class ChildProcess:
         self.process: subprocess.Popen[bytes] | ForkedProcess | None = None
         self.starts_at = 0.0
         self._began = 0.0
+        self._pipe = -1
         self.deaths = 0
+        self.failed_starts = 0  # in a row
+        self.has_ever_started = False
+        self._is_starting = False
         self.has_old_code = False  # whether the code has changed since the process started
 
     def spawn(self) -> None:
         self._began, self.has_old_code = time.monotonic(), False
-        if callable(self.command):
-            self.process = ForkedProcess(self.command)
+        self._pipe, theirs = _open_pipe()
+        _pipes.add(self._pipe)
+        self._is_starting = True
+        if isinstance(self.command, Program):
+            program = self.command
+            self.process = subprocess.Popen(program.arguments, stdin=theirs, env=program.environment)
         else:
-            self.process = subprocess.Popen(self.command, stdin=subprocess.PIPE)
+            self.process = ForkedProcess(partial(_call_in_fork, self.command), stdin=theirs)
+        os.close(theirs)
 
     @property
     def is_running(self) -> bool:
@@ -133,27 +165,63 @@ class ChildProcess:
 
     def send(self, request: bytes) -> None:
         """Send STOP or FORCE. Do nothing if the process has exited."""
-        if self.process is not None and self.process.stdin is not None:
+        if self.process is not None:
             with suppress(OSError):
-                os.write(self.process.stdin.fileno(), request)
+                os.write(self._pipe, request)
+
+    def check_start(self) -> None:
+        """Note whether the process has started. Without a pipe that can tell, assume that it has."""
+        if self._is_starting and (os.name != "posix" or _read_started(self._pipe)):
+            self._is_starting = False
+            self.has_ever_started = True
+            self.failed_starts = 0
 
     def reap(self) -> int:
         """Reap the process, schedule its restart, and return its exit code (negative for a signal)."""
         assert self.process is not None
         code = self.process.wait()
-        if self.process.stdin is not None:
-            self.process.stdin.close()
         self.process = None
         lived = time.monotonic() - self._began
+        self.check_start()
+        if self._is_starting:
+            self._is_starting = False
+            self.failed_starts += 1
+        _pipes.remove(self._pipe)
+        os.close(self._pipe)
         self.deaths = 0 if code == 0 or lived > HEALTHY else self.deaths + 1
-        self.starts_at = time.monotonic() + BACKOFF.delay(self.deaths - 1)
+        self.starts_at = time.monotonic() + BACKOFF.delay(max(self.deaths, self.failed_starts) - 1)
         return code
+
+
+def _open_pipe() -> tuple[int, int]:
+    """Return the parent's and the child's end of a pipe. On POSIX systems, it works in both directions."""
+    if os.name != "posix":
+        reader, writer = os.pipe()
+        return writer, reader
+    ours, theirs = socket.socketpair()
+    ours.setblocking(False)
+    theirs.setblocking(True)  # The project may have set a default timeout.
+    return ours.detach(), theirs.detach()
+
+
+def _read_started(pipe: int) -> bool:
+    try:
+        return os.read(pipe, 1) == STARTED
+    except (BlockingIOError, ConnectionError):
+        return False
+
+
+def _call_in_fork(function: Callable[[], object]) -> None:
+    while _pipes:  # Otherwise no child would notice that the parent has died.
+        os.close(_pipes.pop())
+    function()
 
 
 class ProcessSupervisor:
     """Replaces each child process that exits. It uses no database connection.
 
-    A burst has to end, so in burst mode only a child that crashed is replaced, and not indefinitely.
+    A burst has to end, so in burst mode only a child that crashed is replaced, and not indefinitely. If no
+    child can start in the first place, the supervisor fails, as a single worker would.
     """
 
     def __init__(
@@ -199,12 +267,14 @@ class ProcessSupervisor:
                 child.spawn()
 
     def _watch(self) -> None:
+        for child in self.children:
+            child.check_start()
         for child in [child for child in self.children if not child.is_reaped and not child.is_running]:
             pid = child.process.pid if child.process else 0
             code = child.reap()
             if code == 0 and self.burst:
                 self.children.remove(child)
-            elif self.burst and (code == FAILED or child.deaths >= BURST_TRIES):
+            elif self.burst and (code == FAILED or child.deaths >= START_TRIES):
                 self.children.remove(child)
                 self._has_failed = True
                 _log_exit(pid, code, "not replacing it")
@@ -212,6 +282,25 @@ class ProcessSupervisor:
                 waits = self.changes is not None and code == FAILED and not child.has_old_code
                 child.starts_at = math.inf if waits else child.starts_at
                 _log_exit(pid, code, "waiting for a code change" if waits else "replacing it")
+                if child.failed_starts >= START_TRIES or (waits and child.failed_starts):
+                    self._report_failed_starts(child, code)
+
+    def _report_failed_starts(self, child: ChildProcess, code: int) -> None:
+        command = child.command
+        hint = LOADS_AGAIN.format(shlex.join(command.arguments)) if isinstance(command, Program) else ""
+        logger.error(CANNOT_START, code, child.failed_starts, hint, extra={"event": "child_cannot_start"})
+        if self.heartbeat_file is not None:
+            for file in (get_child_file(self.heartbeat_file, self._numbers[child]), self.heartbeat_file):
+                with suppress(OSError):  # It is missing, or it will soon be too old.
+                    file.unlink()
+        # If children have worked before, the cause may pass, as with a deploy that is under way.
+        is_hopeless = all(
+            each.failed_starts >= START_TRIES and not each.has_ever_started for each in self.children
+        )
+        if is_hopeless and self.changes is None:
+            logger.critical("Exiting, because no worker process can start", extra={"event": "no_children"})
+            self._has_failed = True
+            self.requests.stop()
 
     def _restart_if_code_changed(self) -> None:
         path = None if self.changes is None else self.changes.next()
@@ -271,6 +360,11 @@ def detach_stdin() -> int:
     return pipe
 
 
+def report_start(pipe: int) -> None:
+    with suppress(OSError):  # The parent is gone, or the pipe works in only one direction.
+        os.write(pipe, STARTED)
+
+
 def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]) -> None:
     """Start a thread that reads the parent's requests, and calls `on_death` if the parent dies."""
 
@@ -281,6 +375,19 @@ def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]
         on_death()
 
     threading.Thread(target=watch, name="durable-parent-watch", daemon=True).start()
+
+
+def build_program(command_line: list[str] | None, arguments: list[str]) -> Program:
+    """Build the program of a child, which starts as this process did if that has a `command_line`."""
+    if command_line is None:
+        return Program(build_command("run_queues", arguments))
+    # The project's own command may not pass on further arguments.
+    return Program(command_line, os.environ | {CHILD_ARGUMENTS: json.dumps(arguments)})
+
+
+def take_child_arguments() -> list[str]:
+    """Return the arguments that a parent has added, and hide them from the programs that runs start."""
+    return list(json.loads(os.environ.pop(CHILD_ARGUMENTS, "[]")))
 
 
 def build_command(command: str, options: Sequence[str]) -> list[str]:

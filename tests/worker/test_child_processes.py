@@ -42,7 +42,7 @@ class TestParentPipe:
         assert (requests.wants_stop, requests.wants_force) == (True, False)
 
     def test_sending_stop_to_an_ended_child_raises_nothing(self):
-        child = supervisor.ChildProcess([sys.executable, "-c", ""])
+        child = supervisor.ChildProcess(supervisor.Program([sys.executable, "-c", ""]))
         child.spawn()
         child.process.wait(SECONDS)
         child.send(supervisor.STOP)

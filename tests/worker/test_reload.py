@@ -11,7 +11,7 @@ import pytest
 from django.apps import apps
 
 from django_durable.worker.signals import StopRequests
-from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, watch_other_modules
+from django_durable.worker.supervisor import CodeChanges, ProcessSupervisor, Program, watch_other_modules
 
 CHILD = """
 import sys
@@ -43,7 +43,7 @@ def run(tmp_path, code):
     log, requests = tmp_path / "log", StopRequests()
     command = [sys.executable, "-c", CHILD.format(log=str(log), code=code)]
     parent = ProcessSupervisor(
-        [command], requests, shutdown_timeout=5, burst=False, changes=Changes(log, requests)
+        [Program(command)], requests, shutdown_timeout=5, burst=False, changes=Changes(log, requests)
     )
     guard = threading.Timer(LONGEST, requests.force)
     guard.start()

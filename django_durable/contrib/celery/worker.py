@@ -31,6 +31,7 @@ def load_app(app: Any) -> None:
     app.set_current()  # A module of tasks may have created another app.
     for name in list(app.tasks):
         runs.declare(name)
+        integration.task_modules.add(app.tasks[name].__module__)
     if beat.replaces_beat(app):
         beat.declare_schedules(app)
     for problem in checks.check_celery():

@@ -24,6 +24,7 @@ from django.db import (
 
 from django_durable import discovery, logs
 from django_durable.checks import REMEDY, get_driver_problem
+from django_durable.core.command_line import find_command_line
 from django_durable.core.durations import in_seconds
 from django_durable.core.prefork import find_prefork
 from django_durable.database import routing
@@ -31,7 +32,6 @@ from django_durable.database.connections import close_unless_in_transaction
 from django_durable.database.errors import get_sqlstate
 from django_durable.exceptions.messages import first_line
 from django_durable.management.base import NOT_MIGRATED, missing_migrations, require_postgres
-from django_durable.registry import isolated_steps
 from django_durable.worker import forks, supervisor
 from django_durable.worker.options import (
     WorkerOptions,
@@ -72,16 +72,16 @@ class Command(BaseCommand):
         super().__init__(*args, **kwargs)
         self.requests = StopRequests()
         self.unchecked = ""  # the reason, if the system checks were skipped
-        self._may_reload = False  # This stays False under call_command().
+        self._owns_process = False  # This stays False under call_command().
+        self._command_line: list[str] | None = None
 
     def run_from_argv(self, argv: list[str]) -> None:
-        fork_server.take_over(argv)
+        fork_server.take_over()
         self.requests.install()  # Do this early, so that a stop signal during startup is not lost.
-        self._may_reload = True
-        newest, *older = gc.get_threshold()
-        if 0 < newest < NEW_OBJECTS:
-            gc.set_threshold(NEW_OBJECTS, *older)
-        super().run_from_argv(argv)
+        self._owns_process = True
+        self._command_line = find_command_line(argv)
+        process_pool.fork_server.command_line = self._command_line
+        super().run_from_argv([*argv, *supervisor.take_child_arguments()])
 
     def add_arguments(self, parser: CommandParser) -> None:
         add_arguments(parser)
@@ -107,7 +107,8 @@ class Command(BaseCommand):
         self.requests.install()
         _set_connection_timeouts()
         try:
-            is_parent = options["processes"] > 1 or options["preload"] or self._reloads(options)
+            wants_children = options["processes"] > 1 or options["preload"] or self._reloads(options)
+            is_parent = wants_children and not options["child"]
             exit_status = self._run_supervisor(options) if is_parent else self._run_worker(options)
         finally:
             undo()
@@ -122,7 +123,7 @@ class Command(BaseCommand):
             if wanted:
                 raise CommandError("--preload keeps the loaded code, so it can't be combined with --reload.")
             return False
-        return bool(self._may_reload and django_settings.DEBUG) if wanted is None else bool(wanted)
+        return bool(self._owns_process and django_settings.DEBUG) if wanted is None else bool(wanted)
 
     def _run_worker(self, options: dict[str, Any]) -> ExitStatus:
         # These imports need the database driver, which has been checked by now.
@@ -133,6 +134,11 @@ class Command(BaseCommand):
         self._require_databases(using, waits=not (options["child"] or options["burst"]))
         discovery.import_all()  # The connections and the defaults depend on the project's code.
         parsed = _parse_options(options)
+        if forks.expects_isolated_code(parsed) and not options["child"]:
+            fork_server.warn_on_macos()
+        if self._owns_process:
+            forks.start_fork_server(parsed, self.requests)
+            _collect_garbage_less_often()
         try:
             parsed = fit_to_connections(parsed)
         except ImproperlyConfigured as error:
@@ -140,14 +146,16 @@ class Command(BaseCommand):
         except OperationalError as error:  # The database is down, and the worker will wait for it.
             logger.warning("Could not count the available connections: %s", first_line(error))
         close_unless_in_transaction()
+        if options["metrics_port"] is not None:
+            _serve_metrics(options["metrics_port"])
         if options["child"]:
             # Without a parent, nothing would ever end the wait for a task.
             on_death = self.requests.stop if parsed.prefork is None else self.requests.force
-            supervisor.watch_parent(self.requests, supervisor.detach_stdin(), on_death)
+            pipe = supervisor.detach_stdin()
+            supervisor.watch_parent(self.requests, pipe, on_death)
+            supervisor.report_start(pipe)
             if options["reload"]:
                 supervisor.watch_other_modules(self.requests)
-        if options["metrics_port"] is not None:
-            _serve_metrics(options["metrics_port"])
         gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.
         return Worker(parsed, self.requests, has_own_process=True).run()
 
@@ -161,13 +169,15 @@ class Command(BaseCommand):
                 raise CommandError("--preload requires a POSIX system, such as Linux or macOS.")
             fork_server.prepare_for_forks(["django_durable.worker.worker"])
         parsed = _parse_options(options)
+        if forks.expects_isolated_code(parsed):
+            fork_server.warn_on_macos()
         commands: list[supervisor.ChildCommand] = []
         for number in range(1, options["processes"] + 1):
             arguments = build_child_arguments({**options, "reload": reloads}, number, parsed.prefork)
             if options["preload"]:
                 commands.append(partial(self._run_forked, arguments, parsed, number))
             else:
-                commands.append(supervisor.build_command("run_queues", arguments))
+                commands.append(supervisor.build_program(self._command_line, arguments))
         timeout = math.inf if parsed.waits_for_tasks else parsed.shutdown_timeout
         changes = supervisor.CodeChanges() if reloads else None
         parent = supervisor.ProcessSupervisor(
@@ -182,10 +192,9 @@ class Command(BaseCommand):
 
     def _run_forked(self, arguments: list[str], options: WorkerOptions, number: int) -> None:
         """Be child process `number`. Before it has threads, it can fork a server that shares its memory."""
-        if options.prefork is not None or isolated_steps:
-            if options.core is not None:
-                pin_to_core(options.core + number - 1)
-            process_pool.fork_server.start_as_fork()
+        if options.core is not None:
+            pin_to_core(options.core + number - 1)
+        process_pool.fork_server.start_as_fork()
         type(self)().run_from_argv([sys.argv[0], "run_queues", "--skip-checks", *arguments])
 
     def _require_databases(self, using: str, *, waits: bool) -> None:
@@ -225,12 +234,18 @@ def _set_connection_timeouts() -> None:
         options.update(TIMEOUTS | options)
 
 
+def _collect_garbage_less_often() -> None:
+    newest, *older = gc.get_threshold()
+    if 0 < newest < NEW_OBJECTS:
+        gc.set_threshold(NEW_OBJECTS, *older)
+
+
 def _serve_metrics(port: int) -> None:
     try:
         from django_durable import metrics
 
         metrics.serve(port)
-    except (ImportError, OSError, OverflowError) as fault:
+    except (ImportError, OSError, OverflowError, ValueError) as fault:
         raise CommandError(f"--metrics-port {port} cannot be served: {fault}") from fault
 
 

@@ -1,7 +1,9 @@
-"""A process that loads Django once and forks the task processes of a worker.
+"""A process that holds the loaded project and forks the task processes of a worker.
 
-Forking the worker itself would copy its threads' locks and its connections. The fork server of
-`multiprocessing` belongs to the project, and cannot be used from the daemon processes of some web servers.
+Forking a running worker would copy its threads' locks and its connections, so `run_queues` forks this server
+before it has any. Where that is unsafe or too late, the server is a new interpreter that loads the project
+again. The fork server of `multiprocessing` belongs to the project, and cannot be used from the daemon
+processes of some web servers.
 
     worker -> fork server -> supervisor -> task process -> programs that it starts
 
@@ -21,9 +23,10 @@ import socket
 import subprocess
 import sys
 import threading
-from collections.abc import Iterator, Sequence
+import time
+from collections.abc import Callable, Iterator, Sequence
 from contextlib import contextmanager, suppress
-from functools import partial
+from functools import cache, partial
 from importlib import import_module
 from typing import Any, NoReturn
 
@@ -33,9 +36,12 @@ from django.core.cache import caches
 from django.utils import translation
 
 from django_durable import compat, discovery
+from django_durable.core.command_line import find_main_module
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.database.connections import close_before_fork
+from django_durable.instrumentation import flush_telemetry
 from django_durable.workflows.processes.supervision import fork, supervise
+from django_durable.workflows.replay.branches import CHECK_INTERVAL
 
 PROGRAM = (
     "import pickle, sys; parent = pickle.load(sys.stdin.buffer); sys.path[:] = parent['sys_path']; "
@@ -48,6 +54,14 @@ UNGUARDED = (
 )
 PRELOADED = ("django_durable.runs.", "django_durable.tasks.", "django_durable.workflows.")
 FORK_SAFE_THREADS = ("sentry", "otel", "durable-signals")  # These are started again after a fork.
+# Task processes don't need these threads: the worker answers on its ports, and emits their log records.
+FORK_SAFE_LOOPS = ("BaseServer.serve_forever", "QueueListener._monitor")
+LOAD_TIMEOUT = 60.0  # seconds after which a worker starts although its fork server is still loading
+UNSAFE_ON_MACOS = (
+    "Isolated code runs in forked processes, which can crash in the system libraries of macOS. Start the "
+    "worker with OBJC_DISABLE_INITIALIZE_FORK_SAFETY=YES, PGGSSENCMODE=disable and no_proxy='*' in its "
+    "environment, or develop without isolation, as with CELERY_WORKER_POOL = 'threads'."
+)
 LOST_THREADS = (
     "The project starts these threads while it loads: %s. The processes that are forked afterwards "
     "don't have them, so work that they hand to these threads is lost. Start the threads in a receiver of "
@@ -57,19 +71,45 @@ LOST_THREADS = (
 logger = logging.getLogger("django_durable.worker")
 
 _is_loading = threading.Event()
-_is_run_queues = threading.Event()  # whether running the command line again would reach `take_over()`
 
 
 def is_supported() -> bool:
     return all(hasattr(os, name) for name in ("fork", "setsid", "killpg"))
 
 
+def list_lost_threads() -> list[str]:
+    """Return the names of the threads that a fork of this process might miss."""
+    frames = compat.get_thread_frames()
+    names = []
+    for thread in threading.enumerate():
+        if thread is threading.current_thread() or thread.name.lower().startswith(FORK_SAFE_THREADS):
+            continue
+        stack = compat.walk_stack(frames.get(thread.ident or 0))
+        if not any(frame.f_code.co_qualname in FORK_SAFE_LOOPS for frame in stack):
+            names.append(thread.name)
+    return names
+
+
+@cache
+def warn_on_macos() -> None:
+    if sys.platform == "darwin" and "OBJC_DISABLE_INITIALIZE_FORK_SAFETY" not in os.environ:
+        logger.warning(UNSAFE_ON_MACOS, extra={"event": "unsafe_forks"})
+
+
 class ForkServer:
-    """The worker's handle on its fork server, which starts on demand and exits when `_requests` closes."""
+    """The worker's handle on its fork server, which exits when `_requests` closes.
+
+    If no server has been started, or if it has died, a new interpreter starts on demand.
+    """
 
     def __init__(self) -> None:
+        self.command_line: list[str] | None = None  # one that reaches `take_over()`
         self._lock = threading.Lock()
         self._requests: socket.socket | None = None
+
+    @property
+    def is_started(self) -> bool:
+        return self._requests is not None
 
     def fork(self, sockets: Sequence[socket.socket]) -> None:
         """Request a process with this lifeline, channel and log socket, without waiting for it."""
@@ -81,6 +121,7 @@ class ForkServer:
                     return
                 self._requests.close()
                 self._requests = None
+            warn_on_macos()
             self._requests = self._start()
             with suppress(ConnectionError):  # The caller sees that the sockets close without a reply.
                 socket.send_fds(self._requests, [b"."], descriptors)
@@ -90,38 +131,51 @@ class ForkServer:
         ours, theirs = socket.socketpair()
 
         def serve_requests() -> None:
-            with open(os.devnull) as nothing:  # The worker's standard input has its parent's requests.
+            with open(os.devnull) as nothing:  # Standard input belongs to the worker.
                 os.dup2(nothing.fileno(), 0)
             _fork_on_request(theirs.detach())
 
-        with theirs, _blocking_stop_signals():
-            fork(serve_requests, closing=ours)
+        with theirs, blocking_stop_signals():
+            pid = fork(serve_requests, closing=ours)
+        atexit.register(_stop, ours, lambda: os.waitpid(pid, os.WNOHANG)[0] == pid)
         self._requests = ours
+
+    def start_as_interpreter(self, is_cancelled: Callable[[], bool]) -> None:
+        """Start a new interpreter, and wait for it to load the project. If it fails, nothing is started."""
+        requests = self._start()
+        requests.settimeout(CHECK_INTERVAL)
+        deadline = time.monotonic() + LOAD_TIMEOUT
+        reply = None
+        while reply is None and time.monotonic() < deadline and not is_cancelled():
+            with suppress(TimeoutError):
+                reply = requests.recv(1)
+        requests.setblocking(True)
+        if reply != b"":
+            self._requests = requests
 
     def _start(self) -> socket.socket:
         if _is_loading.is_set():
             raise RuntimeError(UNGUARDED)
         ours, theirs = socket.socketpair()
         parent = _describe_this_process() | {"requests": theirs.fileno()}
-        main = _find_main_module() if _is_run_queues.is_set() else None
-        arguments = ["-c", PROGRAM] if main is None else [*main, *sys.argv[1:]]
-        with theirs, _blocking_stop_signals():
+        program = [sys.executable, *compat.get_interpreter_flags(), "-c", PROGRAM]
+        with theirs, blocking_stop_signals():
             process = subprocess.Popen(
-                [sys.executable, *compat.get_interpreter_flags(), *arguments],
+                self.command_line or program,
                 stdin=subprocess.PIPE,
-                env=None if main is None else os.environ | {SERVES: "1"},
+                env=None if self.command_line is None else os.environ | {SERVES: "1"},
                 pass_fds=[theirs.fileno()],
                 start_new_session=True,  # Ctrl-C drains the worker, and must not reach isolated code.
             )
-        atexit.register(_stop, process, ours)
+        atexit.register(_stop, ours, lambda: process.poll() is not None)
         assert process.stdin is not None
-        with process.stdin as stdin:
+        with suppress(BrokenPipeError), process.stdin as stdin:  # The caller will notice that it has died.
             pickle.dump(parent, stdin)
         return ours
 
 
 @contextmanager
-def _blocking_stop_signals() -> Iterator[None]:
+def blocking_stop_signals() -> Iterator[None]:
     """Block the stop signals for good in the processes that the block starts."""
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
     try:
@@ -130,30 +184,24 @@ def _blocking_stop_signals() -> Iterator[None]:
         signal.pthread_sigmask(signal.SIG_SETMASK, mask)
 
 
-def _stop(process: subprocess.Popen[bytes], requests: socket.socket) -> None:
+def _stop(requests: socket.socket, try_to_reap: Callable[[], bool]) -> None:
     """Let a fork server exit, and reap it. One that is still loading the project exits later by itself."""
     requests.close()
-    with suppress(subprocess.TimeoutExpired):
-        process.wait(1)
-
-
-def _find_main_module() -> list[str] | None:
-    """Return the arguments with which Python runs this process's main module, if it has one."""
-    module = sys.modules["__main__"]
-    if spec := getattr(module, "__spec__", None):
-        return ["-m", spec.name]
-    path = getattr(module, "__file__", "")
-    return [os.path.abspath(path)] if os.path.isfile(path) else None
+    deadline = time.monotonic() + 1
+    with suppress(ChildProcessError):  # The project's code has reaped it.
+        while not try_to_reap() and time.monotonic() < deadline:
+            time.sleep(0.005)
 
 
 def _describe_this_process() -> dict[str, Any]:
     """Return what the fork server has to load. The main module may configure settings or declare steps."""
     description: dict[str, Any] = {"sys_path": sys.path, "sys_argv": sys.argv}
     description["modules"] = [name for name in sys.modules.copy() if name.startswith(PRELOADED)]
+    description["task_modules"] = discovery.list_task_modules()
     description["has_configurations"] = getattr(
         sys.modules.get("configurations.importer"), "installed", False
     )
-    match _find_main_module():
+    match find_main_module():
         case ["-m", name]:
             description["init_main_from_name"] = name
         case [path]:
@@ -161,21 +209,15 @@ def _describe_this_process() -> dict[str, Any]:
     return description
 
 
-def take_over(argv: list[str]) -> None:
+def take_over() -> None:
     """Become the fork server if a worker has started this process for that. Otherwise return.
 
-    `run_queues` calls this with its arguments. If they are the process's command line, the fork server starts
-    with the same one, and so gets whatever `manage.py` sets up under its `__main__` guard.
+    `run_queues` calls this, so the server gets whatever `manage.py` sets up under its `__main__` guard.
     """
     if os.environ.pop(SERVES, None):
         parent = pickle.load(sys.stdin.buffer)
         sys.path[:] = parent["sys_path"]
-        prepare_for_forks(parent["modules"])
-        _fork_on_request(parent["requests"])
-    # A launcher or a profiler may have made up the arguments, and its main module must not run again.
-    is_main = os.path.abspath(argv[0]) == os.path.abspath(getattr(sys.modules["__main__"], "__file__", ""))
-    if is_main and argv == sys.argv and sys.orig_argv[1 - len(argv) :] == argv[1:]:
-        _is_run_queues.set()
+        _load_and_serve(parent)
 
 
 def serve(parent: dict[str, Any]) -> NoReturn:
@@ -186,6 +228,11 @@ def serve(parent: dict[str, Any]) -> NoReturn:
     compat.imitate_parent(parent)
     django.setup()
     _is_loading.clear()
+    _load_and_serve(parent)
+
+
+def _load_and_serve(parent: dict[str, Any]) -> NoReturn:
+    discovery.postpone(parent["task_modules"])
     prepare_for_forks(parent["modules"])
     _fork_on_request(parent["requests"])
 
@@ -193,15 +240,14 @@ def serve(parent: dict[str, Any]) -> NoReturn:
 def _fork_on_request(descriptor: int) -> NoReturn:
     """Fork a supervisor for each request until the worker is gone."""
     signal.signal(signal.SIGCHLD, signal.SIG_IGN)  # The kernel reaps the supervisors.
-    with _open_socket(descriptor) as requests:
-        while True:
-            descriptors = socket.recv_fds(requests, 1, 3)[1]
-            if not descriptors:
-                os._exit(0)  # A thread that an app has started must not keep this process alive.
+    with _open_socket(descriptor) as requests, suppress(ConnectionError):
+        requests.send(b".")  # The project has loaded.
+        while descriptors := socket.recv_fds(requests, 1, 3)[1]:
             sockets = [_open_socket(each) for each in descriptors]
             fork(partial(supervise, *sockets), closing=requests)
             for each in sockets:
                 each.close()
+    os._exit(0)  # A thread that an app has started must not keep this process alive.
 
 
 def _open_socket(descriptor: int) -> socket.socket:
@@ -217,11 +263,11 @@ def prepare_for_forks(modules: list[str]) -> None:
     # An app may have connected in ready(), and all processes would share that socket.
     caches.close_all()
     close_before_fork()
+    flush_telemetry()  # Otherwise, each process would send its copy of the buffers.
     for stream in (sys.stdout, sys.stderr):
         if hasattr(stream, "reconfigure"):
             stream.reconfigure(line_buffering=True)  # A process may be killed at any moment.
-    others = [each.name for each in threading.enumerate() if each is not threading.current_thread()]
-    if lost := [name for name in others if not name.lower().startswith(FORK_SAFE_THREADS)]:
+    if lost := list_lost_threads():
         logger.warning(LOST_THREADS, ", ".join(lost), extra={"event": "threads_not_forked"})
 
 

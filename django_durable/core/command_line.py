@@ -1,0 +1,40 @@
+"""Finds the command line with which this process can be started again."""
+
+from __future__ import annotations
+
+import os
+import sys
+
+from django_durable import compat
+
+
+def find_main_module() -> list[str] | None:
+    """Return the arguments with which Python runs this process's main module, if it has one."""
+    module = sys.modules["__main__"]
+    if spec := getattr(module, "__spec__", None):
+        return ["-m", spec.name]
+    path = getattr(module, "__file__", "")
+    return [os.path.abspath(path)] if os.path.isfile(path) else None
+
+
+def find_command_line(argv: list[str]) -> list[str] | None:
+    """Return this process's command line if it has led to the management command in `argv`.
+
+    A project's own command may prepare the settings, and remove options or add the command's name. But if a
+    launcher or a test has made up the arguments, its main module must not run again.
+    """
+    main = find_main_module()
+    if main is None:
+        return None
+    name = os.path.basename(main[-1]).removesuffix(".__main__")
+    path = getattr(sys.modules["__main__"], "__file__", "")
+    if os.path.basename(sys.argv[0]) not in (name, os.path.basename(path)):
+        return None  # The main module is a profiler, for example.
+    typed = [os.path.basename(each).removeprefix("-m").removesuffix(".__main__") for each in sys.orig_argv]
+    if name not in typed[1:]:
+        return None
+    arguments = sys.orig_argv[typed.index(name, 1) + 1 :]
+    _, command, *options = argv
+    if command in arguments or (options and set(options) <= set(arguments)):
+        return [sys.executable, *compat.get_interpreter_flags(), *main, *arguments]
+    return None
