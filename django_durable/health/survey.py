@@ -444,6 +444,11 @@ def _describe_obstacle(obstacle: Obstacle) -> tuple[str, str]:
                 _("Run '%(id)s' has been waiting for a task process to start on %(worker)s for %(time)s."),
                 _("check what blocks while the project loads, or in a receiver of process_started."),
             )
+        case Obstacle.TASK:
+            return (
+                _("Too many tasks wait in get() on %(worker)s. Run '%(id)s' has held a slot for %(time)s."),
+                _("add workers, give the awaited tasks a higher priority, or use a chain instead of get()."),
+            )
         case Obstacle.RECYCLING:
             return (
                 _("Worker %(worker)s has claimed nothing for %(time)s, because it exits after run '%(id)s'."),
