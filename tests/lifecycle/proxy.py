@@ -1,4 +1,4 @@
-"""A database proxy that can silently drop traffic while its connections stay open."""
+"""A database proxy that can silently drop traffic, or answer a query with an error and hang up."""
 
 from __future__ import annotations
 
@@ -22,6 +22,7 @@ class Proxy:
         self._server = conninfo_to_dict(url)
         self._lines: dict[socket.socket, socket.socket] = {}
         self._dead: set[socket.socket] = set()
+        self._answers: dict[bytes, bytes] = {}
         self._door = socket.socket(socket.AF_UNIX)
         self._door.bind(str(folder / ".s.PGSQL.5432"))
         self._door.listen()
@@ -36,6 +37,11 @@ class Proxy:
     def deaden(self) -> None:
         """Forward nothing more on the lines there are; those that come later are fine."""
         self._dead |= set(self._lines)
+
+    def fail_once(self, query: bytes, severity: str, code: str) -> None:
+        """Answer the next query that contains this text with an error, and hang up, as a pooler may."""
+        fields = f"S{severity}\0V{severity}\0C{code}\0Mthe server has gone\0\0".encode()
+        self._answers[query] = b"E" + (len(fields) + 4).to_bytes(4) + fields
 
     def close(self) -> None:
         self._is_open = False
@@ -65,7 +71,10 @@ class Proxy:
     def _forward(self, end: socket.socket) -> None:
         other = self._lines[end]
         with suppress(OSError):
-            if data := end.recv(CHUNK):
+            data = end.recv(CHUNK)
+            if failing := [query for query in list(self._answers) if query in data]:
+                end.sendall(self._answers.pop(failing[0]))
+            elif data:
                 other.sendall(data)
                 return
         for one in (end, other):

@@ -15,8 +15,10 @@ from django_durable import Status
 from django_durable.models import WorkflowStatus
 from tests.lifecycle.proxy import Proxy
 from tests.lifecycle.workers import are_all, database_url, open_gate, terminate_backends, until
+from tests.support.faults import fault
+from tests.testapp.hosted_workflows import acall, call, call_in_body, read_marks
 from tests.testapp.lifecycle_workflows import gated, six_steps
-from tests.testapp.models import Probe
+from tests.testapp.models import Ledger, Probe
 
 
 @pytest.fixture
@@ -117,3 +119,30 @@ def test_a_worker_with_unresponsive_connections_still_stops_and_another_takes_ov
     open_gate("g")
     start()
     until(are_all(Status.SUCCESS))
+
+
+@pytest.mark.parametrize("severity", ["FATAL", "ERROR"])
+def test_a_poolers_internal_error_before_it_hangs_up_uses_no_attempt(start, proxy, tmp_path, severity):
+    start(DATABASE_URL=proxy.url)
+    kinds = [
+        (call, {}),
+        (call, {"atomic": True}),
+        (call, {"isolated": "reuse"}),
+        (acall, {}),
+        (call_in_body, {}),
+    ]
+    for number, (workflow, options) in enumerate(kinds):
+        file = str(tmp_path / f"marks-{number}")
+        proxy.fail_once(f'FROM "{Ledger._meta.db_table}"'.encode(), severity, "XX000")
+        assert workflow.enqueue("count", file, **options).result(timeout=60) == 0
+        assert len(read_marks(file)) == 2
+
+
+@pytest.mark.parametrize("isolated", [False, "reuse"])
+def test_a_step_that_wraps_the_error_of_a_full_disk_waits_for_room(start, tmp_path, isolated):
+    file = str(tmp_path / "marks")
+    with fault("53100", times=6, condition="OLD.status = 'PENDING'"):
+        worker = start()
+        call.enqueue("write_and_wrap_errors", file, isolated=isolated).result(timeout=60)
+        worker.stop()
+    assert len(read_marks(file)) == 2

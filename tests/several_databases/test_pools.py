@@ -3,12 +3,16 @@
 from __future__ import annotations
 
 import socket
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing, suppress
 
 import pytest
 from django.db import OperationalError, connections
+from psycopg_pool import PoolTimeout
 
-from django_durable import step, workflow
+from django_durable import health, step, workflow
 from django_durable.worker.in_web_server import BackgroundWorker
+from tests.lifecycle.workers import until
 
 pytestmark = pytest.mark.django_db(databases=["default", "second"], transaction=True)
 
@@ -51,3 +55,41 @@ def test_a_timeout_of_another_databases_pool_does_not_repeat_a_step(unreachable)
     finally:
         worker.stop()
     assert mails == ["sent"]
+
+
+def test_a_step_whose_thread_found_the_pool_empty_is_repeated_once_there_is_room(unreachable):
+    connections["default"].settings_dict["OPTIONS"]["pool"] = {"max_size": 10, "timeout": 2}
+    pool = connections["default"].pool
+    calls = []
+    taken = []
+
+    def connect():
+        with closing(connections["default"]) as connection:
+            connection.ensure_connection()
+
+    @step
+    def use_thread():
+        calls.append(1)
+        connections["default"].ensure_connection()
+        with suppress(PoolTimeout):
+            while len(calls) == 1:
+                taken.append(pool.getconn())
+        with ThreadPoolExecutor(1) as thread:
+            thread.submit(connect).result()
+
+    @workflow
+    def report():
+        use_thread()
+
+    worker = BackgroundWorker(slots=1, maintains=False, listens=False)
+    run = report.enqueue()
+    worker.start()
+    try:
+        until(lambda: "database connection" in str(health.problems(max_age=0.5)), 60)
+        assert len(calls) == 1
+        while taken:
+            pool.putconn(taken.pop())
+        run.result(timeout=30)
+    finally:
+        worker.stop()
+    assert len(calls) == 2

@@ -10,7 +10,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor, wait
 from pathlib import Path
 
-from django.db import close_old_connections, connection, connections
+from django.db import DatabaseError, close_old_connections, connection, connections
 
 from django_durable import step, workflow
 from tests.testapp.models import Ledger
@@ -101,6 +101,15 @@ def exhaust_server_memory(file):
     mark(file)
     with connection.cursor() as cursor:
         cursor.execute("DO $$ BEGIN RAISE out_of_memory; END $$")
+
+
+@step
+def write_and_wrap_errors(file):
+    mark(file)
+    try:
+        connection.cursor().execute("UPDATE durable_workflow_status SET headers = headers")
+    except DatabaseError as error:
+        raise RuntimeError("Could not save the report.") from error
 
 
 @step

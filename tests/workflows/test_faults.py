@@ -5,14 +5,15 @@ from __future__ import annotations
 import asyncio
 import subprocess
 import threading
-from contextlib import suppress
+from concurrent.futures import ThreadPoolExecutor
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from enum import Enum
 from types import SimpleNamespace
 
 import pytest
 from django.contrib.auth.models import Group
-from django.db import connection, transaction
+from django.db import connection, connections, transaction
 
 from django_durable import Status, arecv, in_batches, recv, send, step, workflow
 from django_durable.core.retry import Backoff
@@ -63,7 +64,13 @@ def enqueue_as(kind, work, attempts=1):
         await call.acall()
 
     def body():
-        in_batches(Group.objects.filter(name="row"), call) if "batch" in kind else call()
+        rows = Group.objects.filter(name="row")
+        if kind == "between batches":
+            in_batches(rows, step(lambda batch: None, name="nothing"), pause_while=work)
+        elif "batch" in kind:
+            in_batches(rows, call)
+        else:
+            call()
 
     Group.objects.create(name="row")
     return workflow(name="faults.run")(async_body if "async" in kind else body).enqueue()
@@ -115,15 +122,33 @@ class TestInfrastructure:
         settle()
         assert (run.status, len(calls)) == (Status.ERROR, retry.MAX_LOSSES)
 
-    def test_a_step_is_not_repeated_while_the_worker_cannot_write_either(self):
+    @pytest.mark.parametrize("kind", ["workflow", "step", "between batches"])
+    def test_code_is_not_repeated_if_its_run_was_cancelled_during_the_outage(self, kind):
         calls = []
 
         def work():
             calls.append(1)
+            with ThreadPoolExecutor(1) as operator:
+                operator.submit(run.cancel).result()
+                operator.submit(connections.close_all)
+            execute(HANG_UP)
+
+        run = enqueue_as(kind, work)
+        drain()
+        assert (run.status, len(calls)) == (Status.CANCELLED, 1)
+
+    @pytest.mark.parametrize("kind", ["workflow", "step", "between batches"])
+    def test_code_is_not_repeated_while_the_worker_cannot_write_either(self, kind):
+        calls = []
+
+        def work():
+            calls.append(1)
+            if len(calls) == 1:
+                stack.enter_context(fault("53100", times=12, condition="OLD.status = 'PENDING'"))
             execute("UPDATE durable_workflow_status SET headers = headers")
 
-        run = enqueue_as("step", work)
-        with fault("53100", times=12, condition="OLD.status = 'PENDING'"):
+        run = enqueue_as(kind, work)
+        with ExitStack() as stack:
             drain()
         assert (run.status, len(calls)) == (Status.SUCCESS, 2)
 
