@@ -10,7 +10,9 @@ from __future__ import annotations
 
 import json
 import logging
+import os
 import sys
+from bdb import BdbQuit
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from copy import copy
@@ -19,6 +21,7 @@ from functools import cache
 from types import TracebackType
 from typing import Any, NamedTuple, TextIO
 
+from django_durable.core.debugger import HOW_TO_DEBUG
 from django_durable.core.run import (
     Cancelled,
     Completed,
@@ -268,7 +271,8 @@ def _describe_error(recorded: str, error: BaseException | None, workflow: str) -
     first = (message.splitlines() or [""])[0]
     first = first if len(first) <= LONGEST_REASON else f"{first[:LONGEST_REASON]}…"
     where = "" if error is None else locate_error(error)
-    return f"{kind}{': ' if first else ''}{first}{', at ' if where else ''}{where}"
+    hint = f". {HOW_TO_DEBUG.removesuffix('.')}" if isinstance(error, BdbQuit) and not os.isatty(0) else ""
+    return f"{kind}{': ' if first else ''}{first}{', at ' if where else ''}{where}{hint}"
 
 
 def _build_exc_info(outcome: Failed, workflow: str, run: str) -> ErrorInfo:

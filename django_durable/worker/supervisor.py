@@ -12,13 +12,14 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
 from typing import NamedTuple
 
 from django.apps import apps
+from django.utils.autoreload import ensure_echo_on
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
@@ -38,6 +39,7 @@ FAILED = 1  # exit code of a process that ended with an error
 STOP, FORCE = b".", b"!"  # the requests that a parent writes to the standard input of its children
 STARTED = b"."  # what a child writes back once it is about to claim runs
 CHILD_ARGUMENTS = "DURABLE_CHILD_ARGUMENTS"  # an environment variable with additions to the command line
+TERMINAL = "DURABLE_TERMINAL"  # an environment variable with the descriptor of the parent's terminal
 CANNOT_START = (
     "A worker process exited with code %d while it was starting (attempt %d). Its error is above, in the "
     "standard error output.%s"
@@ -54,7 +56,15 @@ _pipes: set[int] = set()  # the parent's ends
 
 class Program(NamedTuple):
     arguments: Sequence[str]
-    environment: dict[str, str] | None = None
+    environment: Mapping[str, str] = {}  # in addition to this process's
+
+    def start(self, pipe: int, *, with_terminal: bool) -> subprocess.Popen[bytes]:
+        environment = {**os.environ, **self.environment}
+        if not with_terminal:
+            return subprocess.Popen(self.arguments, stdin=pipe, env=environment)
+        with open(os.dup(0)) as terminal:
+            environment[TERMINAL] = str(terminal.fileno())
+            return subprocess.Popen(self.arguments, stdin=pipe, env=environment, pass_fds=[terminal.fileno()])
 
 
 # A program to start, or a function to call in a fork of this process.
@@ -131,8 +141,9 @@ def log_change(path: Path) -> None:
 class ChildProcess:
     """One supervised worker process. The object is reused when the process is replaced."""
 
-    def __init__(self, command: ChildCommand) -> None:
+    def __init__(self, command: ChildCommand, *, has_terminal: bool = False) -> None:
         self.command = command
+        self._has_terminal = has_terminal
         self.process: subprocess.Popen[bytes] | ForkedProcess | None = None
         self.starts_at = 0.0
         self._began = 0.0
@@ -149,8 +160,7 @@ class ChildProcess:
         _pipes.add(self._pipe)
         self._is_starting = True
         if isinstance(self.command, Program):
-            program = self.command
-            self.process = subprocess.Popen(program.arguments, stdin=theirs, env=program.environment)
+            self.process = self.command.start(theirs, with_terminal=self._has_terminal)
         else:
             self.process = ForkedProcess(partial(_call_in_fork, self.command), stdin=theirs)
         os.close(theirs)
@@ -180,6 +190,8 @@ class ChildProcess:
         """Reap the process, schedule its restart, and return its exit code (negative for a signal)."""
         assert self.process is not None
         code = self.process.wait()
+        if self._has_terminal:
+            ensure_echo_on()  # It may have exited at a debugger's prompt.
         self.process = None
         lived = time.monotonic() - self._began
         self.check_start()
@@ -237,9 +249,10 @@ class ProcessSupervisor:
         """Set up one child for each command.
 
         If `changes` is given, a code change restarts all children, and a child that has failed isn't replaced
-        until the next change.
+        until the next change. An only child then also gets the terminal, for debuggers.
         """
-        self.children = [ChildProcess(command) for command in commands]
+        has_terminal = changes is not None and len(commands) == 1 and os.name == "posix" and os.isatty(0)
+        self.children = [ChildProcess(command, has_terminal=has_terminal) for command in commands]
         self._numbers = {child: number for number, child in enumerate(self.children, 1)}
         self.requests = requests
         self.shutdown_timeout = shutdown_timeout
@@ -355,8 +368,9 @@ def _log_exit(pid: int, code: int, action: str) -> None:
 def detach_stdin() -> int:
     """Move the parent's pipe off standard input, where steps would read it, and return its new descriptor."""
     pipe = os.dup(0)
-    with open(os.devnull) as nothing:
-        os.dup2(nothing.fileno(), 0)
+    terminal = int(os.environ.pop(TERMINAL, -1))
+    with open(terminal if os.isatty(terminal) else os.devnull) as replacement:
+        os.dup2(replacement.fileno(), 0)
     return pipe
 
 
@@ -382,7 +396,7 @@ def build_program(command_line: list[str] | None, arguments: list[str]) -> Progr
     if command_line is None:
         return Program(build_command("run_queues", arguments))
     # The project's own command may not pass on further arguments.
-    return Program(command_line, os.environ | {CHILD_ARGUMENTS: json.dumps(arguments)})
+    return Program(command_line, {CHILD_ARGUMENTS: json.dumps(arguments)})
 
 
 def take_child_arguments() -> list[str]:

@@ -24,6 +24,7 @@ from django.db import (
 
 from django_durable import discovery, logs
 from django_durable.checks import REMEDY, get_driver_problem
+from django_durable.core import debugger
 from django_durable.core.command_line import find_command_line
 from django_durable.core.durations import in_seconds
 from django_durable.core.prefork import find_prefork
@@ -156,6 +157,8 @@ class Command(BaseCommand):
             supervisor.report_start(pipe)
             if options["reload"]:
                 supervisor.watch_other_modules(self.requests)
+        if self._owns_process and not debugger.has_input():
+            debugger.skip_breakpoints()
         gc.freeze()  # Loaded modules are never garbage, so collections need not scan them.
         return Worker(parsed, self.requests, has_own_process=True).run()
 

@@ -25,6 +25,7 @@ from django.db import connections, transaction
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
+from django_durable.core.debugger import skip_breakpoints
 from django_durable.core.os_signals import STOP_SIGNALS, fork_signals
 from django_durable.core.prefork import Recycling
 from django_durable.database import locks, routing, sessions, tenants
@@ -117,6 +118,7 @@ OUT_OF_MEMORY = Message(Kind.RESULT, pickle.dumps(IsolatedResult(is_out_of_memor
 def main(channel: socket.socket, logs: socket.socket) -> None:
     """Execute calls on the main thread until the worker closes the channel, or the process must retire."""
     _is_task_process.set()
+    skip_breakpoints()
     if numpy_random := sys.modules.get("numpy.random"):
         numpy_random.seed()  # Python does this for its own `random` after a fork.
     server = CallServer(channel, logs)
