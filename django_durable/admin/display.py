@@ -2,10 +2,11 @@
 
 from __future__ import annotations
 
+import re
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
-from functools import cache, wraps
+from functools import cache, lru_cache, wraps
 from typing import Any
 from urllib.parse import quote as percent_encode
 from urllib.parse import quote_plus
@@ -17,7 +18,7 @@ from django.core.exceptions import ValidationError
 from django.http import HttpRequest
 from django.urls import reverse
 from django.utils.formats import date_format
-from django.utils.html import format_html
+from django.utils.html import escape, format_html
 from django.utils.http import RFC3986_SUBDELIMS, url_has_allowed_host_and_scheme
 from django.utils.safestring import SafeString
 from django.utils.timezone import get_current_timezone, is_aware, localtime
@@ -122,6 +123,15 @@ def _parts(seconds: int) -> list[str]:
         if count or parts:
             parts.append(f"{count} {unit}")
     return parts
+
+
+@lru_cache(maxsize=1024)
+def render_name(name: str) -> SafeString:
+    """Let a name wrap after its dots, and within a part that is still too long, between its words."""
+    parts = (
+        re.sub("(?<=_)|(?<=[a-z])(?=[A-Z])", "<wbr>", escape(part)) for part in re.split(r"(?<=\.)", name)
+    )
+    return SafeString("".join(f'<span class="durable-word">{part}</span>' for part in parts))
 
 
 def short(key: str) -> str:

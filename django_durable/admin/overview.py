@@ -32,6 +32,7 @@ from django_durable.admin.display import (
     Links,
     TimeFormat,
     format_age,
+    render_name,
 )
 from django_durable.admin.runs.actions import COMMANDS
 from django_durable.admin.runs.changelist import LONGEST_ERROR, TABS, StatusTab, format_message
@@ -137,6 +138,7 @@ class FailureRow:
     """
 
     name: str
+    shown_name: SafeString
     error: str
     message: str
     count: LinkedCount
@@ -278,6 +280,7 @@ class Overview:
         may_retry = refusal is None or self._may_retry_any(filters, group.times)
         return FailureRow(
             name=group.workflow,
+            shown_name=render_name(group.workflow),
             error=cause,
             message=format_message(error, group.workflow),
             count=self._link(group.times, is_partial=is_partial, **filters),

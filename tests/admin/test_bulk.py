@@ -14,8 +14,9 @@ from django.urls import reverse
 from django_durable import Status, control
 from django_durable.admin.runs import bulk
 from django_durable.models import WorkflowStatus
-from tests.admin.runs import run_in
+from tests.admin.runs import claim, run_in
 from tests.factories import ExecutorFactory, QueueFactory
+from tests.support.worker_jobs import execute_claimed
 
 pytestmark = pytest.mark.django_db
 
@@ -54,6 +55,20 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
     assert "Retry 3 runs" in html
     assert "1 other run" in html
     assert statuses(queue="mail") == [Status.ERROR, Status.SUCCESS]
+
+
+@pytest.mark.usefixtures("_few_at_once")
+def test_a_search_that_older_workers_would_misread_is_left_to_newer_ones(admin_client):
+    ExecutorFactory(format=5)
+    failed(3, raised=ConnectionError("status=502"))
+    assert not ask(admin_client, "retry", q="502").context["lacks_worker"]
+    question = ask(admin_client, "retry", q="status=502")
+    assert question.context["lacks_worker"]
+    admin_client.post(question.context["address"])
+    change = WorkflowStatus.objects.get(name=bulk.NAME)
+    assert change.headers["min_format"] == 6
+    execute_claimed(claim(change, ExecutorFactory(format=6).pk))
+    assert statuses(name="admin.job") == [Status.ENQUEUED]
 
 
 def test_a_list_without_a_filter_is_never_changed(admin_client):

@@ -148,7 +148,7 @@ def test_the_runs_of_a_row_are_found_through_their_index(admin_client):
             assert "durable_created" not in plan, plan
 
 
-@pytest.mark.parametrize("term", ["text:nothing-like-it", "text:zq", "argument:number=5"])
+@pytest.mark.parametrize("term", ["text:nothing-like-it", "text:zq", "argument:number=5", "number=5"])
 @pytest.mark.usefixtures("new_tables")
 def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypatch, term):
     monkeypatch.setattr(changelist, "MAX_ROWS", 10)  # This tempts the planner to read all runs by age.

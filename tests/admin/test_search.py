@@ -106,7 +106,7 @@ def test_a_search_reveals_no_payload_to_a_user_who_may_not_see_it(client):
     client.force_login(user)
     run_in(attributes={"order": 77})
     assert find(client, q="attribute:order=77") == []
-    for term in ("Zürich", "text:Zürich", "order=77", "argument:order=77", "no answer"):
+    for term in ("Zürich", "text:Zürich", "order=77", "argument:order=77", "anywhere:order=77", "no answer"):
         assert find(client, q=term) == [], term
     assert "Retry 0 runs" in client.get(f"{LIST}ask/retry/", {"q": "text:no answer"}).text
     assert find(client, q="39516950") == [UUID]
@@ -162,12 +162,51 @@ def test_an_argument_that_is_copied_from_the_list_finds_its_run(admin_client):
     assert find(admin_client, q=shown) == [run.id]
 
 
-def test_a_search_that_matches_an_attribute_links_to_the_runs_with_that_argument(admin_client):
-    run = workflow(name="fulfil")(lambda order: None).enqueue(4711)
-    run_in(attributes={"order": 4711})
-    link = "?q=argument%3Aorder%3D4711"
-    assert f'href="{link}"' in admin_client.get(LIST, {"q": "order=4711"}).text
-    assert [each.pk for each in admin_client.get(LIST + link).context["cl"].result_list] == [run.id]
+@pytest.fixture
+def _orders():
+    run_in(id="attribute", attributes={"order": 4711})
+    workflow(name="fulfil")(lambda order: None).using(id="argument").enqueue(4711)
+    run_in(Status.ERROR, id="error", raised=ConnectionError('"Zoë" refused [order=4711] (status=502)'))
+    run_in(Status.SUCCESS, "https://shop.example/?page=2", id="address")
+
+
+@pytest.mark.usefixtures("_orders")
+def test_a_term_with_an_equals_sign_matches_attributes_arguments_and_errors(admin_client):
+    expected = {
+        "order=4711": ["argument", "attribute", "error"],
+        "attribute:order=4711": ["attribute"],
+        "argument:order=4711": ["argument"],
+        '"Zoë" refused [order=4711] (status=502)': ["error"],
+        "(status=": ["error"],
+        "https://shop.example/?page=2": ["address"],
+        "status=503": [],
+        "anywhere:": [],
+    }
+    assert {term: find(admin_client, q=term) for term in expected} == expected
+
+
+def hide_everything(value, **where):
+    return "hidden"
+
+
+@pytest.mark.usefixtures("_orders")
+def test_a_term_with_an_equals_sign_reveals_nothing_that_is_redacted(admin_client, settings):
+    settings.DURABLE = {"REDACT": f"{__name__}.hide_everything"}
+    assert find(admin_client, q="order=4711") == ["attribute"]
+    assert find(admin_client, q="status=502") == find(admin_client, q="anywhere:status=502") == []
+
+
+@pytest.mark.usefixtures("_orders")
+def test_an_attribute_is_found_beyond_the_runs_whose_payloads_are_searched(admin_client, monkeypatch):
+    monkeypatch.setattr("django_durable.admin.runs.filters.MAX_SEARCHED", 1)
+    run_in(Status.ERROR, id="old failure", attributes={"order": 4711})
+    for _ in range(2):
+        run_in()
+    assert find(admin_client, q="order=4711") == ["argument", "attribute", "old failure"]
+    further_back = admin_client.get(LIST, {"q": "order=4711"}).context["cl"].further_back
+    assert "/error/" in admin_client.get(LIST + further_back).text
+    admin_client.post(admin_client.get(f"{LIST}ask/retry/", {"q": "order=4711"}).context["address"])
+    assert find(admin_client, status="ERROR") == ["error"]
 
 
 def test_an_instance_is_found_by_its_parameter_and_by_its_key(admin_client):

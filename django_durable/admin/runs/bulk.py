@@ -55,6 +55,7 @@ NAME = "django_durable.change_runs"
 AT_ONCE = 100
 
 MAX_COUNTED = 10_000
+SEARCH_ANYWHERE_FORMAT = 6  # Earlier workers would misread such a search, and change no runs.
 TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry", "rewind")  # the verbs that `durable_runs` has too
 
 
@@ -109,8 +110,9 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
     using = routing.current()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     attributes = {"change": change, "command": command, "count": count, "by": given.by}
+    min_format = _get_min_format(COMMANDS[command], chosen)
     options = change_runs.using(
-        queue=_choose_queue(COMMANDS[command], using), priority=PRIORITIES[-1], attributes=attributes
+        queue=_choose_queue(min_format, using), priority=PRIORITIES[-1], attributes=attributes
     ).options
     args = (command, dict(chosen.filters), chosen.at, given.by, given.from_step, given.reason)
     # Bypass database routing. The change acts on the database that it runs in, which must be the one that the
@@ -119,7 +121,7 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
         NAME,
         options,
         enqueue.encoded(NAME, (args, {})),
-        headers={FORMAT_HEADER: COMMANDS[command].min_format},
+        headers={FORMAT_HEADER: min_format},
         using=using,
         makes_queue=routing.has_several(),
     )
@@ -182,21 +184,24 @@ def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
     )
 
 
-def _choose_queue(command: RunCommand, using: str) -> str:
+def _get_min_format(command: RunCommand, chosen: ChosenRuns) -> int:
+    """Return the format that a worker needs for this bulk change."""
+    return max(command.min_format, SEARCH_ANYWHERE_FORMAT if chosen.searches_anywhere else 0)
+
+
+def _choose_queue(min_format: int, using: str) -> str:
     """Choose an unpaused queue that a worker serves, preferably the default one."""
-    if served := _list_served_queues(command, using):
+    if served := _list_served_queues(min_format, using):
         return served[0]
     first = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True).first()
     return DEFAULT_QUEUE if routing.holds_queue(using, DEFAULT_QUEUE) or first is None else first
 
 
-def _list_served_queues(command: RunCommand, using: str) -> list[str]:
+def _list_served_queues(min_format: int, using: str) -> list[str]:
     """Return the unpaused queues in which a worker would execute a bulk change, the default one first."""
     names = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True)
     workers = AbleWorkers(using)
-    served = [
-        name for name in names if any(worker.format >= command.min_format for worker in workers.serving(name))
-    ]
+    served = [name for name in names if any(worker.format >= min_format for worker in workers.serving(name))]
     return sorted(served, key=lambda name: name != DEFAULT_QUEUE)
 
 
@@ -286,6 +291,7 @@ class ConfirmPage:
     def _render(self, from_step: int = 1) -> HttpResponse:
         ids, command, chosen = self._list_ids(), self.command, self.chosen
         query = {**chosen.filters, "at": chosen.at.isoformat()}
+        min_format = _get_min_format(command, chosen)
         return render_question(
             self.admin,
             self.request,
@@ -294,7 +300,7 @@ class ConfirmPage:
             from_step,
             words=chosen.in_words(self.using),
             at=format_time(chosen.at),
-            lacks_worker=len(ids) > AT_ONCE and not _list_served_queues(command, self.using),
+            lacks_worker=len(ids) > AT_ONCE and not _list_served_queues(min_format, self.using),
             at_once=AT_ONCE,
             has_terminal_command=command.name in TERMINAL_COMMANDS,
             form=self.form,

@@ -2,11 +2,10 @@
 
 from __future__ import annotations
 
-import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
-from functools import cache, lru_cache
+from functools import cache
 from itertools import islice
 from typing import TYPE_CHECKING, Any
 from urllib.parse import quote_plus
@@ -40,6 +39,7 @@ from django_durable.admin.display import (
     get_label,
     length,
     moment,
+    render_name,
     short,
     status_chip,
     undo_chip,
@@ -48,7 +48,6 @@ from django_durable.admin.display import (
 from django_durable.admin.runs.actions import COMMANDS, RunCommand, find_next_command
 from django_durable.admin.runs.filters import (
     FILTERS,
-    NOT_ENDED,
     RANGE_FILTERS,
     SPANS,
     STATUS_NAMES,
@@ -141,14 +140,14 @@ class BoundedPaginator(Pages):
         return ids
 
     def _split_by_age(self) -> list[QuerySet[Any]]:
-        """Separate the recent runs of a limited scan from its older, unfinished ones.
+        """Separate the recent runs of a limited scan from the older ones that it includes.
 
         Asked for both at once, PostgreSQL may read all runs by age, in the hope of filling the list early.
         """
         rows: Any = self.object_list
         if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):
             return [rows]
-        return [rows.filter(is_recent=True), rows.filter(NOT_ENDED, is_recent=False)]
+        return [rows.filter(is_recent=True), rows.filter(at_any_age=True, is_recent=False)]
 
     @cached_property
     def tally(self) -> Tally:
@@ -184,9 +183,9 @@ class BoundedList(RowLinks):
         self.chosen = ChosenRuns.from_request(request, datetime.now(UTC), rows.db)
         self.since = instant(self.chosen.filters.get("since", ""))
         self.shown_search = self.chosen.filters.get("q", "")
-        self.may_search_payloads = may_search_payloads(request)
         if self.since is not None:
-            rows = rows.alias(is_recent=Q(created_at__gte=self.since))  # for the paginator
+            # The paginator needs these.
+            rows = rows.alias(is_recent=Q(created_at__gte=self.since), at_any_age=self.chosen.at_any_age)
         return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
@@ -203,16 +202,6 @@ class BoundedList(RowLinks):
         """The filters in words, which show how the search term was understood."""
         filters = {name: value for name, value in self.chosen.filters.items() if name != "since"}
         return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
-
-    @property
-    def argument_search_url(self) -> str:
-        """The query string that repeats a search for an attribute among the arguments, or "".
-
-        One search doesn't cover both, because only attributes have an index that reaches runs of any age.
-        """
-        kind, _colon, text = self.shown_search.partition(":")
-        is_offered = kind == "attribute" and self.may_search_payloads
-        return str(self.get_query_string({"q": f"argument:{text}", COUNTS_VAR: None})) if is_offered else ""
 
     @property
     def counts_url(self) -> str:
@@ -324,22 +313,13 @@ def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
 
 def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     names = sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
-    return ((name, _render_name(name)) for name in names)
-
-
-@lru_cache(maxsize=1024)
-def _render_name(name: str) -> SafeString:
-    """Let a name wrap after its dots, and within a part that is still too long, between its words."""
-    parts = (
-        re.sub("(?<=_)|(?<=[a-z])(?=[A-Z])", "<wbr>", escape(part)) for part in re.split(r"(?<=\.)", name)
-    )
-    return SafeString("".join(f'<span class="durable-word">{part}</span>' for part in parts))
+    return ((name, render_name(name)) for name in names)
 
 
 def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
     is_failed = request.GET.get("status") == Status.ERROR
     names = list_failure_causes(routing.current(), MAX_CHOICES) if is_failed else []
-    return ((name, _render_name(name)) for name in names)
+    return ((name, render_name(name)) for name in names)
 
 
 def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:
@@ -465,8 +445,8 @@ class ListRows:
             case Status.PENDING if run.execution:
                 return self._describe_execution(*run.execution)
             case Status.ERROR:
-                message = format_message(error, run.name)
-                return format_html("<strong>{}</strong> {}", format_error_type(cause), message)
+                markup = '<span class="durable-two-lines" title="{1}"><strong>{0}</strong> {1}</span>'
+                return format_html(markup, format_error_type(cause), format_message(error, run.name))
             case Status.CANCELLED if run.name == STAND_IN:
                 return gettext("Deleted, but its code is still executing")
             case Status.CANCELLED:
@@ -616,7 +596,7 @@ class RunListAdmin(ReadOnlyAdmin):
     def run(self, run: WorkflowStatus) -> SafeString:
         return format_html(
             '{}<code class="durable-below" title="{}">{}</code>',
-            _render_name(run.name),
+            render_name(run.name),
             run.id,
             short(run.id),
         )

@@ -51,7 +51,8 @@ from django_durable.payloads.row_keys import build_row_keys
 
 MAX_QUEUES = 1000  # queues in which a deduplication id is searched
 INDEXED = ("exact", "prefix", "key", "partition", "limit")  # tried in this order
-IN_PAYLOADS = ("argument", "text")  # These reveal payloads, so they need the permission to view them.
+# These reveal payloads, so they need the permission to view them.
+IN_PAYLOADS = ("argument", "text", "anywhere")
 SCANNED = ("name", "queue", "error", "contains", *IN_PAYLOADS)
 CHEAP = frozenset({"queue", "name", "version", "level"})  # These filters only compare a column.
 KINDS = (*INDEXED, "attribute", "about", *SCANNED)
@@ -118,8 +119,8 @@ def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool
     if colon and named == "id":
         return _first_match(rest, ("exact",), using) or f"prefix:{rest}"
     if attributes and term.find("=") > 0:
-        found = _first_match(term, ("exact", "attribute"), using)
-        return found or f"{'argument' if payloads else 'attribute'}:{term}"
+        found = _first_match(term, ("exact",), using)
+        return found or f"{'anywhere' if payloads else 'attribute'}:{term}"
     term = term.removeprefix("…")  # Links to other runs show only the end of an id.
     found = _first_match(term, INDEXED, using) or _guess_filter(term, using)
     if not found and UPPERCASE_UUID.fullmatch(term):
@@ -151,7 +152,8 @@ def parse_search(term: str, using: str) -> SearchResult:
 
     A term can begin with its kind: `id:`, `exact:`, `prefix:`, `key:`, `partition:`, `limit:`, `attribute:`,
     `about:`, `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two match case.
-    `argument:` and `text:` read payloads; see `may_search_payloads()`.
+    `anywhere:` combines `attribute:`, `argument:` and `text:`. For the kinds that read payloads, see
+    `may_search_payloads()`.
     """
     kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
     words = {"term": text}
@@ -174,9 +176,12 @@ def parse_search(term: str, using: str) -> SearchResult:
         case "about":
             return SearchResult(FILTERS[kind].words(text, using), is_about([text]))
         case "attribute":
-            return SearchResult(_("attribute %(term)s") % words, _has_attribute(key, value))
+            return SearchResult(_("attribute %(term)s") % words, _has_attribute(text))
         case "argument":
             return SearchResult(_("argument %(term)s") % words, has_argument(key, value))
+        case "anywhere" if text:
+            runs = _has_attribute(text) | has_argument(key, value) | _has_name_or_topic(text) | has_text(text)
+            return SearchResult(_("attribute, argument or text '%(term)s'") % words, runs)
         case "contains" if text:
             return SearchResult(
                 _("id, workflow or topic contains '%(term)s'") % words, _has_name_or_topic(text)
@@ -214,11 +219,12 @@ def _begins(term: str) -> Q:
     return Q(pk__gte=term, pk__lt=term + LAST_LETTER, pk__startswith=term)
 
 
-def _has_attribute(path: str, value: str) -> Q:
+def _has_attribute(term: str) -> Q:
     """Match an attribute.
 
     `order=4711` finds either the number or the string, and `customer.id=7` matches a nested key.
     """
+    path, _equals, value = map(str.strip, term.partition("="))
     values = [value]
     with contextlib.suppress(ValueError, RecursionError):
         values.append(json.loads(value))
@@ -313,6 +319,17 @@ class ChosenRuns:
         since = _find_scan_limit(filters, at, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
 
+    @property
+    def searches_anywhere(self) -> bool:
+        return self.filters.get("q", "").startswith("anywhere:")
+
+    @property
+    def at_any_age(self) -> Q:
+        """The runs to which `since` doesn't apply, because an index finds them."""
+        if self.searches_anywhere:
+            return NOT_ENDED | _has_attribute(self.filters["q"].removeprefix("anywhere:"))
+        return NOT_ENDED
+
     def rows(self, using: str) -> QuerySet[Any]:
         """Return the matching runs that have not changed since `at`."""
         return self.filter(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
@@ -327,6 +344,8 @@ class ChosenRuns:
     def _build_condition(self, name: str, value: str, using: str) -> Any:
         """Return the condition of one filter. Among retrying runs, a search also covers the failing step."""
         condition = FILTERS[name].condition(value, self.at, using)
+        if name == "since" and condition is not None:
+            return condition | self.at_any_age
         if name != "q" or self.filters.get("status") != RETRYING:
             return condition
         kind, _colon, text = value.partition(":")
@@ -335,7 +354,10 @@ class ChosenRuns:
 
     def in_words(self, using: str) -> str:
         """Describe the filters for the confirmation page and the admin history."""
-        return ", ".join(FILTERS[name].words(value, using) for name, value in self.filters.items())
+        words = {name: FILTERS[name].words(value, using) for name, value in self.filters.items()}
+        if self.searches_anywhere and "since" in words:
+            words["since"] = _("%(recent)s or with that attribute") % {"recent": words["since"]}
+        return ", ".join(words.values())
 
 
 def may_search_payloads(request: HttpRequest) -> bool:
@@ -408,12 +430,12 @@ def instant(text: str, *, assume_local: bool = False) -> datetime | None:
     return found if found is not None and is_aware(found) and EARLIEST <= found <= LATEST else None
 
 
-def _bound(lookup: str, words: Any, otherwise: Q | None = None) -> Filter:
-    """Build a filter for one end of a time range. Runs that match `otherwise` are exempt from it."""
+def _bound(lookup: str, words: Any) -> Filter:
+    """Build a filter for one end of a time range."""
 
     def build_condition(value: str, at: datetime, using: str) -> Q | None:
         moment = instant(value)
-        return None if moment is None else Q((lookup, moment)) | (otherwise or Q())
+        return None if moment is None else Q((lookup, moment))
 
     def describe(value: str, using: str) -> str:
         moment = instant(value)
@@ -464,7 +486,7 @@ FILTERS = {
         lambda value, using: _("about '%(row)s'") % {"row": value},
     ),
     "executor": Filter(_executor, lambda value, using: _("on worker '%(id)s'") % {"id": value}),
-    "since": _bound("created_at__gte", gettext_lazy("created since %(time)s or unfinished"), NOT_ENDED),
+    "since": _bound("created_at__gte", gettext_lazy("created since %(time)s or unfinished")),
     "q": Filter(
         lambda value, at, using: parse_search(value, using).runs,
         lambda value, using: parse_search(value, using).words if statements.is_storable(value) else value,

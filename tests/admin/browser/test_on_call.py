@@ -12,6 +12,7 @@ from django.db.models.functions import Now
 from django_durable import Status, control
 from django_durable.admin.runs import detail
 from django_durable.models import Executor, Message, WorkflowStatus
+from django_durable.payloads.errors import describe
 from django_durable.testing import drain
 from tests.support.sizes import size
 
@@ -228,6 +229,19 @@ def test_no_page_is_wider_than_the_screen(hands, width):
     for address in ("", *(f"workflowstatus/{page}" for page in of_runs), *pages):
         hands.open(f"/admin/durable/{address}")
         assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address
+
+
+def test_a_long_error_takes_two_lines_in_the_list_and_breaks_no_name_in_the_overview(hands):
+    error = ConnectionError("The gateway refused the call (status=502). " * 3)
+    WorkflowStatus.objects.filter(status=Status.ERROR).update(
+        name="shop.workflows.checkout", error=describe(error)
+    )
+    hands.page.set_viewport_size({"width": 1366, "height": 900})
+    count_lines = "each => Math.round(each.offsetHeight / parseFloat(getComputedStyle(each).lineHeight))"
+    name = hands.open().page.locator("#durable-failures").get_by_text("checkout", exact=True)
+    assert name.evaluate(count_lines) == 1
+    hands.search("refused the call (status=502)")
+    assert hands.page.locator("#result_list").get_by_text("The gateway").first.evaluate(count_lines) == 2
 
 
 def test_twelve_runs_fit_on_the_screen_of_a_laptop(hands):
