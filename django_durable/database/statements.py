@@ -95,12 +95,17 @@ def is_storable(text: str) -> bool:
 
 
 def require_postgresql(connection: BaseDatabaseWrapper) -> None:
-    """Raise ImproperlyConfigured for another kind of database. A shell or a test may have run no checks."""
+    """Raise ImproperlyConfigured for another database or driver. A shell or a test may have run no checks."""
     if connection.vendor != "postgresql":
         raise ImproperlyConfigured(
             f"django_durable needs PostgreSQL, but the database {connection.alias!r} is "
             f"{connection.display_name}. Use PostgreSQL in DATABASES. To test tasks without it, use "
             "django_durable.tasks.ImmediateBackend in TASKS."
+        )
+    if connection.Database.__name__ == "psycopg2":  # type: ignore[attr-defined]
+        raise ImproperlyConfigured(
+            "django_durable needs psycopg 3, but Django could load only psycopg2. "
+            "Install it: pip install 'psycopg[binary]>=3.2'."
         )
 
 

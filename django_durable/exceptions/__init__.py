@@ -66,12 +66,15 @@ class NotSerializable(DurableError, TypeError):
 
 
 class PayloadTooLarge(DurableError, ValueError):
-    """A payload exceeds DURABLE["MAX_PAYLOAD"]. `size` and `limit` are in bytes."""
+    """A payload exceeds DURABLE["MAX_PAYLOAD"]. `size` and `limit` are in bytes.
+
+    `size` is a lower bound, because a value is not encoded any further once it is known to be too large.
+    """
 
     def __init__(self, where: str, size: int, limit: int) -> None:
         super().__init__(
-            f"{where}: {size} bytes exceed the limit of {limit}. Store the data elsewhere and pass a key, "
-            "or increase DURABLE['MAX_PAYLOAD']."
+            f"{where}: at least {size} bytes exceed the limit of {limit}. Store the data elsewhere and pass "
+            "a key, or increase DURABLE['MAX_PAYLOAD']."
         )
         self.where = where
         self.size = size

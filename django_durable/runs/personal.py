@@ -237,6 +237,9 @@ class PersonalRuns:
             steps.filter(pk=step.pk).update(output=None, error=error)
         for each in ids:
             self._keep(self.readers[each] - self.runs.keys(), Kept.READER)
+        # These runs may have passed the person's data to their steps, and a digest could confirm a guess.
+        users = parents.union(*(self.readers[each] for each in ids))
+        steps.filter(workflow_id__in=users).exclude(digest=None).update(digest=None)
         return len(ids)
 
 

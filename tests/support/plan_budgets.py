@@ -62,6 +62,7 @@ CHECKPOINTS = {
     "seconds": [0.1] * len(IDS),
     "keys": [None] * len(IDS),
     "fingerprints": [None] * len(IDS),
+    "digests": [None] * len(IDS),
     "previous": [1] * len(IDS),
 }
 ENQUEUED: dict[str, Any] = {
