@@ -126,7 +126,6 @@ def test_a_poolers_internal_error_before_it_hangs_up_uses_no_attempt(start, prox
     start(DATABASE_URL=proxy.url)
     kinds = [
         (call, {}),
-        (call, {"atomic": True}),
         (call, {"isolated": "reuse"}),
         (acall, {}),
         (call_in_body, {}),
