@@ -154,7 +154,8 @@ class Body:
         is_plain = serializer.is_plain_text(run.input, run.serialization)
         schema = required_schema.get()
         try:
-            if schema is not None:
+            # Undos and failure handlers may have things to clean up outside the schema.
+            if schema is not None and run.follows is None and not self.context.is_dry_run:
                 check_schema(schema)
             with NO_REFERENCES if is_plain else collect_references() as references:
                 args, kwargs = decode_arguments(run.input, run.serialization, run.follows, self.context.using)
