@@ -30,7 +30,6 @@ from tests.combinations import ledger, workflows
 from tests.combinations.features import FEATURES, Charge, EnqueuingTask
 from tests.combinations.models import Order
 from tests.combinations.world import PATIENCE, World, has_exited, manage, manage_deployed
-from tests.meta.tree import ROOT
 
 
 @dataclass
@@ -396,11 +395,10 @@ def open_transaction(world, ids):
 
 @event("dump and restore", repeats=1)
 def dump_and_restore(world, ids):
-    """Restore the database, and follow the manual's recipe."""
+    """Restore the database, and migrate it as the manual says."""
     world.stop_workers()
     connection.close()
     world.server.dump_and_restore()
-    manual = (ROOT / "docs/deploying.md").read_text().partition("## Restoring a database")[2]
-    execute(re.search(r"(?s)```sql(.*?)```", manual)[1])
+    manage("migrate")
     world.start_worker()
     world.check_bystanders()
