@@ -45,6 +45,8 @@ from django_durable.workflows.runtime.context import enclosing_workflow, step_he
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
 # Other libraries log at DEBUG only with -v 3.
 ROOT_LEVELS = {0: logging.WARNING, 1: logging.INFO, 2: logging.INFO}
+# Django and its backport log two lines for each task, and Django's logger doesn't inherit the root's level.
+TASK_LOGGERS = ("django.tasks", "django_tasks")
 # The most characters of an error message that a log line shows. The traceback has the full message.
 LONGEST_REASON = 200
 PLAIN = frozenset(vars(logging.makeLogRecord({}))) | {"message", "asctime", "taskName"}
@@ -77,12 +79,16 @@ def configure(verbosity: int | None, style: str | None, stream: TextIO | None = 
     and `style` replaces the console handlers. If LOGGING has no handler for these records, they go to
     `stream`.
     """
-    before = [(logger, logger.level, logger.handlers[:]) for logger in (package, everything)]
+    task_loggers = [logging.getLogger(name) for name in TASK_LOGGERS]
+    before = [(logger, logger.level, logger.handlers[:]) for logger in (package, everything, *task_loggers)]
     is_silent = not package.hasHandlers()
     if verbosity is not None:
         package.setLevel(LEVELS.get(verbosity, logging.DEBUG))
     elif package.level == logging.NOTSET and (is_silent or style is not None):
         package.setLevel(logging.INFO)
+    if verbosity == 0:
+        for logger in task_loggers:
+            logger.setLevel(max(logger.getEffectiveLevel(), logging.WARNING))
     if is_silent:
         everything.setLevel(ROOT_LEVELS.get(1 if verbosity is None else verbosity, logging.DEBUG))
     if is_silent or style is not None:

@@ -147,3 +147,11 @@ def new_tables(execute: Callable[..., object]) -> None:
     execute(
         "DELETE FROM pg_statistic WHERE starelid IN (SELECT oid FROM pg_class WHERE relname ~ '^durable_')"
     )
+
+
+@pytest.fixture
+def _no_warnings_about_replays(caplog):
+    """Check that the test's workflows are replayed with the same arguments, and with short histories."""
+    yield
+    events = ("other_arguments", "long_replay")
+    assert not [each.getMessage() for each in caplog.get_records("call") if vars(each).get("event") in events]

@@ -24,7 +24,7 @@ from django_durable.core.validators import check_identifier
 from django_durable.database import routing
 from django_durable.database.notifications import ANYTHING, notify_workers
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
-from django_durable.exceptions.messages import quoted, suggestion
+from django_durable.exceptions.messages import closest, did_you_mean, quoted, suggestion
 from django_durable.models import DEFAULT_QUEUE, Queue
 from django_durable.models.base import to_field_type
 from django_durable.models.repair import repair_database
@@ -88,9 +88,10 @@ def find_queue_mismatches(using: str) -> Iterator[str]:
     for function in workflows:
         name = function.options.queue
         if name is not None and name not in known and routing.holds_queue(using, name):
+            hint = did_you_mean(closest(name, known))
             yield (
                 f"workflow {function.name!r} uses the queue {name!r}, which does not exist, so its runs "
-                "would wait. Declare the queue in DURABLE['QUEUES']"
+                f"would wait{hint or '.'} To create the queue, declare it in DURABLE['QUEUES']"
             )
 
 

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import json
 import logging
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from contextlib import nullcontext
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple, NoReturn
@@ -38,6 +38,7 @@ from django_durable.exceptions import (
     PayloadTooLarge,
     WorkflowIDInUse,
 )
+from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.models.history import Message
 from django_durable.models.queue import BY_LIMIT_KEY, DEFAULT_QUEUE, Queue, Turn
 from django_durable.models.sync import create_missing_queues
@@ -84,8 +85,8 @@ EXPIRES_EARLY = (
     "expires_in counts from the enqueue: make it longer than the delay or the debounce period"
 )
 NO_QUEUE = (
-    "Queue %r does not exist yet, so its runs will wait. Add it to DURABLE['QUEUES'] and run migrate, or "
-    "create it in the admin or with Queue.objects.set()."
+    "Queue %r does not exist yet, so its runs will wait%s To create it, add it to DURABLE['QUEUES'] and run "
+    "migrate, or use the admin or Queue.objects.set()."
 )
 
 logger = logging.getLogger("django_durable.enqueue")
@@ -405,7 +406,7 @@ def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
     if params["parent"] is None:
         answer = statements.fetch("insert_runs_with_new_ids", params, using)
         notify_workers(using, _choose_subject(params))
-        _announce(ids, params, queue_exists=answer[0][0])
+        _announce(ids, params, using, queue_exists=answer[0][0])
     elif taken := set(ids) - _insert("insert_runs", params, using).keys():
         raise WorkflowIDInUse(min(taken))
 
@@ -433,7 +434,7 @@ def _insert(
         queue_exists = True
     if inserted:
         notify_workers(using, _choose_subject(params))
-        _announce(list(inserted), params, queue_exists=queue_exists)
+        _announce(list(inserted), params, using, queue_exists=queue_exists)
     return inserted
 
 
@@ -454,15 +455,18 @@ def _choose_subject(params: dict[str, Any]) -> str:
     return READY + params["queue"] if params["parent"] is None else RUNS
 
 
-def _announce(ids: list[str], params: dict[str, Any], *, queue_exists: bool) -> None:
+def _announce(ids: list[str], params: dict[str, Any], using: str, *, queue_exists: bool) -> None:
     if not queue_exists:
-        warn_about_missing_queue(params["queue"])
+        warn_about_missing_queue(params["queue"], Queue.objects.using(using).values_list("name", flat=True))
     with short_lock_waits(None):
         workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
 
 
-def warn_about_missing_queue(queue: str) -> None:
-    logger.warning(NO_QUEUE, queue)
+def warn_about_missing_queue(queue: str, existing: Iterable[str] = ()) -> None:
+    """Log a warning that suggests a similar queue. A caller that can't query leaves out `existing`."""
+    known = {DEFAULT_QUEUE, *existing, *settings().queues}
+    similar = None if queue in known else closest(queue, known)
+    logger.warning(NO_QUEUE, queue, did_you_mean(similar) or ".")
 
 
 def run_params(

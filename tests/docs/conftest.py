@@ -8,7 +8,7 @@ from tests.docs.page import Page
 
 
 @pytest.fixture
-def load_page(db, settings, monkeypatch):
+def load_page(db, settings, monkeypatch, _no_warnings_about_replays):
     """Return a function that loads a page, in a project that has the package's backend for tasks."""
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     settings.MAILERS = {"default": {"BACKEND": "django.core.mail.backends.locmem.EmailBackend"}}  # Django 6.1

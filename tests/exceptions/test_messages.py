@@ -4,8 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import logging
+from types import ModuleType
 
 import pytest
+from django.core.exceptions import ImproperlyConfigured
 from django.db import ProgrammingError, connection, connections, transaction
 
 from django_durable import control, gather, recv, send, step, wait_first, workflow
@@ -16,6 +18,7 @@ from django_durable.exceptions import (
     InvalidLimit,
     InvalidOption,
     OutsideWorkflow,
+    PayloadTooLarge,
     UnexpectedStep,
     UnknownWorkflow,
     WorkflowCancelled,
@@ -182,6 +185,28 @@ def test_other_arguments_for_an_id_that_is_taken_are_warned_of(caplog):
     pack.using(id="messages-2").enqueue(2)
     (warning,) = caplog.messages
     assert "'messages-2' already exists with other arguments" in warning
+
+
+@pytest.mark.django_db
+@pytest.mark.parametrize(("typed", "meant"), [("defualt", "default"), ("mials", "mails"), ("video", None)])
+def test_a_misspelled_queue_gets_a_suggestion(caplog, typed, meant):
+    Queue.objects.set("mails")
+    pack.using(queue=typed).enqueue()
+    (warning,) = caplog.messages
+    assert (f"'{meant}'" in warning) if meant else ("did you mean" not in warning)
+
+
+def test_the_size_of_a_payload_that_was_not_encoded_whole_is_called_a_lower_bound():
+    with pytest.raises(PayloadTooLarge, match="at least"):
+        pack.enqueue(("x" * 2**20,) * 64)
+
+
+@pytest.mark.django_db
+def test_an_enqueue_with_psycopg2_says_what_to_install(monkeypatch):
+    with monkeypatch.context() as patched:
+        patched.setattr(connection, "Database", ModuleType("psycopg2"))
+        with pytest.raises(ImproperlyConfigured, match="pip install 'psycopg"):
+            pack.enqueue()
 
 
 @pytest.mark.django_db

@@ -73,6 +73,7 @@ def worker(tmp_path):
                 process.terminate()
                 print(log.read_text())
         assert process.returncode == 0
+        assert "with other arguments" not in log.read_text()
 
     return worker
 
@@ -224,6 +225,7 @@ def test_one_release_undoes_and_handles_a_run_that_the_other_executed(worker, bu
     run = buy.enqueue()
     with worker(buyer):
         until(lambda: run.status == "WAITING")
+    assert run.record.steps.exclude(digest=None).exists() == (buyer == TODAY)
     send(run, None)
     with worker(undoer):
         until(lambda: run.status == "ERROR" and is_quiet())

@@ -29,6 +29,8 @@ from tests.releases.stored_schedules import TASKS, asked, confirm, declare
 from tests.releases.stored_workflows import HOUR, Declined, called, keeps
 from tests.testapp.models import Customer, Ledger, Order, Place, Restaurant, RushOrder
 
+pytestmark = pytest.mark.usefixtures("_no_warnings_about_replays")
+
 BEGUN = ["plain", "atomic", "retried", 404, True, "child"]
 WAITING = {  # id: what it gets from its wait, and the steps that it still has to call
     "time": (None, ["last"]),

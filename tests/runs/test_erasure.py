@@ -398,3 +398,20 @@ def test_an_undo_can_still_load_the_person_by_id(ada, refunds):
     drain()
     assert finish(erase(ada)) == {"erased": 2, "kept": {}, "row_deleted": True}
     assert len(refunds) == 1
+
+
+def test_a_parent_that_is_kept_loses_the_digests_of_its_steps(ada, bill):
+    @step
+    def archive(invoice):
+        pass
+
+    @workflow
+    def bill_all():
+        archive(bill(ada))
+
+    steps = bill_all.enqueue().record.steps
+    drain()
+    assert steps.exclude(digest=None).exists()
+    finish(erase(ada))
+    assert steps.exists()
+    assert not steps.exclude(digest=None).exists()

@@ -194,6 +194,17 @@ def lines(monkeypatch):
         each()
 
 
+@pytest.mark.parametrize("name", ["django.tasks", "django_tasks"])
+@pytest.mark.parametrize("verbosity", [0, 1])
+def test_the_lowest_verbosity_hides_the_routine_lines_of_django_tasks(caplog, lines, name, verbosity):
+    caplog.set_level(logging.INFO)
+    stream = lines(verbosity)
+    logging.getLogger(name).info("state=RUNNING")
+    logging.getLogger(name).error("state=FAILED")
+    assert ("RUNNING" in stream.getvalue()) == bool(verbosity)
+    assert "FAILED" in stream.getvalue()
+
+
 def ended(outcome: object) -> Span:
     return Span("workflow", {"workflow": "shop.fulfil", "id": "w1", "queue": "q", "outcome": outcome}, 0.012)
 

@@ -12,6 +12,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import json
 import logging
 import re
 import threading
@@ -27,6 +28,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
+from django_durable.core.header_keys import SHIFTED_HEADER
 from django_durable.core.record_names import ENQUEUES
 from django_durable.core.run import Run
 from django_durable.registry import workflows
@@ -258,7 +260,9 @@ def _warn_about_line(context: WorkflowContext, event: str, message: str, line: s
 
 def warn_once(run: Run, event: str, message: str, *args: object) -> None:
     """Log a warning once per run and process. The message begins with the run's name and id."""
-    logged = _logged_events(run.id, run.created_us)
+    # The creation time tells apart runs that have had the same id. A test's shift() moves it back.
+    shifted = json.loads(run.headers).get(SHIFTED_HEADER, 0)
+    logged = _logged_events(run.id, run.created_us + round(shifted * 1_000_000))
     if event not in logged:
         logged.add(event)
         extra = {"event": event, "workflow_id": run.id, "workflow": run.name}

@@ -7,7 +7,7 @@ from django_durable.testing import drain, shift
 
 
 @pytest.mark.parametrize(("name", "skipped"), [("activate_some", ["b", "d"]), ("activate_all", [])])
-def test_a_query_skips_rows_unless_it_is_in_a_step(load_page, name, skipped):
+def test_a_query_skips_rows_unless_it_is_in_a_step(load_page, caplog, name, skipped):
     page = load_page("concepts.md")
     User.objects.bulk_create(User(username=letter, is_active=False) for letter in "abcd")
     run = getattr(page, name).enqueue()
@@ -16,3 +16,5 @@ def test_a_query_skips_rows_unless_it_is_in_a_step(load_page, name, skipped):
         shift(60)
     assert run.status == "SUCCESS"
     assert sorted(User.objects.filter(is_active=False).values_list("username", flat=True)) == skipped
+    assert caplog.text.count("with other arguments") == bool(skipped)
+    caplog.clear()  # This example is wrong on purpose.
