@@ -1,0 +1,134 @@
+"""durable_discard makes a copy of a database harmless."""
+
+from __future__ import annotations
+
+import sys
+from datetime import timedelta
+from io import StringIO
+
+import pytest
+from django.core.management import CommandError, call_command
+from django.db import connection
+from django.db.models.functions import Now
+
+from django_durable import Status, control, recv, schedule, step, workflow
+from django_durable.core.header_keys import BACKFILL_HEADER
+from django_durable.core.states import PARKED
+from django_durable.diagnostics.invariants import violations
+from django_durable.management.commands.durable_discard import Command
+from django_durable.models import Schedule, WorkflowStatus
+from django_durable.testing import drain, shift
+from tests.factories import ExecutorFactory
+from tests.testapp.workflows import echo
+
+pytestmark = pytest.mark.django_db
+
+
+def discard(*arguments):
+    output = StringIO()
+    call_command("durable_discard", *arguments, stdout=output)
+    return output.getvalue()
+
+
+@pytest.fixture
+def buy():
+    """A workflow with an undo and a failure handler, which waits for a message."""
+
+    @step
+    def refund(): ...
+
+    @step(undo=refund)
+    def charge(): ...
+
+    @workflow
+    def apologize(run): ...
+
+    @workflow(on_failure=apologize, timeout=60)
+    def buy():
+        charge()
+        recv()
+
+    return buy
+
+
+def test_nothing_is_left_to_execute_and_finished_runs_stay(buy):
+    finished = echo.enqueue(1)
+    cancelled, quarantined, _waiting = (buy.enqueue() for _ in range(3))
+    for _ in range(2):
+        buy.using(limit_key="account", ordered=True).enqueue()
+    drain()
+    control.cancel(cancelled)  # This enqueues its undo and its handler.
+    WorkflowStatus.objects.filter(pk=quarantined.id).update(status=PARKED, completed_at=Now())
+    buy.enqueue()
+    buy.using(delay=30).enqueue()
+    discard("--noinput")
+    shift(3600)
+    assert drain() == 0
+    assert {run.id for run in control.list_workflows()} == {finished.id, cancelled.id}
+    assert not violations("default")
+    echo.using(limit_key="account", ordered=True).enqueue(1)
+    assert drain() == 1
+
+
+def test_an_unfinished_backfill_stays_on_record_as_cancelled(buy):
+    run = buy.enqueue()
+    drain()
+    WorkflowStatus.objects.update(headers=run.record.headers | {BACKFILL_HEADER: True})
+    discard("--noinput")
+    assert run.status == Status.CANCELLED
+    assert drain() == 0
+
+
+def test_it_pauses_a_schedule_that_only_the_code_has_so_far():
+    schedule(name="nightly", cron="0 3 * * *")(workflow(name="shop.report")(lambda: None))
+    discard("--noinput")
+    assert Schedule.objects.get(pk="nightly").paused_at is not None
+    assert not Schedule.objects.filter(paused_at=None).exists()
+
+
+def test_a_dry_run_names_the_database_and_changes_nothing():
+    echo.enqueue(1)
+    output = discard("--dry-run")
+    assert connection.settings_dict["NAME"] in output
+    assert "1 unfinished run " in output
+    assert drain() == 1
+
+
+def test_it_refuses_without_a_terminal():
+    echo.enqueue(1)
+    with pytest.raises(CommandError, match="--noinput"):
+        discard()
+    assert drain() == 1
+
+
+def test_it_refuses_until_the_lease_of_the_last_worker_has_expired():
+    echo.enqueue(1)
+    worker = ExecutorFactory.create(hostname="production")
+    with pytest.raises(CommandError, match="production:"):
+        discard("--noinput")
+    assert WorkflowStatus.objects.exists()
+    worker.lease_expires_at = Now() - timedelta(seconds=1)
+    worker.save()
+    discard("--noinput")
+    assert not WorkflowStatus.objects.exists()
+
+
+@pytest.mark.parametrize(("answer", "worker_starts"), [("yes", False), ("", False), ("yes", True)])
+def test_it_asks_at_a_terminal(monkeypatch, capsys, answer, worker_starts):
+    class Terminal:
+        def readline(self):
+            if worker_starts:
+                ExecutorFactory.create()
+            return f"{answer}\n"
+
+    monkeypatch.setattr(Command, "_has_terminal", True)
+    monkeypatch.setattr(sys, "stdin", Terminal())
+    echo.enqueue(1)
+    if answer and not worker_starts:
+        discard()
+        assert drain() == 0
+    else:
+        with pytest.raises(CommandError, match="nothing was changed"):
+            discard()
+        assert drain() == 1
+    assert connection.settings_dict["NAME"] in capsys.readouterr().err
