@@ -290,6 +290,12 @@ class Links:
         pairs = [f"{name}={self._encode(str(value))}" for name, value in query.items()]
         return f"{address}?{'&'.join(pairs)}" if pairs else address
 
+    def resume(self, cause: str, queue: str | None, workflow: str | None) -> str:
+        """Return the URL that ends a pause, or an empty string if the cause is not a pause."""
+        if cause == Cause.WORKFLOW_PAUSED:
+            return self.to("queue", page="pauses", resume=workflow)
+        return self.to("queue", queue, page="unpause") if cause == Cause.PAUSED else ""
+
     def build_path(self, model: str, page: str, *keys: object) -> str:
         """Return the path of a page. Each route is reversed only once, with placeholders for its keys."""
         if (model, page) not in self._routes:
@@ -361,6 +367,7 @@ class ShownReason:
     needs_you: bool
     links: tuple[tuple[str, str], ...] = ()
     unpause: str = ""
+    workflow: str | None = None
     because: tuple[ShownReason, ...] = ()
 
 
@@ -376,13 +383,13 @@ class ReasonsOnPage:
 
     def _shown(self, reason: Reason) -> ShownReason:
         since = [_("Since %(time)s.") % {"time": format_time(reason.since)}] if reason.since else []
-        pause = reason.cause == Cause.PAUSED and self.may_pause
         return ShownReason(
             text=" ".join([reason.text, *since]),
             ending=reason.ending,
             needs_you=reason.needs_you,
             links=tuple(self._links(reason)),
-            unpause=self.links.to("queue", reason.queue, page="unpause") if pause else "",
+            unpause=self.links.resume(reason.cause, reason.queue, reason.workflow) if self.may_pause else "",
+            workflow=reason.workflow,
             because=self.shown(reason.because),
         )
 

@@ -34,6 +34,7 @@ from django_durable.models.limit import (
     read_holds,
     read_limits,
 )
+from django_durable.registry import workflows
 
 MAX_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
 
@@ -84,6 +85,11 @@ class LimitAdmin(DurableAdmin):
             raise forms.ValidationError(_("Enter a duration that is longer than zero."))
         text = _("Limit key '%(key)s' is on hold until %(time)s.") % {"key": key, "time": format_time(until)}
         log(request, [Limit(key=key)], text)
+        if workflows.knows(key):
+            warning = _(
+                "A hold applies only to a limit key. To stop this workflow, pause it from the overview."
+            )
+            self.message_user(request, warning, messages.WARNING)
         return text
 
     def _lift(self, request: HttpRequest, key: str) -> str:

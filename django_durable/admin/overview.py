@@ -187,6 +187,8 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         "most_grouped": Tally(MAX_GROUPED) if any(row.count.tally.is_partial for row in failures) else None,
         "failures_url": links.runs(status=Status.ERROR, ended=span),
         "problems": page.list_problems(request),
+        "may_pause": may(request, "pause_queue"),
+        "pauses_url": links.to("queue", page="pauses"),
     }
     may_retry_some = hidden_groups or any(row.retry_url for row in failures)
     if may_retry_some and may(request, COMMANDS["retry"].permission):
@@ -196,7 +198,6 @@ def overview(request: HttpRequest) -> dict[str, Any]:
         shown |= {
             "queues": queues,
             "more": len(queues) >= MAX_QUEUES,
-            "may_pause": may(request, "pause_queue"),
         }
     return shown
 
@@ -230,10 +231,9 @@ class Overview:
 
     def _build_problem(self, problem: Problem) -> ProblemRow:
         in_queue = {} if problem.queue is None else {"queue": problem.queue}
-        runs = LinkedCount(problem.runs, self.links.runs(status=problem.status, **in_queue))
-        resume = (
-            self.links.to("queue", problem.queue, page="unpause") if problem.cause == Cause.PAUSED else ""
-        )
+        named = {} if problem.workflow is None else {"name": problem.workflow}
+        runs = LinkedCount(problem.runs, self.links.runs(status=problem.status, **in_queue, **named))
+        resume = self.links.resume(problem.cause, problem.queue, problem.workflow)
         return ProblemRow(problem, runs, format_age(problem.waited), self._link_subject(problem), resume)
 
     def _link_subject(self, problem: Problem) -> str:
@@ -241,6 +241,8 @@ class Overview:
             return self.links.run(problem.run)
         if problem.schedule is not None:
             return self.links.to("schedule", problem.schedule)
+        if problem.cause == Cause.LIMIT_HELD:
+            return self.links.to("limit")
         return self.links.to("executor") if problem.cause == LOST_WORKER else ""
 
     def _link(

@@ -29,6 +29,7 @@ from django_durable.admin.display import (
     chip,
     format_age,
 )
+from django_durable.admin.pauses import pauses_view
 from django_durable.core.states import Status
 from django_durable.database import routing
 from django_durable.diagnostics.reasons import AbleWorkers, format_rate
@@ -87,6 +88,8 @@ class QueueAdmin(DurableAdmin):
         prefix = f"{self.opts.app_label}_{self.opts.model_name}"
         view = self.admin_site.admin_view(require_POST(self._switch_one))
         own = [path(f"<path:key>/{name}/", view, {"name": name}, f"{prefix}_{name}") for name in SWITCHES]
+        pauses = self.admin_site.admin_view(pauses_view)
+        own.append(path("pauses/", pauses, {"site": self.admin_site}, f"{prefix}_pauses"))
         return own + super().get_urls()
 
     def _switch_one(self, request: HttpRequest, key: str, name: str) -> HttpResponse:

@@ -116,7 +116,7 @@ class FullLimits:
         scope = Scope(_("limit key '%(key)s'") % {"key": key}, limit.as_limits, runs, {"limit_key": key})
         found = list(self._explain_scope(scope, use, NOTHING_STOPPED._replace(limit_keys=(key,)), now))
         if limit.held_until is not None:
-            yield _explain_hold(key, limit.held_until)
+            yield explain_hold(key, limit.held_until)
         elif not found and RateWaiter.objects.using(self.using).filter(key=key).exists():
             text = _("Steps of other runs are waiting for limit key '%(key)s', and go first.") % {"key": key}
             yield Reason(cause=Cause.RATE_FULL, text=text, limit=limit.max_starts, limit_key=key)
@@ -186,7 +186,7 @@ def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reas
     for waiter in first:
         limit, due = limits[waiter.key], aware(waiter.due_at)
         if limit.held_until is not None:
-            hold = _explain_hold(limit.key, limit.held_until)
+            hold = explain_hold(limit.key, limit.held_until)
             text = _("Step %(step)s is waiting.") % {"step": waiter.step}
             reason = replace(hold, text=f"{text} {hold.text}")
         elif limit.rate is not None and due.timestamp() > limit.now:
@@ -200,7 +200,7 @@ def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reas
     return found
 
 
-def _explain_hold(key: str, held_until: float) -> Reason:
+def explain_hold(key: str, held_until: float) -> Reason:
     until = datetime.fromtimestamp(held_until, UTC)
     text = _("Limit key '%(key)s' is on hold until %(time)s.") % {"key": key, "time": format_time(until)}
     return Reason(cause=Cause.LIMIT_HELD, text=text, until=until, limit_key=key)

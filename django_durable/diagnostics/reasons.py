@@ -31,6 +31,7 @@ class Cause(StrEnum):
 
     NO_QUEUE = "no_queue"
     PAUSED = "paused"
+    WORKFLOW_PAUSED = "workflow_paused"
     NO_WORKER = "no_worker"
     NO_VERSION = "no_version"
     NO_CODE = "no_code"
@@ -71,6 +72,7 @@ class Reason:
     limit: int | None = None
     queue: str | None = None
     limit_key: str | None = None
+    workflow: str | None = None  # the name that is paused
     topic: str | None = None
     error: str | None = None  # for a retry or missing code, the class name of the last error
     holders: tuple[str, ...] = ()

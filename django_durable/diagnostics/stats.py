@@ -18,6 +18,7 @@ from django_durable.diagnostics.reasons import AbleWorkers, Reason
 from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
+from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.workflow import UNDO_WORKFLOW
 
 MAX_QUEUES = 1000
@@ -99,7 +100,8 @@ def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
 class QueueAtWork(NamedTuple):
     """The load of a queue.
 
-    `first` is the id of its next run, and `oldest` is the id of the run that has waited longest.
+    `first` is the id of its next run, and `oldest` is the id of the run that has waited longest. Both leave
+    out the runs of paused workflows.
     """
 
     name: str
@@ -117,7 +119,8 @@ def queues_at_work(
     using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
     """Return the load of the named queues, or of up to `queues` queues; counts are capped at `most`."""
-    params = {"queues": queues, "most": most, "names": names}
+    paused = list_paused_names(read_pauses(using)) or None
+    params = {"queues": queues, "most": most, "names": names, "paused": paused}
     return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", params, using)]
 
 

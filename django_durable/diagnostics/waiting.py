@@ -25,10 +25,18 @@ from django_durable.core.record_names import CURSOR
 from django_durable.core.states import BEGUN, FINAL, Status
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp, aware, text_array
-from django_durable.diagnostics.limits import FullLimits, explain_waiting_steps
+from django_durable.diagnostics.limits import FullLimits, explain_hold, explain_waiting_steps
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
 from django_durable.models import Queue, StepOutput, WorkflowStatus
+from django_durable.models.pause import (
+    WorkflowPause,
+    extract_pauses,
+    list_names,
+    list_paused_names,
+    read_pauses,
+    select_pauses,
+)
 from django_durable.models.queue import HELD_UNTIL, Turn
 from django_durable.payloads.errors import root_cause, summary
 from django_durable.planner.limits import QueueLimits
@@ -73,6 +81,13 @@ def _explain_missing_code(run: Any) -> Reason:
         text = _("The deployed code doesn't fit this run (%(error)s).") % {"error": kind}
     todo = _("deploy the right code, or cancel the run.")
     return Reason(cause=Cause.NO_CODE, text=text, todo=todo, until=run.delay_until, error=kind)
+
+
+def explain_pause(pause: WorkflowPause) -> Reason:
+    if pause.limit_key is not None:
+        return explain_hold(pause.limit_key, pause.until.timestamp())
+    text = _("Workflow '%(name)s' is paused.") % {"name": pause.name}
+    return Reason(cause=Cause.WORKFLOW_PAUSED, text=text, todo=_("resume the workflow."), workflow=pause.name)
 
 
 def why_delayed(run: Any) -> Reason:
@@ -237,9 +252,10 @@ def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
 
 
 def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
-    """Return why the first queued run of a queue is waiting; empty if no run is queued."""
+    """Return why the first queued run of a queue is waiting, if it has any. Paused runs come last."""
     line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
-    first = _readable(line.order_by("rank", "line")).first()
+    line = _readable(line.order_by("rank", "line"))
+    first = line.exclude(name__in=list_paused_names(read_pauses(using))).first() or line.first()
     return () if first is None else WhyWaiting([first], using).explain(first)
 
 
@@ -256,15 +272,16 @@ def reasons_in_brief(
     return {run.pk: why.explain(run) for run in runs}
 
 
-def _next_to_start(queue: str, using: str) -> list[str]:
+def _next_to_start(queue: str, paused: Sequence[str], using: str) -> list[str]:
     """Return the ids that a worker with many free slots would claim now, without taking any."""
-    found = statements.fetch("select_queues_with_work", {"queues": [queue], **IDLE_WORKER.ready}, using)
+    ready = replace(IDLE_WORKER, paused=tuple(paused)).ready
+    found = statements.fetch("select_queues_with_work", {"queues": [queue], **ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
         return []
     counter = UsageCounter(
         queue, limits, SLOTS, executor=IDLE_WORKER.executor, using=using, oldest=OldestInFlight()
     )
-    reader = FrontReader(WorkflowStatus.objects.db_manager(using).claim(queue, IDLE_WORKER.ready))
+    reader = FrontReader(WorkflowStatus.objects.db_manager(using).claim(queue, ready))
     reader.prefetch(SLOTS)
     return [row.id for row in LimitedClaim(reader, counter).preview().plan]
 
@@ -296,7 +313,12 @@ class WhyWaiting:
     @cached_property
     def queues(self) -> dict[str, Queue]:
         names = {run.queue for run in self.runs}
-        return {queue.name: queue for queue in Queue.objects.using(self.using).filter(pk__in=names)}
+        queues = Queue.objects.using(self.using).filter(pk__in=names).annotate(pauses=select_pauses())
+        return {queue.name: queue for queue in queues}
+
+    @cached_property
+    def pauses(self) -> list[WorkflowPause]:
+        return extract_pauses(self.queues.values())
 
     @cached_property
     def retries(self) -> dict[str, str | None]:
@@ -320,7 +342,12 @@ class WhyWaiting:
             yield from self._explain_steps(run)
             return
         obstacles = list(self._obstacles(run))
+        pauses = [explain_pause(pause) for pause in self.pauses if run.name in list_names(pause.name)]
+        yield from pauses
         yield from obstacles
+        has_woken = run.wake_at is not None and run.wake_at <= run.clock
+        if pauses and (run.status == Status.ENQUEUED or has_woken):
+            return
         if run.status == Status.ENQUEUED:
             yield from self._in_line(run, is_held=bool(obstacles))
         elif is_held(run):
@@ -374,10 +401,12 @@ class WhyWaiting:
 
     def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
         """Yield how many runs are ahead of this one, or that the next claim would take it."""
-        if not is_held and run.pk in _next_to_start(run.queue, self.using):
+        paused = list_paused_names(self.pauses)
+        if not is_held and run.pk in _next_to_start(run.queue, paused, self.using):
             yield self._next(run)
             return
         line = WorkflowStatus.objects.using(self.using).filter(queue=run.queue, line__isnull=False)
+        line = line.exclude(name__in=paused)
         count = sum(
             ahead[: MAX_AHEAD + 1].count()
             for ahead in (line.filter(rank__lt=run.rank), line.filter(rank=run.rank, line__lt=run.line))

@@ -39,10 +39,11 @@ from django_durable.diagnostics.stats import (
     queues_at_work,
 )
 from django_durable.diagnostics.triggers import explain_missing_triggers
-from django_durable.diagnostics.waiting import reasons_in_brief, why_queue_waits
+from django_durable.diagnostics.waiting import explain_pause, reasons_in_brief, why_queue_waits
 from django_durable.exceptions import InvalidOption
 from django_durable.models import Executor, StepOutput, WorkflowStatus
 from django_durable.models.executor import OBSTACLES, STUCK_RUNS
+from django_durable.models.pause import WorkflowPause, list_names, list_paused_names, read_pauses
 from django_durable.models.queue import HELD_UNTIL
 from django_durable.models.repair import find_lagging_sequences, list_worker_databases
 from django_durable.models.schedule import Schedule
@@ -71,7 +72,7 @@ class Problem:
     """Something that needs attention.
 
     It affects `runs` runs of `status`, in `queue` if that is set. The oldest has been queued for `waited`.
-    A problem of a single run or schedule names that instead.
+    A problem of a single run, schedule or workflow names that instead.
     """
 
     cause: str
@@ -84,10 +85,12 @@ class Problem:
     waited: timedelta | None = None
     run: str | None = None
     schedule: str | None = None
+    workflow: str | None = None
 
 
 class Survey:
-    """Examines one database. Its cost doesn't grow with the number of runs, unless it is `deep`.
+    """Examines one database. Its cost doesn't grow with the number of runs, unless it is `deep`
+    or a workflow is paused.
 
     Anything that has been late for longer than `max_age` counts as an outage.
     """
@@ -123,6 +126,10 @@ class Survey:
     def _busy_queues(self) -> list[QueueAtWork]:
         """The queues that have queued runs. These runs are not counted, since there may be many queues."""
         return [queue for queue in queues_at_work(self.using, most=0) if queue.first]
+
+    @cached_property
+    def _pauses(self) -> list[WorkflowPause]:
+        return read_pauses(self.using)
 
     @cached_property
     def _troubled_workers(self) -> list[Executor]:
@@ -161,6 +168,7 @@ class Survey:
             *self._find_lagging_sequences(),
             *self._find_future_heartbeats(),
             *self._find_future_timers(),
+            *self._find_pauses(),
             *self._find_notices(),
         ]
         return _sort(found)
@@ -245,7 +253,8 @@ class Survey:
 
     def _find_overdue_runs(self) -> Iterator[Problem]:
         """Report delayed and suspended runs that are due, but that no worker can or does pick up."""
-        rows = statements.fetch("select_overdue_runs", {"most": self.most}, self.using)
+        params = {"most": self.most, "paused": list_paused_names(self._pauses) or None}
+        rows = statements.fetch("select_overdue_runs", params, self.using)
         rows = heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2))
         late = [(queue, run, overdue) for queue, run, overdue in rows if overdue > self._patience]
         reasons = reasons_in_brief([run for _queue, run, _overdue in late], self.using, self.workers)
@@ -392,6 +401,12 @@ class Survey:
                 f"Run '{run}' began to wait before the clock was set back, so it may be {_round(ahead)} late."
             )
             yield Problem("clock", Severity.STUCK, text, "cancel it, and enqueue or fork it again.", run=run)
+
+    def _find_pauses(self) -> Iterator[Problem]:
+        for pause in self._pauses:
+            queued = self._runs.filter(has_status(Status.ENQUEUED), name__in=list_names(pause.name))
+            runs = Tally.capped(queued.order_by()[: self.most + 1].count(), self.most)
+            yield _from_reason(explain_pause(pause), Severity.NOTICE, runs=runs, workflow=pause.name)
 
     def _find_notices(self) -> Iterator[Problem]:
         asking, lost = count_approvals_and_lost_workers(self.using, self.most + 1)

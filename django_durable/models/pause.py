@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime
-from typing import NamedTuple
+from typing import Any, NamedTuple
 
 from django.contrib.postgres.expressions import ArraySubquery
 from django.db.models import Q, QuerySet
@@ -39,9 +39,7 @@ def check_names(names: Iterable[str]) -> None:
     """Raise UnknownWorkflow for a name that has no code in this process, no pause and no unfinished run."""
     for name in names:
         check_identifier("workflow name", name)
-        if not workflows.knows(name):
-            discovery.import_available()  # This declares Celery's tasks.
-        if not (workflows.knows(name) or any(_is_in_use(name, using) for using in routing.visible())):
+        if not (_has_code(name) or any(_is_in_use(name, using) for using in routing.visible())):
             raise UnknownWorkflow(name, workflows.meant_by(name))
 
 
@@ -64,15 +62,21 @@ def remove_pause(name: str, using: str) -> bool:
 
 
 def read_pauses(using: str) -> list[WorkflowPause]:
-    return parse_pauses(_select_holds().using(using))
+    return _parse_holds(_select_holds().using(using))
 
 
 def select_pauses() -> ArraySubquery:
-    """Build an annotation for `parse_pauses()`, so that a query of another table can read the pauses too."""
+    """Build an annotation for the pauses, so that a query of another table can read them too."""
     return ArraySubquery(_select_holds())
 
 
-def parse_pauses(holds: Iterable[Mapping[str, str]]) -> list[WorkflowPause]:
+def extract_pauses(rows: Iterable[Any]) -> list[WorkflowPause]:
+    """Return the pauses from rows that were annotated with `pauses=select_pauses()`."""
+    row = next(iter(rows), None)
+    return [] if row is None else _parse_holds(row.pauses)
+
+
+def _parse_holds(holds: Iterable[Mapping[str, str]]) -> list[WorkflowPause]:
     pauses = []
     for hold in holds:
         key = hold["key"]
@@ -96,6 +100,13 @@ def list_names(name: str) -> tuple[str, ...]:
         return (name,)
     declaration = workflows.get(name)
     return (declaration.name, *declaration.aliases)
+
+
+def _has_code(name: str) -> bool:
+    if workflows.knows(name):
+        return True
+    discovery.import_available()  # A web process may not have imported Celery's tasks.
+    return any(adapter.list_parameters(name) is not None for adapter in adapters)
 
 
 def _is_in_use(name: str, using: str) -> bool:

@@ -31,7 +31,7 @@ from django_durable.maintenance.recovery import BATCH, requeue_runs
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.limit import read_limits
-from django_durable.models.pause import list_paused_names, parse_pauses, select_pauses
+from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
@@ -202,7 +202,7 @@ def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     if (
         run is None
         or run.queue is None
-        or run.name in list_paused_names(parse_pauses(run.pauses))
+        or run.name in list_paused_names(extract_pauses([run]))
         or _is_restricted(run.queue, using)
         or _is_limited(run.limit_key, using)
     ):

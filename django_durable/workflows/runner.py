@@ -163,6 +163,7 @@ class Runner:
         self.in_worker = in_worker
         self.deferrals = Deferrals()
         self.stopping = threading.Event()  # asks long calls to suspend their runs at the next opportunity
+        self.paused_names: tuple[str, ...] = ()  # A worker keeps these up to date.
         self._await_on_loop = await_on_loop
         self._histories = HistoryCache(using)
         self._executions: WeakValueDictionary[str, Execution] = WeakValueDictionary()  # the last of each run
@@ -301,6 +302,7 @@ class Runner:
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
         context.due, context.stopping, context.in_worker = execution.due, self.stopping, self.in_worker
+        context.get_paused_names = lambda: self.paused_names
         context.endings = self._endings if execution.has_spare_slot else None
         execution.context = execution.last_context = context
         return context

@@ -232,6 +232,7 @@ class RunPage:
             "problems": problems,
             "reasons": ReasonsOnPage(self.links, may_pause=may(request, "pause_queue")).shown(reasons),
             "buttons": self._list_buttons(),
+            "pause_url": self._link_to_pause(),
             "progress": read_progress(run, self.using),
             "refresh": 0 if run.status in FINAL else REFRESH,
             "times": self._list_times(),
@@ -432,6 +433,12 @@ class RunPage:
     @cached_property
     def _follow_ups(self) -> list[WorkflowStatus]:
         return list_follow_ups(self.run)
+
+    def _link_to_pause(self) -> str:
+        is_paused = any(reason.cause == Cause.WORKFLOW_PAUSED for reason in self.run.reasons)
+        if is_paused or not may(self.request, "pause_queue"):
+            return ""
+        return self.links.to("queue", page="pauses", name=self.run.name)
 
     def _link_to_command(self, name: str, **query: object) -> str:
         return self.links.to("workflowstatus", self.run.pk, name, page="do", **query)

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 from argparse import BooleanOptionalAction
 from collections.abc import Sequence
 from datetime import datetime
@@ -17,10 +18,15 @@ from django_durable.management.base import DurableCommand, add_database_option, 
 from django_durable.management.output import pluralize, printable, table
 from django_durable.models import Limit
 from django_durable.models.limit import LimitHold, LimitInUse, count_waiting_steps, read_holds, read_limits
+from django_durable.registry import workflows
 
 NONE = "none"  # the value that removes a limit
 HEADS = ("key", "running", "max", "starts", "max", "per", "queued")
 GIVEN = {"running": "concurrency", "starts": "rate_limit", "per": "rate_period"}
+NOT_A_PAUSE = (
+    "{0} is also the name of a workflow or task, but this holds only the runs and steps with that limit key. "
+    "To stop all of its runs, use `manage.py durable_workflows pause {0}`."
+)
 
 
 class Command(DurableCommand):
@@ -132,6 +138,8 @@ class Command(DurableCommand):
         Limit.objects.using(using).hold(options["key"], read(options["duration"]))
         hold = LimitHold.objects.using(using).get(pk=options["key"])
         self.stdout.write(_describe_hold(hold.key, hold.until))
+        if workflows.knows(hold.key):
+            self.stderr.write(NOT_A_PAUSE.format(shlex.quote(hold.key)), self.style.WARNING)
 
     def _lift(self, using: str, options: dict[str, Any]) -> None:
         was_held = Limit.objects.using(using).lift(options["key"])

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import json
+import shlex
 import time
 from collections.abc import Iterator, Sequence
 from datetime import UTC, datetime, timedelta
@@ -79,6 +80,7 @@ def collect_status(using: str) -> dict[str, Any]:
             {
                 "cause": each.cause,
                 "queue": each.queue,
+                **({"workflow": each.workflow} if each.workflow else {}),
                 "runs": each.runs.number,
                 "text": _describe_problem(each),
             }
@@ -112,9 +114,11 @@ def _describe_problem(problem: Problem) -> str:
     runs = f"{problem.runs} run{'' if problem.runs == Tally(1) else 's'} affected"
     waited = "" if problem.waited is None else f", queued for up to {format_age(problem.waited)}"
     affected = f"{runs}{waited}." if problem.runs.number else ""
-    todo = (
-        "resume it with manage.py durable_queues resume." if problem.cause == Cause.PAUSED else problem.todo
-    )
+    todo = problem.todo
+    if problem.cause == Cause.PAUSED:
+        todo = "resume it with manage.py durable_queues resume."
+    elif problem.cause == Cause.WORKFLOW_PAUSED:
+        todo = f"resume it with `manage.py durable_workflows resume {shlex.quote(str(problem.workflow))}`."
     return " ".join(filter(None, [problem.text, affected, capfirst(todo)]))
 
 

@@ -1,6 +1,7 @@
 -- Count the queued, running and in-flight runs of each queue, and find the run that has waited longest.
 -- `names` selects the queues, or all of them if it is null.
 -- Each count stops at `most`. The search for the oldest run reads the first run of each of the 20 highest priorities.
+-- A run of a `paused` workflow is counted, but is never the first or the oldest.
 --   indexes    durable_queue_pkey, durable_line, durable_in_flight
 --   locks      nothing
 --   returns    queue, concurrency, whether it is paused, queued runs, running runs, runs in flight, id of the first
@@ -33,7 +34,7 @@ CROSS JOIN LATERAL (
 LEFT JOIN LATERAL (
     SELECT w.id
     FROM durable_workflow_status AS w
-    WHERE w.queue = q.name AND w.line IS NOT NULL
+    WHERE w.queue = q.name AND w.line IS NOT NULL AND {{is_not_paused}}
     ORDER BY w.rank, w.line
     LIMIT 1
 ) AS first ON true
@@ -42,7 +43,7 @@ LEFT JOIN LATERAL (
         (
             SELECT w.rank, w.id, w.updated_at AS since, 1 AS place
             FROM durable_workflow_status AS w
-            WHERE w.queue = q.name AND w.line IS NOT NULL
+            WHERE w.queue = q.name AND w.line IS NOT NULL AND {{is_not_paused}}
             ORDER BY w.rank, w.line
             LIMIT 1
         )
@@ -52,7 +53,7 @@ LEFT JOIN LATERAL (
         CROSS JOIN LATERAL (
             SELECT w.rank, w.id, w.updated_at AS since
             FROM durable_workflow_status AS w
-            WHERE w.queue = q.name AND w.line IS NOT NULL AND w.rank > of_priority.rank
+            WHERE w.queue = q.name AND w.line IS NOT NULL AND w.rank > of_priority.rank AND {{is_not_paused}}
             ORDER BY w.rank, w.line
             LIMIT 1
         ) AS next

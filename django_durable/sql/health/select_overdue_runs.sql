@@ -1,5 +1,5 @@
 -- Find for each unpaused queue the delayed or suspended run that has been due the longest.
--- It examines at most `most` runs of each kind.
+-- It examines at most `most` runs of each kind, and leaves out the suspended runs of `paused` workflows.
 --   indexes    durable_due, durable_wake, durable_wake_into_line; it reads only the runs that are due;
 --              durable_turn_changed, durable_turn_order
 --   locks      nothing
@@ -19,13 +19,13 @@ FROM (
         SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
         FROM durable_workflow_status AS w
         WHERE w.status = 'WAITING' AND w.claim_seq IS NOT NULL AND w.wake_at <= statement_timestamp()
-            AND w.queue NOT IN (TABLE paused)
+            AND w.queue NOT IN (TABLE paused) AND {{is_not_paused}}
         ORDER BY w.queue, w.wake_at LIMIT %(most)s
     ) UNION ALL (
         SELECT w.queue, w.id, greatest(w.wake_at, w.updated_at)
         FROM durable_workflow_status AS w
         WHERE w.status = 'WAITING' AND w.claim_seq IS NULL AND w.wake_at <= statement_timestamp()
-            AND w.queue NOT IN (TABLE paused)
+            AND w.queue NOT IN (TABLE paused) AND {{is_not_paused}}
         ORDER BY w.queue, w.wake_at LIMIT %(most)s
     ) UNION ALL
     -- the runs whose turn has come, but has not been passed to them

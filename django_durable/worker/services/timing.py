@@ -17,7 +17,7 @@ from django_durable.claims.claimer import ClaimResult
 from django_durable.core.retry import Backoff
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
 from django_durable.models import Queue
-from django_durable.models.pause import list_paused_names, parse_pauses, select_pauses
+from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
 from django_durable.planner.ordering import StoppedBy
 from django_durable.worker.services.base import FailureLog, Job
 from django_durable.worker.services.listener import Listener
@@ -136,7 +136,7 @@ class ServedQueues(Job):
         self._read_at = time.monotonic()
         fields = ("name", "paused_at", "polling_interval", "worker_concurrency")
         rows = list(Queue.objects.using(self.using).only(*fields).annotate(pauses=select_pauses()))
-        pauses = parse_pauses(rows[0].pauses) if rows else []
+        pauses = extract_pauses(rows)
         paused_names = tuple(list_paused_names(pauses))
         found = {row.name: row for row in rows if self.serves(row.name)}
         self._warn_about_missing(found)

@@ -1,0 +1,64 @@
+"""The page that pauses and resumes workflows and tasks by name."""
+
+from __future__ import annotations
+
+from typing import Any
+
+from django.contrib import messages
+from django.contrib.admin import AdminSite
+from django.http import HttpRequest, HttpResponse
+from django.shortcuts import redirect
+from django.template.response import TemplateResponse
+from django.utils.translation import gettext as _
+
+from django_durable import control, discovery
+from django_durable.admin.base import log_once, require
+from django_durable.admin.display import Links, ReasonsOnPage, back
+from django_durable.database import routing
+from django_durable.diagnostics.waiting import explain_pause
+from django_durable.exceptions import InvalidIdentifier, UnknownWorkflow
+from django_durable.models import WorkflowStatus
+from django_durable.models.pause import read_pauses
+from django_durable.registry import task_paths, workflows
+
+
+def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
+    """List the pauses. A POST adds one, or ends the one that the query parameter `resume` names."""
+    require(request, "pause_queue")
+    discovery.import_available()
+    links = Links(site.name)
+    url = links.to("queue", page="pauses")
+    name = request.GET.get("name", "")
+    if request.method == "POST":
+        is_resume = "resume" in request.GET
+        name = request.GET["resume"] if is_resume else request.POST.get("name", "").strip()
+        try:
+            text = _resume(name) if is_resume else _pause(name)
+        except (InvalidIdentifier, UnknownWorkflow):
+            messages.error(request, _("There is no workflow or task named '%(name)s'.") % {"name": name})
+        else:
+            log_once(request, WorkflowStatus, name, text)
+            messages.success(request, text)
+            return redirect(back(request, url))
+    reasons = [explain_pause(pause) for pause in read_pauses(routing.current())]
+    context: dict[str, Any] = {
+        **site.each_context(request),
+        "title": _("Pause a workflow or task"),
+        "url": url,
+        "name": name,
+        "names": sorted({each.name for each in workflows} | task_paths),
+        "reasons": ReasonsOnPage(links, may_pause=True).shown(reasons),
+        "durable_alias": routing.pinned(),
+    }
+    request.current_app = site.name
+    return TemplateResponse(request, "admin/durable/pauses.html", context)
+
+
+def _pause(name: str) -> str:
+    control.pause_workflows(name)
+    return _("Workflow '%(name)s' is paused.") % {"name": name}
+
+
+def _resume(name: str) -> str:
+    control.unpause_workflows(name)
+    return _("Workflow '%(name)s' is no longer paused.") % {"name": name}

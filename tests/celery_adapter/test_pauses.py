@@ -1,0 +1,72 @@
+"""Pausing, holding and discarding Celery tasks."""
+
+from __future__ import annotations
+
+import pytest
+from celery import chord
+from django.core.management import call_command
+
+from django_durable import control, retrieve, workflow
+from django_durable.models import Limit
+from django_durable.models.limit import read_holds
+from django_durable.testing import drain, shift
+from django_durable.worker.in_web_server import BackgroundWorker
+from tests.celery_adapter.project import add, calls, echo, flaky, total
+
+
+def test_a_chord_waits_for_a_paused_member_without_calling_its_errback():
+    control.pause_workflows("add")
+    result = chord([add.s(1, 2), echo.s(4)])(total.s().on_error(echo.si("errback")))
+    drain()
+    assert calls == [4]
+    control.unpause_workflows("add")
+    drain()
+    assert result.get() == 7
+    assert "errback" not in calls
+
+
+@pytest.mark.parametrize("end_hold", [lambda: shift(3600), lambda: Limit.objects.lift("celery:flaky")])
+def test_a_hold_stops_the_starts_and_retries_of_a_task_without_a_rate_limit(end_hold, capsys):
+    retrying = flaky.delay(1)
+    drain()
+    call_command("durable_limits", "hold", "celery:flaky", "1h")
+    queued = flaky.delay(0)
+    shift(120)
+    assert drain() == 0
+    assert control.Cause.LIMIT_HELD in [reason.cause for reason in control.why_waiting(queued.id)]
+    capsys.readouterr()
+    call_command("durable_status")
+    assert "celery:flaky" in capsys.readouterr().out
+    end_hold()
+    drain()
+    assert retrying.state == queued.state == "SUCCESS"
+
+
+def test_the_key_of_a_task_does_not_hold_a_workflow_of_that_name():
+    workflow(name="shop.sync")(lambda: None).enqueue()
+    Limit.objects.hold("celery:shop.sync", 3600)
+    assert drain() == 1
+
+
+@pytest.mark.slow
+@pytest.mark.django_db(transaction=True)
+def test_a_worker_starts_a_task_when_its_hold_expires():
+    run = retrieve(add.delay(1, 2).id)
+    Limit.objects.hold("celery:add", 3)
+    until = read_holds("default")["celery:add"]
+    worker = BackgroundWorker(slots=1)
+    worker.start()
+    try:
+        run.result(timeout=60)
+    finally:
+        worker.stop()
+    assert run.record.started_at >= until
+
+
+def test_discarding_a_half_done_chord_calls_neither_its_body_nor_its_errback():
+    chord([add.s(1, 2), add.s(3, 4).set(countdown=60)])(total.s().on_error(echo.si("errback")))
+    drain()
+    call_command("durable_discard", "--noinput")
+    shift(3600)
+    assert drain() == 0
+    assert calls == []
