@@ -24,7 +24,7 @@ nothing new. It is needed only:
   that a pooler hides;
 * if a queue was treated as one group, and groups now matter;
 * to find rows that break these rules: rows restored or edited by hand, and rows skipped for their version
-  until the version of this process became the newest.
+  until the version of this process became the newest, or for a pause of their workflow until it ended.
 """
 
 from __future__ import annotations

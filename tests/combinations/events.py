@@ -23,6 +23,7 @@ from django.db import connection, transaction
 from django.db.migrations import Migration, RenameModel
 from django.db.migrations.state import ProjectState
 from django.test import Client, override_settings
+from django.utils import timezone
 
 from django_durable import Status, control, send
 from django_durable.exceptions import TransitionRefused
@@ -77,6 +78,25 @@ def timeout(world, ids):
     world.expect(lambda: all(world.seen[id].completed_at for id in ids if world.refresh()), "no timeout")
     world.check_bystanders()
     world.may_fail.update(ids, (run.id for run in world.get_runs() if run.schedule_name))
+
+
+@event("paused name")
+def paused_name(world, ids):
+    """Running code finishes, but whatever would follow it has to wait."""
+    names = {run.name for run in world.get_runs()}
+    manage("durable_workflows", "pause", *names)
+    world.check_bystanders()  # Meanwhile, the worker learns of the pause.
+    paused_at = timezone.now()
+    world.settle(lambda run: run.status != Status.PENDING)
+    world.start_worker()
+    world.check_bystanders()
+    paused = [run for run in world.refresh() if run.name in names]
+    for run in paused:
+        if run.started_at and run.started_at > paused_at:
+            world.problems.append(f"{run.name} {run.id} was claimed during its pause")
+    if not {Status.ENQUEUED, Status.WAITING} <= {run.status for run in paused}:
+        world.problems.append("the pause did not hold back both queued and waiting runs")
+    manage("durable_workflows", "resume", *names)
 
 
 @event("delete")

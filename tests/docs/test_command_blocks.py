@@ -251,6 +251,9 @@ def test_the_commands_for_incidents_pause_limit_cancel_and_retry():
         if "durable_health" in line:
             with pytest.raises(CommandError, match="worker"):  # none is running
                 manage(line)
+        elif line.endswith("durable_discard"):
+            with pytest.raises(CommandError, match="--noinput"):  # There is no terminal.
+                manage(line)
         else:
             manage(line)
         paused.append(Queue.objects.get(name="orders").paused_at is not None)
