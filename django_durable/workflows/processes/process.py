@@ -310,6 +310,8 @@ class CallServer:
         self._worker.send(Kind.STARTED, b"%d" % os.getpid())
         if not self._is_reused:
             hosting.call_project_code(process_started.send_robust, None, isolated=True)
+        if self._calls == 1:
+            self._logs.record_keys()
         return started
 
     def _execute(self, call: IsolatedCall, references: list[Reference], started: float) -> bytes:

@@ -18,7 +18,10 @@ import traceback
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from contextvars import copy_context
+from copy import copy
 from typing import Any, cast
+
+from django.utils.log import AdminEmailHandler
 
 from django_durable import compat
 from django_durable.database import tenants
@@ -62,12 +65,29 @@ def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
         formatter = handler.formatter
         if isinstance(formatter, PreparedFormatter):
             formatter = formatter.original
-        classes = [type(each).__name__ for each in (handler, formatter, *handler.filters)]
-        key = f"{owner.name} {handler.name} {handler.level} {classes}"
+        classes = [type(each).__name__ for each in (handler, formatter, *_get_own_filters(handler))]
+        key = f"{owner.name} {handler.name or handler!r} {handler.level} {classes}"
         while key in handlers:
             key += "+"
         handlers[key] = handler
     return handlers
+
+
+def _get_own_filters(handler: logging.Handler) -> list[Any]:
+    return [each for each in handler.filters if not isinstance(each, Diversion)]
+
+
+def _get_diversion(handler: logging.Handler) -> Diversion | None:
+    return next((each for each in handler.filters if isinstance(each, Diversion)), None)
+
+
+def _prepare_for_formatter(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord:
+    """Return the record as the handler passes it to its formatter."""
+    if isinstance(handler, AdminEmailHandler):  # It writes the traceback itself.
+        record = copy(record)
+        record.exc_info = None
+        record.exc_text = None
+    return record
 
 
 class LogSender:
@@ -84,18 +104,22 @@ class LogSender:
 
     def install(self) -> None:
         """Divert the output of all current handlers to the worker."""
-        diversions: dict[int, Diversion] = {}
         for owner in compat.get_loggers():
-            for key, handler in _identify_handlers(owner).items():
-                if type(handler).handle is logging.Handler.handle:
-                    diversion = diversions.setdefault(id(handler), Diversion(self, handler))
-                    diversion.keys[owner.name] = key
-                else:  # It may ignore its filters, so leave everything to the worker's copy.
-                    owner.removeHandler(handler)
+            for handler in owner.handlers.copy():
+                if type(handler).handle is not logging.Handler.handle:
+                    owner.removeHandler(handler)  # It may ignore filters, so the worker's copy does it all.
+                elif _get_diversion(handler) is None:
+                    handler.filters.insert(0, Diversion(self, handler))
             if owner is logging.root or not owner.propagate:
                 owner.addHandler(ForwardingHandler(self, owner))
-        for diversion in diversions.values():
-            diversion.handler.filters.insert(0, diversion)
+        self.record_keys()
+
+    def record_keys(self) -> None:
+        """Note the handlers' current keys. Call this again after setup that the worker may have had too."""
+        for owner in compat.get_loggers():
+            for key, handler in _identify_handlers(owner).items():
+                if diversion := _get_diversion(handler):
+                    diversion.keys[key] = owner.name
 
     def send(self, record: logging.LogRecord, **delivery: object) -> None:
         line = _dump({"record": _encode(record), **delivery})
@@ -121,7 +145,7 @@ class Diversion:
 
     def __init__(self, sender: LogSender, handler: logging.Handler) -> None:
         self.handler = handler
-        self.keys: dict[str, str] = {}  # by the name of each logger that has the handler
+        self.keys: dict[str, str] = {}  # each with the name of its logger
         self._sender = sender
 
     def filter(self, record: logging.LogRecord) -> bool:
@@ -134,8 +158,10 @@ class Diversion:
 
     def _format(self, record: logging.LogRecord) -> str | None:
         """Return the formatter's text, or None if the worker has to format the record."""
+        if self.handler.formatter is None:
+            return None
         try:
-            text = logging.Handler.format(self.handler, record)
+            text = self.handler.formatter.format(_prepare_for_formatter(self.handler, record))
         except Exception:  # It may need a field that emit() adds. Otherwise, the worker reports the error.
             return None
         return text if isinstance(text, str) else None
@@ -144,7 +170,7 @@ class Diversion:
 def apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
     """Return the record as the handler's own filters leave it, or None if they reject it."""
     filterer = logging.Filterer()
-    filterer.filters = [each for each in handler.filters if not isinstance(each, Diversion)]
+    filterer.filters = _get_own_filters(handler)
     result: object = filterer.filter(record)
     if isinstance(result, logging.LogRecord):  # Since Python 3.12, a filter can replace the record.
         return result
@@ -163,9 +189,9 @@ class ForwardingHandler(logging.Handler):
         if self._owner.propagate and self._owner is not logging.root:
             return  # The record will reach another of these handlers.
         handlers = [handler for owner in _walk_loggers(record.name) for handler in owner.handlers]
-        diversions = [each for handler in handlers for each in handler.filters if isinstance(each, Diversion)]
+        diversions = filter(None, map(_get_diversion, handlers))
         try:
-            self._sender.send(record, diverted=[key for each in diversions for key in each.keys.values()])
+            self._sender.send(record, diverted=[key for each in diversions for key in each.keys])
         except Exception:
             self.handleError(record)
 
@@ -263,7 +289,7 @@ def _decode(fields: dict[str, Any]) -> logging.LogRecord:
 
 def _emit(fields: dict[str, Any], keys: dict[str, str], text: str | None) -> None:
     """Emit a record that has passed the filters of the process's copy of a handler."""
-    matches = (_identify_handlers(logging.getLogger(name)).get(key) for name, key in keys.items())
+    matches = (_identify_handlers(logging.getLogger(name)).get(key) for key, name in keys.items())
     handler = next((each for each in matches if each is not None), None)
     if handler is None:  # The worker has removed it, or has changed it and treats it as another handler.
         return
@@ -272,8 +298,9 @@ def _emit(fields: dict[str, Any], keys: dict[str, str], text: str | None) -> Non
     formatter = handler.formatter
     try:
         # Without a lock, two threads could each restore the other's formatter.
-        if text is not None and formatter is not None and handler.lock is not None:
-            handler.formatter = cast("logging.Formatter", PreparedFormatter(formatter, record, text))
+        if text is not None and handler.lock is not None:
+            prepared = PreparedFormatter(formatter, _prepare_for_formatter(handler, record), text)
+            handler.formatter = cast("logging.Formatter", prepared)
         handler.emit(record)
     finally:
         handler.formatter = formatter
@@ -283,19 +310,20 @@ def _emit(fields: dict[str, Any], keys: dict[str, str], text: str | None) -> Non
 class PreparedFormatter:
     """Stands in for a formatter while its handler emits a record that a task process has formatted."""
 
-    def __init__(self, original: logging.Formatter, record: logging.LogRecord, text: str) -> None:
+    def __init__(self, original: logging.Formatter | None, record: logging.LogRecord, text: str) -> None:
         self.original = original
+        self._fallback = original or logging.Formatter()
         self._fields = vars(record).copy()
         self._message = record.getMessage()
         self._text = text
 
     def format(self, record: logging.LogRecord) -> str:
-        # A handler may edit the record first. Django's AdminEmailHandler removes the traceback.
+        # A handler may edit the record first.
         is_unchanged = vars(record) == self._fields and record.getMessage() == self._message
-        return self._text if is_unchanged else self.original.format(record)
+        return self._text if is_unchanged else self._fallback.format(record)
 
     def __getattr__(self, name: str) -> Any:
-        return getattr(self.original, name)
+        return getattr(self._fallback, name)
 
 
 def _call_other_handlers(fields: dict[str, Any], diverted: list[str]) -> None:

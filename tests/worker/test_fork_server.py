@@ -1,0 +1,269 @@
+"""How a real worker loads the project for its processes, and what becomes of their logs and metrics."""
+
+from __future__ import annotations
+
+import json
+import signal
+from contextlib import closing
+from urllib.request import ProxyHandler, build_opener
+
+import psutil
+import pytest
+
+from tests.differential.conftest import SETTINGS
+from tests.differential.test_prefork import is_gone
+from tests.stack.processes import Project, free_port, until
+from tests.stack.servers import Postgres
+
+pytestmark = pytest.mark.slow
+
+CODE = """
+import logging, os, socket, sys, threading, time
+
+from django.conf import settings
+
+from django_durable import step, workflow
+
+print("loading the project")
+
+@step(isolated=True)
+def isolated():
+    work()
+
+@workflow(name="job")
+def job():
+    isolated()
+
+def work():
+    pass
+"""
+THREAD = """
+def refresh():
+    while not os.path.exists("flag"):
+        time.sleep(0.05)
+    settings.FLAG = "fresh"
+    print("refreshed")
+
+threading.Thread(target=refresh, daemon=True).start()
+"""
+CALL_COMMAND = "from django.core.management import call_command; call_command('run_queues', '--burst', {})"
+
+
+@pytest.fixture(scope="module")
+def server(tmp_path_factory):
+    with closing(Postgres()) as postgres:
+        postgres.create()
+        with closing(Project(tmp_path_factory.mktemp("project"), postgres.url())) as project:
+            project.write("settings.py", SETTINGS)
+            project.manage("migrate")
+        yield postgres
+
+
+@pytest.fixture
+def project(server, tmp_path):
+    server.query("TRUNCATE durable_workflow_status, durable_executor CASCADE")
+    with closing(Project(tmp_path, server.url())) as project:
+        project.write("app/workflows.py", CODE)
+        yield project
+
+
+@pytest.fixture
+def enqueue(server, project):
+    return lambda count=1: server.query(f"SELECT durable_enqueue('job') FROM generate_series(1, {count})")
+
+
+def test_the_project_is_loaded_again_only_after_the_fork_server_has_died(project, enqueue):
+    enqueue()
+    worker = project.worker().says("succeeded")
+    assert worker.output.count("loading the project") == 1
+    [fork_server] = psutil.Process(worker.pid).children()
+    fork_server.kill()
+    enqueue()
+    worker.until(lambda: worker.output.count("succeeded") == 2)
+    assert worker.stop() == 0
+
+
+def test_isolated_code_sees_what_a_thread_of_the_project_has_refreshed(project, enqueue):
+    project.write("app/workflows.py", THREAD + "def work(): print('the flag is', settings.FLAG)")
+    worker = project.worker("--format=json").says('"event": "start"')
+    assert worker.output.count("loading the project") == 2
+    project.write("flag", "")
+    worker.until(lambda: worker.output.count("refreshed") == 2)
+    enqueue()
+    worker.says("the flag is fresh")
+    descendants = psutil.Process(worker.pid).children(recursive=True)
+    worker.send(signal.SIGKILL)
+    until(lambda: all(is_gone(each.pid) for each in descendants))
+
+
+def test_a_project_with_a_thread_is_forked_if_it_cannot_be_loaded_twice(project, enqueue):
+    project.write("app/workflows.py", f"port = socket.create_server(('127.0.0.1', {free_port()})){THREAD}")
+    enqueue()
+    assert "succeeded" in project.manage("run_queues", "--burst")
+
+
+def test_a_new_interpreter_knows_the_celery_tasks_of_its_worker(project):
+    project.write("settings.py", SETTINGS)
+    project.write("app/__init__.py", "from tests.differential.tasks import app")
+    project.write("exports.py", "from app import app\n@app.task\ndef export(): print('exported')")
+    project.environment["NOTES"] = str(project.folder)
+    assert "exported" in project.python(f"import exports; exports.export.delay(); {CALL_COMMAND.format('')}")
+
+
+def test_a_worker_on_macos_names_the_remedy_for_crashing_forks_once(project, server, enqueue):
+    project.write("app/workflows.py", "import django_durable.worker.worker, urllib.request")
+    project.write("app/workflows.py", "sys.platform = 'darwin'")
+    enqueue(2)
+    output = project.manage("run_queues", "--burst", "--processes=2")
+    assert output.count("OBJC_DISABLE_INITIALIZE_FORK_SAFETY") == 1
+    assert server.value("SELECT array_agg(status::text) FROM durable_workflow_status") == ["SUCCESS"] * 2
+
+
+@pytest.mark.parametrize(
+    "command",
+    [
+        "shop.py --outbox=own run_queues --reload",
+        "-m shop --outbox=own --processes=2",
+    ],
+)
+def test_children_start_through_the_projects_own_command(project, enqueue, command):
+    project.write(
+        "shop.py",
+        """
+        import sys
+        from django.core.management import execute_from_command_line
+
+        if __name__ == "__main__":
+            import settings
+
+            settings.OUTBOX = sys.argv.pop(1)
+            execute_from_command_line(["shop", "run_queues", sys.argv[-1]])
+        """,
+    )
+    project.write("app/workflows.py", "def work(): print(f'sent with {settings.OUTBOX}')")
+    enqueue()
+    assert project.start(*command.split()).says("sent with --outbox=own").stop() == 0
+
+
+def test_children_of_call_command_do_not_repeat_the_script(project, enqueue):
+    project.write("script.py", "import django; django.setup(); print('the script runs')")
+    project.write("script.py", CALL_COMMAND.format("processes=2"))
+    enqueue()
+    script = project.start("script.py").says("succeeded")
+    assert script.wait() == 0
+    assert script.output.count("the script runs") == 1
+
+
+def test_a_parent_fails_if_its_children_cannot_start(project):
+    project.write("settings.py", f"import socket; port = socket.create_server(('127.0.0.1', {free_port()}))")
+    parent = project.worker("--processes=2", "--heartbeat-file=beat")
+    assert parent.wait() == 1
+    assert "already in use" in parent.output
+    assert "--preload" in parent.output
+    assert not (project.folder / "beat").exists()
+
+
+def test_a_parent_is_unhealthy_until_it_can_replace_its_children_again(project):
+    project.write("settings.py", "assert not os.path.exists('broken')")
+    parent = project.worker("--processes=2", "--heartbeat-file=beat")
+    heartbeat = project.folder / "beat"
+    parent.until(heartbeat.exists)
+    project.write("broken", "")
+    for child in psutil.Process(parent.pid).children():
+        child.terminate()
+    parent.until(lambda: not heartbeat.exists())
+    (project.folder / "broken").unlink()
+    parent.until(heartbeat.exists)
+
+
+@pytest.mark.parametrize("host", ["command line", "call_command"])
+def test_each_kind_of_handler_gets_each_line_once_even_if_the_process_is_killed(project, enqueue, host):
+    project.write("settings.py", "DEBUG = True")
+    project.write(
+        "app/workflows.py",
+        """
+        import atexit, queue
+        from logging import FileHandler, handlers
+
+        def mask(record):
+            record.args = (*record.args[:2], "***")
+            return True
+
+        listener = handlers.QueueListener(queue.Queue(), FileHandler("queue.log"))
+        listener.start()
+        atexit.register(listener.stop)
+        outputs = {
+            "queue": handlers.QueueHandler(listener.queue),
+            "rotating": handlers.RotatingFileHandler("rotating.log", maxBytes=200, backupCount=100),
+            "memory": handlers.MemoryHandler(1000, target=FileHandler("memory.log")),
+        }
+        for name, handler in outputs.items():
+            getattr(handler, "target", handler).addFilter(mask)
+            logging.getLogger(name).addHandler(handler)
+
+        def work():
+            for number in range(20):
+                for name in outputs:
+                    logging.getLogger(name).warning("%d %d %s", os.getpid(), number, "s3cret")
+            logging.getLogger("django.shop").warning("shown by Django")
+            os.kill(os.getpid(), 9)
+        """,
+    )
+    enqueue(3)
+    if host == "call_command":
+        output = project.python(CALL_COMMAND.format("format='json'"))
+    else:
+        output = project.manage("run_queues", "--burst", "--format=json")
+    records = [json.loads(line) for line in output.splitlines() if line.startswith("{")]
+    for name in ("queue", "rotating", "memory"):
+        lines = "".join(file.read_text() for file in project.folder.glob(f"{name}.log*")).splitlines()
+        assert len(lines) == len(set(lines)) == 60
+        assert all(line.endswith("***") for line in lines)
+        assert [each["workflow"] for each in records if each["logger"] == name] == ["job"] * 60
+    assert output.count("shown by Django") == 3
+
+
+def test_a_filter_that_each_process_adds_when_it_starts_runs_where_the_code_does(project, enqueue):
+    project.write(
+        "app/workflows.py",
+        """
+        from django_durable.signals import process_started
+
+        state = threading.local()
+
+        def add_customer(record):
+            record.customer = getattr(state, "customer", "")
+            return True
+
+        def set_up(**_):
+            logging.root.handlers[0].addFilter(add_customer)
+
+        process_started.connect(set_up)
+
+        def work():
+            state.customer = "acme"
+            logging.warning("charged")
+        """,
+    )
+    enqueue()
+    output = project.manage("run_queues", "--burst", "--format=json")
+    assert [json.loads(line)["customer"] for line in output.splitlines() if "charged" in line] == ["acme"]
+
+
+def test_each_metrics_port_has_the_counters_of_all_processes_and_its_own_runs(project, enqueue):
+    project.write("app/workflows.py", "from prometheus_client import Counter")
+    project.write("app/workflows.py", "work = Counter('orders', 'Orders taken').inc")
+    project.environment["PROMETHEUS_MULTIPROC_DIR"] = str(project.folder)
+    ports = [free_port(), free_port()]
+    for port in ports:
+        project.worker(f"--metrics-port={port}").listens(port)
+    enqueue(3)
+
+    def read(port, name, query=""):
+        with build_opener(ProxyHandler({})).open(f"http://127.0.0.1:{port}/metrics{query}") as response:
+            return sum(float(line.split()[-1]) for line in response if line.startswith(name))
+
+    until(lambda: sum(read(port, b"durable_runs_total") for port in ports) == 3)
+    assert [read(port, b"orders_total") for port in ports] == [3, 3]
+    assert read(ports[0], b"python_info") == 1
+    assert read(ports[0], (b"orders", b"python_info"), "?name[]=orders_total") == 3
