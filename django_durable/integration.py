@@ -13,12 +13,18 @@ from django.utils import timezone, translation
 
 from django_durable.conf import settings
 from django_durable.core.adapters import Dependents, PlainCall, adapters
-from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
+from django_durable.core.header_keys import BEGUN_HEADER, FORMAT_HEADER, LANGUAGE_HEADER, TIMEZONE_HEADER
 from django_durable.core.prefork import Prefork, Recycling, prefork_sources
+from django_durable.core.retry import Backoff
 from django_durable.core.run import Deferred
+from django_durable.database import clock
 from django_durable.database.connections import discard_connection, discard_if_lost
 from django_durable.database.errors import get_sqlstate, is_own_timeout, is_unavailable
-from django_durable.database.kept import discard_unusable_transactions, reset_connections
+from django_durable.database.kept import (
+    close_spare_connections,
+    discard_unusable_transactions,
+    reset_connections,
+)
 from django_durable.database.locks import retry_while_locked
 from django_durable.database.prepared import MISSING
 from django_durable.database.retry import (
@@ -35,6 +41,7 @@ from django_durable.discovery import task_modules
 from django_durable.exceptions import OutsideWorkflow, Superseded, WorkflowCancelled
 from django_durable.instrumentation import Span, report
 from django_durable.logs import mark_as_expected
+from django_durable.models import WorkflowStatus
 from django_durable.payloads import serializer
 from django_durable.payloads.redaction import redacted, redacts
 from django_durable.payloads.serializer import decode_call, encode_error
@@ -43,12 +50,12 @@ from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import encoded, enqueue_one
 from django_durable.runs.headers import capture, inheriting_context
 from django_durable.runs.ownership import still_owned
-from django_durable.runs.writes import CommittedBefore, Deferral
+from django_durable.runs.writes import Change, CommittedBefore, Deferral
 from django_durable.workflows.calls.results import read_results
 from django_durable.workflows.calls.sleep import to_seconds
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.processes.fork_server import is_supported as can_fork
-from django_durable.workflows.processes.process import is_task_process, pausing_timeouts
+from django_durable.workflows.processes.process import create_loan, is_task_process, pausing_timeouts
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.replay.history import read_step
 from django_durable.workflows.replay.records import Operation, raised, replayed
@@ -60,13 +67,14 @@ from django_durable.workflows.runtime.context import (
     step_here,
 )
 from django_durable.workflows.runtime.driver import is_draining, perform
-from django_durable.workflows.runtime.hosting import call_on_thread, call_package_code
+from django_durable.workflows.runtime.hosting import call_despite_loop, call_on_thread, call_package_code
 from django_durable.workflows.steps.call import RecordedStepCall
 
 __all__ = [
     "HIDDEN",
     "OUTAGE_BACKOFF",
     "RETRIED_ERROR",
+    "Backoff",
     "Dependents",
     "Isolation",
     "OwnCheckpoint",
@@ -74,10 +82,14 @@ __all__ = [
     "Prefork",
     "Recycling",
     "adapters",
+    "call_despite_loop",
     "call_on_thread",
     "call_package_code",
     "call_self_recording",
     "can_fork",
+    "clock",
+    "close_spare_connections",
+    "create_loan",
     "decode_call",
     "default_locale",
     "discard_connection",
@@ -86,6 +98,7 @@ __all__ = [
     "encode_error",
     "fetch",
     "get_run_context",
+    "has_begun",
     "insert_run",
     "is_draining",
     "is_in_transaction",
@@ -93,6 +106,7 @@ __all__ = [
     "is_repeated",
     "is_task_process",
     "is_transient",
+    "mark_as_begun",
     "omitting_locale",
     "pausing_timeouts",
     "prefork_sources",
@@ -113,6 +127,7 @@ __all__ = [
 # In the value of a self-recording step, the key of an encoded error that makes it a failed attempt.
 RETRIED_ERROR = "exception"
 LOCALE_HEADERS = (LANGUAGE_HEADER, TIMEZONE_HEADER)
+BEGUN_FORMAT = 6  # An older worker would repeat the step.
 
 
 def get_run_context() -> WorkflowContext:
@@ -127,11 +142,35 @@ def is_owned() -> bool:
     return bool(still_owned({context.fence}, context.using))
 
 
-def is_repeated(error: BaseException) -> bool:
-    """Return whether the engine would repeat the current step if it raised this error."""
+def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
+    """Return whether the engine would repeat the current step if it raised this error.
+
+    Without `after_outage`, an outage counts as the step's own failure, which the step has to record itself.
+    """
     context = get_run_context()
     remember_outage(error, context.using)  # The engine must get the same answer.
-    return blame(error, context.run, context.using, context.stopping).fault is not Fault.CODE
+    fault = blame(error, context.run, context.using, context.stopping).fault
+    return after_outage if fault is Fault.INFRASTRUCTURE else fault is not Fault.CODE
+
+
+def mark_as_begun() -> None:
+    """Commit that the current step's code is starting. Raise Superseded if the run is no longer ours."""
+    context = get_run_context()
+    headers = json.dumps({BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
+    with pausing_timeouts():
+        call_package_code(context.commit, Change(context.fence, "update_added_headers", {"headers": headers}))
+
+
+def has_begun() -> bool:
+    """Return whether this or an earlier execution of the run has marked the current step as begun."""
+    context = get_run_context()
+    runs = WorkflowStatus.objects.using(context.using)
+    return runs.filter(pk=context.run.id, headers__contains={BEGUN_HEADER: _identify_step()}).exists()
+
+
+def _identify_step() -> str:
+    run = get_run_context().run
+    return f"{run.id}/{run.restarts}/{step_context().number}"  # A fork has the same headers, but another id.
 
 
 def is_transient(error: BaseException) -> bool:

@@ -43,5 +43,8 @@ USAGE_HEADER = "earlier_usage"  # what agents have used in earlier rounds
 LOST_ROWS_HEADER = "lost_rows"  # written by `workflows.lost_rows`: the arguments that were gone at the start
 # Written by a worker that stops: when the last executions that it cut off began
 INTERRUPTIONS_HEADER = "interruptions"
+# Written by a step that must not be repeated, just before its code starts: which step it is. It is removed
+# when an operator restarts the run.
+BEGUN_HEADER = "begun"
 
 SHIFTED_HEADER = "shifted"  # written by `testing.shift()`: the seconds by which it has moved the run's times

@@ -3,20 +3,24 @@
 from __future__ import annotations
 
 import logging
+import sys
 from contextlib import suppress
+from datetime import timedelta
+from functools import partial
 from itertools import count
 
 import pytest
 from celery import chord, signals
 from celery.exceptions import Ignore, SoftTimeLimitExceeded, TimeLimitExceeded, WorkerLostError
 from django.core.management import call_command
-from django.db import DataError, OperationalError, connection, transaction
+from django.db import DataError, Error, OperationalError, connection, transaction
 from django.test.utils import CaptureQueriesContext
+from django.utils import timezone
 
 from django_durable import control, retrieve
 from django_durable.core.retry import Backoff
 from django_durable.exceptions import StepProcessDied, StepTimeout
-from django_durable.testing import drain, fail_step
+from django_durable.testing import crash_at, drain, fail_step, shift
 from tests.celery_adapter.project import Hooked, add, calls, echo, fail, total
 from tests.support.crashes import die
 
@@ -58,6 +62,7 @@ def attempt_step():
 @pytest.fixture(autouse=True)
 def _no_pauses(monkeypatch):
     monkeypatch.setattr("django_durable.database.retry.LOSS_BACKOFF", Backoff(0.001, 0.001))
+    monkeypatch.setattr("django_durable.contrib.celery.redelivery.BACKOFF", Backoff(0.001, 0.001))
 
 
 def lose_connection():
@@ -352,6 +357,83 @@ def test_the_options_decide_whether_a_lost_task_runs_again(
     with fail_step(attempt_step, error, times=losses):
         drain()
     assert (calls, result.result and type(result.result)) == (["refund" if failure else "ship"], failure)
+
+
+@pytest.mark.parametrize(
+    ("options", "pauses"), [({}, [1, 2]), ({"acks_late": True, "reject_on_worker_lost": True}, [1, 2, 4, 8])]
+)
+def test_a_killed_task_is_repeated_with_growing_pauses(
+    task, attempt_step, settings, monkeypatch, options, pauses
+):
+    @task(**options)
+    def charge():
+        pass
+
+    # With hours for seconds, the time that the test itself takes doesn't matter.
+    monkeypatch.setattr("django_durable.contrib.celery.redelivery.BACKOFF", Backoff(3600, 86400))
+    settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 4}
+    result = place_order(charge)
+    with fail_step(attempt_step, DEATH, times=len(pauses) + 1):
+        for hours in pauses:
+            drain()
+            left = retrieve(result.id).record.delay_until - timezone.now()
+            assert round(left / timedelta(hours=1)) == hours
+            shift(timedelta(hours=hours))
+        drain()
+    assert isinstance(result.result, WorkerLostError)
+    assert calls == ["refund"]
+
+
+def query_in_outage():
+    lose_connection()
+    connection.cursor().execute("SELECT 1")
+
+
+@commits
+@pytest.mark.parametrize(
+    ("disturb", "error"), [(die, WorkerLostError), (sys.exit, WorkerLostError), (query_in_outage, Error)]
+)
+@pytest.mark.parametrize("restart", [control.retry, partial(control.rewind, to_step=1), control.fork])
+def test_only_an_operator_repeats_a_task_with_at_most_once(task, disturb, error, restart):
+    @task(at_most_once=True, acks_late=True, reject_on_worker_lost=True)
+    def charge():
+        calls.append("charge")
+        if len(calls) == 1:
+            disturb()
+
+    result = place_order(charge)
+    drain()
+    assert calls == ["charge", "refund"]
+    assert get_states(result) == ("FAILURE", "ERROR")
+    assert isinstance(result.result, error)
+    restart(result.id)
+    drain()
+    assert calls == ["charge", "refund", "charge", "ship"]
+
+
+@pytest.mark.parametrize("victim", ["worker", "process"])
+def test_a_task_with_at_most_once_survives_a_crash_before_its_start(task, attempt_step, victim):
+    @task(at_most_once=True, **LIMITED)
+    def charge():
+        calls.append("charge")
+
+    place_order(charge)
+    with crash_at(attempt_step) if victim == "worker" else fail_step(attempt_step, DEATH, times=1):
+        drain()
+    assert calls == ["charge", "ship"]
+
+
+def test_a_task_with_at_most_once_can_ask_for_retries(task, monkeypatch):
+    @task(bind=True, at_most_once=True)
+    def charge(self):
+        calls.append(self.request.retries)
+        if self.request.retries < 2:
+            raise self.retry(countdown=0)
+
+    monkeypatch.setattr("django_durable.contrib.celery.runs.RECORDED_ATTEMPTS", 1)
+    place_order(charge)
+    drain()
+    assert calls == [0, 1, 2, "ship"]
 
 
 def test_a_task_that_exits_can_ask_to_be_delivered_again(task):

@@ -31,6 +31,10 @@ STEP_NAME = "attempt"
 EXPIRED = "expired"
 LOST = "lost"  # the state of a task that has raised an exception that would end a process of Celery's
 REQUEUE_DELAY = 1.0  # seconds until a task that raised Reject(requeue=True) starts again
+NOT_REPEATED = (
+    "The task was cut off by a crash, an outage or a shutdown, and isn't repeated because it has the option "
+    "at_most_once. Check what it has already done before you retry its run."
+)
 SHARED_POOLS = ("threads", "gevent", "eventlet")
 SHARED_PROCESS = (
     "Celery tasks are running as threads of one process, which is not Celery's default. Set "
@@ -46,10 +50,14 @@ _tracing: list[None] = []  # one item for each task that is running in this proc
 def make_attempt(message: Message, idempotency_key: str = "") -> Ending:
     """Execute the task. Return its state, with the result or with the message of the next attempt."""
     with executing(create_attempt(message, idempotency_key)) as attempt:
+        if redelivery.is_forbidden(attempt.task):
+            _fail(attempt, build_request(attempt), WorkerLostError(NOT_REPEATED))
         _check_may_start(attempt)
         request = build_request(attempt)
         following = [request.get("callbacks"), (request.get("chain") or [])[-1:]]
         attempt.successors = {options.get("task_id") for options in _walk_options(following)}
+        if redelivery.refuses_repeats(attempt.task):
+            integration.mark_as_begun()
         with _counting_threads():
             state, value = _trace(attempt.task, request)
         if attempt.retry is not None and attempt.retry.priority != message.priority:

@@ -34,6 +34,7 @@ from django_durable.contrib.celery.context import (
     own_transaction,
 )
 from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
+from django_durable.contrib.celery.redelivery import refuses_repeats
 from django_durable.exceptions import Superseded
 
 UNREPORTED = "unreported-"  # followed by the run's id. The note's value is the key of the attempt.
@@ -136,7 +137,8 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
             return super().handle_failure(task, req, *args, **kwargs)
         if attempt.outcome is not None:  # A hook has failed, which the tracer has warned about.
             return None
-        if attempt.retry is not None or integration.is_repeated(self.retval):
+        may_repeat = not refuses_repeats(task)
+        if attempt.retry is not None or integration.is_repeated(self.retval, after_outage=may_repeat):
             self.state = states.RETRY
             return None
         commit_failure(attempt, self.retval)

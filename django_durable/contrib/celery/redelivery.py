@@ -1,32 +1,59 @@
-"""Decides whether a task runs again after its process has died or reached its hard time limit."""
+"""Decides whether a task runs again after it was cut off, for example because its process has died."""
 
 from __future__ import annotations
+
+from typing import Any
 
 from celery import states
 from celery.app import trace
 from celery.app.task import Context
-from celery.exceptions import Retry, TimeLimitExceeded
+from celery.exceptions import Retry, TimeLimitExceeded, WorkerLostError
 
 from django_durable import integration
-from django_durable.contrib.celery.context import Attempt, Ending, describe_retry
+from django_durable.contrib.celery.context import Attempt, Ending, describe_retry, keep_trying
 from django_durable.contrib.celery.messages import Message
+
+DEFAULT_REPEATS = 2  # A task that kills its process, as by running out of memory, is likely to do so again.
+BACKOFF = integration.Backoff(1.0, 60.0)
+
+
+def refuses_repeats(task: Any) -> bool:
+    return bool(getattr(task, "at_most_once", False))
+
+
+def is_forbidden(task: Any) -> bool:
+    """Return whether the task refuses repeats, and has already begun the current attempt."""
+    return refuses_repeats(task) and keep_trying(integration.has_begun)
 
 
 def choose_next_attempt(attempt: Attempt, error: Exception, *, by_default: bool = False) -> Ending | None:
     """Return an ending that repeats the attempt if the task's options ask for that, or else `by_default`."""
-    task, message = attempt.task, attempt.message
+    task = attempt.task
+    if is_forbidden(task):
+        return None
     if isinstance(error, TimeLimitExceeded):
         # Celery 5.7 added the options that are read with a default here.
         is_wanted = task.acks_late and not getattr(task, "acks_on_timeout", task.acks_on_failure_or_timeout)
     elif getattr(task, "retry_on_worker_lost", False):
         return _retry(attempt, error)
     else:
-        is_wanted = by_default or (task.acks_late and task.reject_on_worker_lost)
+        is_wanted = task.acks_late and task.reject_on_worker_lost
+    max_repeats = integration.settings().max_recovery_attempts
+    if is_wanted:
+        return _redeliver(attempt, error, max_repeats)
+    # A task that refuses repeats gets here only if it hasn't begun.
+    if isinstance(error, WorkerLostError) and (by_default or refuses_repeats(task)):
+        return _redeliver(attempt, error, min(DEFAULT_REPEATS, max_repeats))
+    return None
+
+
+def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> Ending | None:
+    message = attempt.message
     losses = message.envelope.get("losses", 0) + 1
-    if not is_wanted or losses > integration.settings().max_recovery_attempts:
+    if losses > max_repeats:
         return None
     envelope = message.envelope | {"redelivered": True, "losses": losses, "key": attempt.key}
-    return describe_retry(error, Message(message.args, message.kwargs, envelope), 0)
+    return describe_retry(error, Message(message.args, message.kwargs, envelope), BACKOFF.delay(losses))
 
 
 def _retry(attempt: Attempt, error: Exception) -> Ending | None:

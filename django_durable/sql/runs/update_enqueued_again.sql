@@ -28,6 +28,8 @@ SET {{enqueued_columns}}, queue = coalesce(%(queue)s, w.queue), claims = 0, atte
     ),
     expires_at = NULL, started_at = NULL, completed_at = NULL, output = NULL, error = NULL, failed_attempts = NULL,
     wake_at = NULL, wait_topic = NULL,
+    -- an operator may repeat a step that refuses repeats, but not by merely moving its run to another queue
+    headers = CASE WHEN w.status = 'ENQUEUED' THEN w.headers ELSE w.headers - 'begun' END,
     -- a run whose cancelled body still executes keeps counting toward limits; another queue needs a new claim number
     claim_seq = CASE
         WHEN w.executor_id IS NULL THEN NULL
