@@ -66,6 +66,26 @@ def test_a_running_task_is_active_and_counted(app):
     assert (safe["args"], stats["total"]) == ("(hidden)", {"echo": 2})
 
 
+def test_query_task_describes_only_the_given_tasks_that_a_worker_has(app):
+    replies = []
+
+    def look(**_):
+        replies.extend(app.control.inspect().query_task("shared", "later", "unknown").values())
+
+    echo.apply_async([1], task_id="shared")
+    echo.apply_async([3], task_id="later", countdown=3600)
+    echo.apply_async([4], task_id="other", countdown=3600)
+    signals.task_prerun.connect(look)
+    drain()
+    echo.apply_async([2], task_id="shared")
+    drain()
+    signals.task_prerun.disconnect(look)
+    assert [{id: (state, info["args"]) for id, (state, info) in each.items()} for each in replies] == [
+        {"shared": ("active", [1]), "later": ("scheduled", [3])},
+        {"shared": ("active", [2]), "later": ("scheduled", [3])},
+    ]
+
+
 def test_a_delayed_task_is_scheduled_on_one_worker_of_its_queue(app):
     @workflow(queue="celery")
     def not_a_task():

@@ -22,6 +22,7 @@ from django_durable.models import Schedule, WorkflowStatus
 from django_durable.testing import drain
 from tests.celery_adapter.project import ADAPTER, CONFIG, calls, echo
 from tests.docs.blocks import blocks
+from tests.lifecycle.workers import LONGEST, _environment
 
 
 class Conditional(schedule):
@@ -212,7 +213,7 @@ def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, capl
 @pytest.mark.parametrize(
     ("call", "alternative"),
     [
-        (lambda app: app.control.inspect().query_task("id"), "durable_status"),
+        (lambda app: app.control.inspect().clock(), "durable_status"),
         (lambda app: app.control.broadcast("custom"), "durable_status"),
         (lambda app: app.control.shutdown(), "TERM"),
         (lambda app: app.control.revoke_by_stamped_headers({"order": 7}), "django_durable.control"),
@@ -230,3 +231,24 @@ def test_events_are_dropped_with_a_warning_and_the_task_is_sent(new_app, caplog)
     result = new_app(task_send_sent_event=True).send_task("echo", [1])
     assert retrieve(result.id).status == "ENQUEUED"
     assert "events are dropped" in caplog.text
+
+
+@pytest.mark.slow
+def test_celerys_test_worker_fails_at_once_and_names_drain():
+    code = (
+        "import django; django.setup()\n"
+        "from celery.contrib.testing.worker import start_worker\n"
+        "from tests.celery_adapter.project import app\n"
+        "with start_worker(app, perform_ping_check=False): pass"
+    )
+    variables = _environment(DJANGO_SETTINGS_MODULE="tests.celery_adapter.settings")
+    finished = subprocess.run(
+        [sys.executable, "-c", code],
+        env=variables,
+        capture_output=True,
+        text=True,
+        timeout=LONGEST,
+        check=False,
+    )
+    assert finished.returncode == 1
+    assert "drain()" in finished.stderr

@@ -3,11 +3,12 @@
 from __future__ import annotations
 
 import inspect
+from unittest import mock
 
 import pytest
 from celery import Celery, Task, signals
 from celery.app.defaults import DEFAULTS
-from celery.worker.control import Panel
+from celery.worker.control import Panel, control_command, inspect_command
 from django.core.checks import run_checks
 from kombu import Queue
 
@@ -39,7 +40,7 @@ def test_every_signal_is_classified():
 def test_every_remote_command_does_what_its_classification_says(app):
     for name in Panel.data:
         if support.COMMANDS[name].level == "honoured":
-            app.control.broadcast(name, {"task_id": "unknown"}, reply=True)
+            app.control.broadcast(name, {"task_id": "unknown", "ids": []}, reply=True)
         else:
             with pytest.raises(NotImplementedError, match=name):
                 app.control.broadcast(name)
@@ -83,7 +84,7 @@ def test_the_settings_of_the_prefork_pool_are_reported_only_without_fork(app, mo
     config = {"worker_pool": "prefork", "worker_concurrency": 2, "task_time_limit": 60}
     app.conf.update(config)
     assert check() == ""
-    monkeypatch.setattr("django_durable.contrib.celery.checks.can_fork", lambda: False)
+    monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
     assert [name for name in config if name in check()] == list(config)
 
 
@@ -155,3 +156,20 @@ def test_the_adapter_is_silent_when_it_is_switched_off(app, settings):
     assert check() == ""
     settings.CELERY_BROKER_TRANSPORT = CONFIG["broker_transport"]  # which no app reads
     assert "durable.W030" in check()
+
+
+@pytest.mark.parametrize("register", [control_command, inspect_command])
+def test_a_projects_own_remote_command_is_reported(register):
+    with mock.patch.dict(Panel.data), mock.patch.dict(Panel.meta):
+        register(name="forget_prices")(lambda state: None)
+        assert "forget_prices" in check()
+
+
+@pytest.mark.parametrize(
+    ("expires", "retention", "is_reported"),
+    [(None, {}, True), (0, {"failed": 3600}, True), (None, {"succeeded": 3600}, False), (60, {}, False)],
+)
+def test_arguments_that_are_kept_forever_are_reported(new_app, settings, expires, retention, is_reported):
+    new_app(result_expires=expires)
+    settings.DURABLE = {"RETENTION": retention}
+    assert ("result_expires" in check()) == is_reported

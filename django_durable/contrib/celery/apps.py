@@ -22,7 +22,7 @@ class CeleryConfig(AppConfig):
 
     def ready(self) -> None:
         from celery._state import connect_on_app_finalize
-        from celery.signals import beat_init, task_prerun
+        from celery.signals import beat_init, task_prerun, worker_init
 
         # These need the models.
         from django_durable import integration
@@ -39,4 +39,5 @@ class CeleryConfig(AppConfig):
         process_started.connect(worker.start_process)
         process_stopping.connect(worker.stop_process)
         beat_init.connect(beat.refuse_second_scheduler)
+        worker_init.connect(transport.refuse_celery_worker)
         task_prerun.connect(replacements.prepare_task)

@@ -15,6 +15,7 @@ from celery.app.defaults import DEFAULTS
 from celery.backends.base import DisabledBackend
 from celery.backends.rpc import RPCBackend
 from celery.exceptions import ImproperlyConfigured
+from celery.worker.control import Panel
 from django.apps import apps
 from django.conf import settings
 from django.core.checks import CheckMessage, Error, Warning
@@ -22,9 +23,9 @@ from kombu import Connection, Queue
 from kombu.common import Broadcast
 from kombu.transport.base import to_rabbitmq_queue_arguments
 
+from django_durable import Status, integration
 from django_durable.contrib.celery import beat, gradual, pool, project, support
 from django_durable.contrib.celery.backend import Backend
-from django_durable.integration import can_fork
 
 BACKEND = "django_durable.contrib.celery.results:Backend"
 # The receivers in these packages are known to be harmless if they aren't called.
@@ -57,7 +58,7 @@ def _is_partly_configured(app: Any) -> bool:
     """Return whether any setting asks for the adapter. If none does, it is switched off."""
     return bool(
         project.get_moved_queues(app)
-        or issubclass(_get_backend_class(app), Backend)
+        or issubclass(get_backend_class(app), Backend)
         or project.is_own_transport(getattr(settings, "CELERY_BROKER_TRANSPORT", None))
         or getattr(settings, "CELERY_DURABLE_QUEUES", None)
     )
@@ -123,11 +124,13 @@ def _check_worker(app: Any) -> Iterator[CheckMessage]:
         *_find_ignored_queue_arguments(app),
         *_find_ignored_receivers(app),
         *_find_ignored_bootsteps(app),
+        *_find_ignored_commands(),
         *_find_ignored_options(tasks),
     ]
     for what, hint in dict(ignored).items():
         yield Warning(f"`run_queues` ignores {what}.", hint, id="durable.W032")
     yield from _check_backend(app)
+    yield from _check_retention(app)
     yield from _check_locks(tasks)
 
 
@@ -148,7 +151,7 @@ def _find_ignored_settings(app: Any) -> Ignored:
 
 def _find_ignored_pool_settings(app: Any) -> Ignored:
     names = list(support.PREFORK_SETTINGS)
-    if not can_fork():
+    if not integration.can_fork():
         names += ["task_time_limit", "task_soft_time_limit"]
         names += ["worker_pool"] if pool.asks_for_prefork(app) else []
         hint = "This system has no fork(), so tasks run as threads. Run the workers on Linux or in WSL."
@@ -189,8 +192,15 @@ def _find_ignored_receivers(app: Any) -> Ignored:
 
 def _find_ignored_bootsteps(app: Any) -> Ignored:
     for name in project.get_bootsteps(app):
-        if name not in support.BOOTSTEPS:
+        if name not in support.BOOTSTEPS and not name.startswith("django_durable."):
             yield f"{name}, one of the app's bootsteps", support.ON_START
+
+
+def _find_ignored_commands() -> Ignored:
+    for name in Panel.meta:
+        module = getattr(Panel.data[name], "__module__", "")
+        if not module.startswith("celery."):
+            yield f"the remote command {name} in {module}", support.OWN_COMMAND
 
 
 def _find_ignored_options(tasks: list[Any]) -> Ignored:
@@ -213,7 +223,7 @@ def _get_own_options(task: Any) -> dict[str, Any]:
 
 
 def _check_backend(app: Any) -> Iterator[CheckMessage]:
-    backend = _get_backend_class(app)
+    backend = get_backend_class(app)
     if issubclass(backend, Backend | DisabledBackend):
         return
     if issubclass(backend, RPCBackend):
@@ -225,17 +235,27 @@ def _check_backend(app: Any) -> Iterator[CheckMessage]:
         )
     yield Warning(
         f"{_describe_source('result_backend')} selects another result backend. {effect}",
-        f"Use {BACKEND!r}, or silence this check if you need neither chords nor get().",
+        f"Use {BACKEND!r}. If your application reads the other backend's rows, keep it and silence this.",
         id="durable.W033",
     )
 
 
-def _get_backend_class(app: Any) -> type:
+def get_backend_class(app: Any) -> type:
     try:
         backend: type = backends.by_url(app.backend_cls or app.conf.result_backend, app.loader)[0]
     except (ImportError, ImproperlyConfigured):  # Celery raises this again when the backend is used.
         return object
     return backend
+
+
+def _check_retention(app: Any) -> Iterator[CheckMessage]:
+    if not app.conf.result_expires and integration.settings().retention.get(Status.SUCCESS) is None:
+        yield Warning(
+            "Celery's result_expires (CELERY_RESULT_EXPIRES) sets no limit, so the runs of successful tasks "
+            "are kept forever, with all their arguments.",
+            "Set DURABLE['RETENTION'] = {'succeeded': timedelta(days=1)}. That doesn't delete the results.",
+            id="durable.W035",
+        )
 
 
 def _check_locks(tasks: list[Any]) -> Iterator[CheckMessage]:

@@ -11,10 +11,11 @@ from functools import partial
 from types import SimpleNamespace
 from typing import Any
 
+from celery.utils.functional import maybe_list
 from celery.utils.nodenames import default_nodename, gethostname
 from celery.worker.control import registered
 from celery.worker.state import REVOKE_EXPIRES
-from django.db.models import Count, QuerySet
+from django.db.models import Count, Q, QuerySet
 from django.db.models.functions import Now
 from kombu.matcher import match
 from kombu.utils import json as typed_json
@@ -41,6 +42,13 @@ class Node:
     queues: set[str] = field(default_factory=set)
     # A task that waits has no worker yet. It is listed once, by the first node that serves its queue.
     listed_queues: set[str] = field(default_factory=set)
+
+    def build_filter(self, state: str) -> Q:
+        """Return the condition for the runs that are "active", "reserved" or "scheduled" on this node."""
+        if state == "active":
+            return Q(executor__in=[each.id for each in self.executors])
+        status = Status.WAITING if state == "reserved" else Status.DELAYED
+        return Q(status=status, queue__in=self.listed_queues)
 
 
 def execute(command: dict[str, Any]) -> list[dict[str, Any]]:
@@ -109,9 +117,9 @@ def _select_tasks(**filters: Any) -> Iterator[QuerySet[WorkflowStatus]]:
         yield WorkflowStatus.objects.using(alias).filter(headers__on_failure__name=handler, **filters)
 
 
-def _read_tasks(**filters: Any) -> Iterator[tuple[WorkflowStatus, Message]]:
-    for tasks in _select_tasks(**filters):
-        for run in tasks.order_by("delay_until", "created_at"):
+def _read_tasks(condition: Q) -> Iterator[tuple[WorkflowStatus, Message]]:
+    for tasks in _select_tasks():
+        for run in tasks.filter(condition).order_by("delay_until", "created_at"):
             if run.attempt:  # A retry may have other arguments.
                 yield run, runs.read_last_message(Handle(run.id, tasks.db))
             else:
@@ -146,13 +154,13 @@ def _ping(node: Node, **_: Any) -> dict[str, str]:
 
 
 def _list_active(node: Node, safe: bool = False, **_: Any) -> list[dict[str, Any]]:
-    tasks = _read_tasks(executor__in=[each.id for each in node.executors])
+    tasks = _read_tasks(node.build_filter("active"))
     return [_describe(node, run, message, safe=safe) for run, message in tasks]
 
 
 def _list_reserved(node: Node, **_: Any) -> list[dict[str, Any]]:
     """Workers don't prefetch, so only a task that waits for its rate limit has left the queue early."""
-    tasks = _read_tasks(status=Status.WAITING, queue__in=node.listed_queues)
+    tasks = _read_tasks(node.build_filter("reserved"))
     return [_describe(node, run, message) for run, message in tasks]
 
 
@@ -163,8 +171,21 @@ def _list_scheduled(node: Node, **_: Any) -> list[dict[str, Any]]:
             "priority": message.priority,
             "request": _describe(node, run, message),
         }
-        for run, message in _read_tasks(status=Status.DELAYED, queue__in=node.listed_queues)
+        for run, message in _read_tasks(node.build_filter("scheduled"))
     ]
+
+
+def _query_tasks(node: Node, ids: Any, **_: Any) -> dict[str, tuple[str, dict[str, Any]]]:
+    """Describe those of the tasks that `active`, `reserved` or `scheduled` would list for the node."""
+    task_ids = [str(each) for each in maybe_list(ids) or ()]
+    is_wanted = Q(pk__in=task_ids)
+    for task_id in task_ids:  # A run has another id if that of its task was taken.
+        is_wanted |= Q(attributes__contains={"task_id": task_id}) & ~Q(attributes={})
+    return {
+        message.id: (state, _describe(node, run, message))
+        for state in ("scheduled", "reserved", "active")
+        for run, message in _read_tasks(node.build_filter(state) & is_wanted)
+    }
 
 
 def _list_registered(node: Node, **arguments: Any) -> list[str]:
@@ -219,6 +240,7 @@ def _get_stats(node: Node, **_: Any) -> dict[str, Any]:
 
 ANSWERS: dict[str, Callable[..., Any]] = {
     "ping": _ping,
+    "query_task": _query_tasks,
     "stats": _get_stats,
     "active_queues": _list_queues,
     **dict.fromkeys(["active", "dump_active"], _list_active),

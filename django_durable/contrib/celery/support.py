@@ -45,7 +45,7 @@ ON_START = "Use Celery's worker_process_init, or django_durable.signals.process_
 ON_STOP = "Use Celery's worker_process_shutdown, or django_durable.signals.process_stopping."
 LOGGING = "Use Django's LOGGING setting."
 EVENTS = "Use the admin instead of events and Flower."
-REPEATS = "A task runs again if its worker dies, so make it safe to repeat."
+REPEATS = "A task runs again if its worker dies. Make it safe to repeat, or give it at_most_once=True."
 PRIORITIES = "Priorities need no setup. A higher one starts first, which is the opposite of Redis's order."
 SLOTS = "Choose the number of tasks with `run_queues --slots`."
 
@@ -169,14 +169,18 @@ SIGNALS = {
 }
 
 OTHER_COMMAND = Support("reported", "Use the admin, `manage.py durable_status` or django_durable.control.")
+OWN_COMMAND = (
+    "Sending it raises NotImplementedError. Have tasks look for the change in the database or the cache, or "
+    "give each worker its own queue and send a task to each."
+)
 COMMANDS = {
     **honoured("""
-        active active_queues ping registered reserved revoke revoked scheduled stats
+        active active_queues ping query_task registered reserved revoke revoked scheduled stats
         dump_active dump_reserved dump_revoked dump_schedule dump_tasks
     """),
     **reported("add_consumer cancel_consumer", "Use `run_queues --queue`, or pause the queue in the admin."),
     **reported("autoscale pool_grow pool_shrink", SLOTS),
-    **reported("clock election hello query_task", OTHER_COMMAND.hint),
+    **reported("clock election hello", OTHER_COMMAND.hint),
     **reported("conf dump_conf report", "Use `celery report`."),
     **reported("disable_events enable_events heartbeat", EVENTS),
     **reported("memdump memsample objgraph", "Attach a memory profiler to the worker."),

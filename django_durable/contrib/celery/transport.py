@@ -6,9 +6,15 @@ from collections.abc import Callable
 from functools import partial
 from typing import Any
 
+from celery import bootsteps
 from kombu.transport import virtual
 
-from django_durable.contrib.celery.project import is_own_transport, set_up_django
+from django_durable.contrib.celery.project import has_transport, is_own_transport, set_up_django
+
+NO_WORKERS = (
+    "Celery's worker can't execute tasks that are stored in PostgreSQL. Run `manage.py run_queues` instead. "
+    "In a test, replace start_worker() with a call of django_durable.testing.drain() after sending the tasks."
+)
 
 
 class Transport(virtual.Transport):  # type: ignore[misc]
@@ -25,6 +31,18 @@ class Transport(virtual.Transport):  # type: ignore[misc]
     def drain_events(self, connection: Any, timeout: float | None = None) -> None:
         """Deliver a reply to a remote command. All replies are ready, so there is nothing to wait for."""
         super().drain_events(connection, timeout=0)
+
+
+class WorkerRefusal(bootsteps.Step):  # type: ignore[misc]
+    """Fails while Celery creates a worker. `start_worker()` would wait forever for one that fails later."""
+
+    def __init__(self, parent: Any, **_: Any) -> None:
+        if has_transport(parent.app):
+            raise NotImplementedError(NO_WORKERS)
+
+
+def refuse_celery_worker(sender: Any, **_: Any) -> None:
+    sender.app.steps["worker"].add(WorkerRefusal)  # Celery would only log an error of this receiver.
 
 
 def ignore_broker_url(app: Any) -> None:
