@@ -3,9 +3,10 @@
 from __future__ import annotations
 
 import logging
+import time
 from collections.abc import Callable
 from contextlib import suppress
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
 from functools import cache, lru_cache, partial
 from typing import Any
 from uuid import NAMESPACE_OID, uuid4, uuid5
@@ -44,6 +45,7 @@ from django_durable.workflows.calls.handle import Handle
 
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
 KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its end
+CLOCK_TOLERANCE = 1.0  # seconds. If the clocks differ by less, an `eta` is stored exactly as it was given.
 NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
 
 logger = logging.getLogger("django_durable.celery")
@@ -85,14 +87,15 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
     """
     sent_by = {} if sender is None else {"sent_by": sender}
     attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.headers.get("shadow")) else {})
+    run_at, expires_at = _convert_times(message)
 
     def insert_as(run_id: str, **options: Any) -> str:
         job = declare(message.name).using(
             id=run_id,
             queue=message.queue,
             priority=clamp_priority(message.priority),
-            run_at=message.get_time("eta"),
-            expires_at=message.get_time("expires"),
+            run_at=run_at,
+            expires_at=expires_at,
             **options,
         )
         with integration.omitting_locale():
@@ -107,6 +110,22 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
                 return message.id
     suffix = uuid5(NAMESPACE_OID, f"{sender} to {message.queue}") if sent_by else uuid4()
     return insert_as(f"{message.id}:{suffix.hex[:12]}", attributes={"task_id": message.id, **attributes})
+
+
+def _convert_times(message: Message) -> list[datetime | None]:
+    """Return the message's `eta` and `expires` on the database's clock.
+
+    Celery computes them from Python's clock, which may be wrong, or frozen by a test.
+    """
+    times = [message.get_time("eta"), message.get_time("expires")]
+    if not any(times):
+        return times
+    asked_at = time.time()
+    database_time = integration.clock.read(get_database(message.queue))
+    if asked_at - CLOCK_TOLERANCE <= database_time <= time.time() + CLOCK_TOLERANCE:
+        return times
+    offset = timedelta(seconds=database_time - asked_at)
+    return [None if each is None else each.astimezone(UTC) + offset for each in times]
 
 
 def get_database(queue: str) -> str:
