@@ -12,13 +12,15 @@ from io import StringIO
 from uuid import uuid4
 
 import pytest
-from celery import Task, signals
+from celery import Task, group, signals
 from celery.exceptions import Reject, TaskRevokedError, TimeLimitExceeded, WorkerLostError
+from celery.exceptions import TimeoutError as CeleryTimeoutError
 from django.core.management import call_command
 from django.core.management.commands import flush
 from django.db import transaction
 from django.db.models.functions import Now
 from django.utils import timezone, translation
+from freezegun import freeze_time
 from kombu import Exchange, Queue
 from kombu.exceptions import ContentDisallowed
 
@@ -254,9 +256,37 @@ def test_results_and_successful_runs_expire(app):
     assert [run.id for run in WorkflowStatus.objects.all()] == [failed.id]
 
 
-def test_waiting_inside_a_transaction_is_refused():
-    with pytest.raises(RuntimeError, match="inside a transaction"):
-        add.delay(1, 2).get()
+@pytest.mark.parametrize(
+    ("signature", "timeout"),
+    [
+        (add.s(1, 2), None),
+        (add.s(1, 2), 3600),
+        (group(add.s(1, 2), add.s(3, 4)), 3600),
+        (add.s(1, 2) | add.s(3), 0.01),
+    ],
+    ids=["no timeout", "task", "group", "chain"],
+)
+def test_waiting_for_an_uncommitted_task_times_out_and_keeps_the_task(signature, timeout):
+    result = signature.delay()
+    with pytest.raises(RuntimeError, match="inside a transaction") as raised:
+        result.get(timeout)
+    assert isinstance(raised.value, CeleryTimeoutError)
+    drain()
+    assert result.successful()
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("today", ["2020-06-01", "2120-06-01"])
+def test_a_frozen_clock_has_no_effect_on_countdown_and_expires(today):
+    with freeze_time(today, tick=True):
+        echo.apply_async(["countdown"], countdown=3600)
+        echo.apply_async(["expires"], expires=3600)
+        echo.apply_async(["expired"], countdown=3600, expires=4000)
+        drain()
+        assert calls == ["expires"]
+        shift(timedelta(hours=2))
+        drain()
+    assert calls == ["expires", "countdown"]
 
 
 def test_a_revoked_task_does_not_run_until_an_operator_resumes_it():

@@ -3,14 +3,13 @@
 from __future__ import annotations
 
 import logging
-import time
-from collections.abc import Callable, Iterable, Sequence
+from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import nullcontext
 from contextvars import ContextVar
 from functools import partial
 from typing import Any
 
-from celery import exceptions, states
+from celery import states
 from celery.backends.base import KeyValueStoreBackend
 from celery.exceptions import ChordError
 from celery.result import GroupResult, allow_join_result
@@ -21,7 +20,7 @@ from django.db.models.functions import Now
 from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
 from django_durable import integration
-from django_durable.contrib.celery import project
+from django_durable.contrib.celery import project, waits
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.context import (
     current_attempt,
@@ -39,14 +38,7 @@ from django_durable.contrib.celery.models import (
     is_in_transaction,
 )
 
-# Code that was written for Redis expects a result at once. The pause between two reads is therefore a share
-# of the time that has passed, between these numbers of seconds.
-SHORTEST_PAUSE, LONGEST_PAUSE, PAUSE_SHARE = 0.001, 0.1, 0.25
 CLEANUP_BATCH = 1000
-WAIT_IN_TRANSACTION = (
-    "Don't wait for a task inside a transaction, because a task that was sent in it can't start before the "
-    "commit. Wait after the atomic block. In a TestCase, call django_durable.testing.drain() first."
-)
 LEFTOVER_URL = (
     "A broker URL selects the transport {!r} instead of PostgreSQL. Remove it from the settings and "
     "the environment."
@@ -66,19 +58,8 @@ def _commit_at_once(write: Callable[[], object]) -> None:
         keep_trying(write)
 
 
-def _build_pause(timeout: float | None, on_interval: Callable[[], object] | None) -> Callable[[], None]:
-    """Return the function to call between two reads of a wait, in place of Celery's fixed sleep."""
-    began = time.monotonic()
-
-    def pause() -> None:
-        if on_interval is not None:
-            on_interval()
-        waited = time.monotonic() - began
-        if timeout is not None and waited >= timeout:
-            raise exceptions.TimeoutError("The operation timed out.")
-        time.sleep(min(max(waited * PAUSE_SHARE, SHORTEST_PAUSE), LONGEST_PAUSE))
-
-    return pause
+def _read_on_thread(results: Iterator[Any]) -> Iterator[Any]:
+    return iter(partial(call_on_thread, partial(next, results, None)), None)
 
 
 class Backend(KeyValueStoreBackend):  # type: ignore[misc]
@@ -152,8 +133,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         no_ack: bool = True,
         on_interval: Callable[[], object] | None = None,
     ) -> Any:
-        self._check_may_wait([task_id])
-        meta = super().wait_for(task_id, None, 0, no_ack, _build_pause(timeout, on_interval))
+        is_hidden = self._check_wait([task_id], timeout)
+        with waits.Wait(timeout, on_interval) as wait:
+            poll = partial(super().wait_for, task_id, None, 0, no_ack, wait.pause)
+            meta = call_on_thread(poll) if is_hidden else poll()
         if meta["status"] != states.SUCCESS and on_interval is not None:
             on_interval()  # This raises the error of a failed parent, however early that has failed.
         return meta
@@ -165,13 +148,25 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         interval: float | None = 0.5,
         **kwargs: Any,
     ) -> Any:
-        self._check_may_wait(task_ids := list(task_ids))
-        kwargs["on_interval"] = _build_pause(timeout, kwargs.get("on_interval"))
-        return super().get_many(task_ids, None, 0, **kwargs)
+        task_ids = list(task_ids)
+        is_hidden = self._check_wait(task_ids, timeout)
+        wait = waits.Wait(timeout, kwargs.pop("on_interval", None))
+        results = super().get_many(task_ids, None, 0, on_interval=wait.pause, **kwargs)
+        return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
-    def _check_may_wait(self, task_ids: Iterable[str]) -> None:
-        if is_in_transaction() and any(self.get_state(each) not in states.READY_STATES for each in task_ids):
-            raise RuntimeError(WAIT_IN_TRANSACTION)
+    def _check_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
+        """Refuse a wait that can't succeed, or that could keep a transaction open forever.
+
+        Return whether the snapshot of the caller's transaction would hide the results.
+        """
+        if not is_in_transaction():
+            return False
+        unfinished = [each for each in task_ids if self.get_state(each) not in states.READY_STATES]
+        if not unfinished:
+            return False
+        if timeout is None or waits.is_uncommitted(unfinished):
+            raise waits.TimeoutInTransaction(waits.WAIT_IN_TRANSACTION)
+        return waits.keeps_snapshot(get_results_alias())
 
     @allow_on_event_loop
     def apply_chord(self, header_result_args: tuple[str, Any], body: Any, **kwargs: Any) -> None:

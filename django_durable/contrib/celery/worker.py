@@ -12,8 +12,9 @@ from celery.fixups.django import DjangoFixup
 from celery.utils.nodenames import gethostname
 
 from django_durable import integration
-from django_durable.contrib.celery import beat, checks, limits, pool, runs, support
-from django_durable.contrib.celery.project import get_app, get_bootsteps
+from django_durable.contrib.celery import beat, checks, limits, pool, runs, support, waits
+from django_durable.contrib.celery.backend import Backend
+from django_durable.contrib.celery.project import get_app, get_bootsteps, uses_adapter
 
 logger = logging.getLogger("django_durable.celery")
 
@@ -29,6 +30,8 @@ def load_app(app: Any) -> None:
     app.set_default()  # The current app is local to a thread.
     import_tasks(app)
     app.set_current()  # A module of tasks may have created another app.
+    if uses_adapter(app) and not issubclass(checks.get_backend_class(app), Backend):
+        waits.adapt_results(app)
     for name in list(app.tasks):
         runs.declare(name)
         integration.task_modules.add(app.tasks[name].__module__)

@@ -1,0 +1,144 @@
+"""Waits for results, so that neither a transaction nor the caller's own slot holds up the awaited task."""
+
+from __future__ import annotations
+
+import math
+import time
+from collections.abc import Callable, Iterable, Iterator, Sequence
+from typing import Any, Self, TypeVar
+
+from celery import exceptions
+from celery.local import Proxy
+from django.db import connections
+from django.db.models import Func
+
+from django_durable import control, integration
+from django_durable.contrib.celery.models import is_in_transaction
+from django_durable.models import WorkflowStatus
+
+T = TypeVar("T")
+
+# Code that was written for Redis expects a result at once. The pause between two reads is therefore a share
+# of the time that has passed, between these numbers of seconds.
+SHORTEST_PAUSE = 0.001
+LONGEST_PAUSE = 0.1
+PAUSE_SHARE = 0.25
+# A task that has lent its slot opens a connection for each read. This limits them for the whole worker.
+CONNECTIONS_PER_SECOND = 50
+# After this many seconds a task continues without a slot, because the borrower may be waiting for its lock.
+MAX_WAIT_FOR_SLOT = 5.0
+WAIT_IN_TRANSACTION = (
+    "The task has not finished, and this wait is inside a transaction. A task that was sent in it can't "
+    "start before the commit, and a wait for any other needs a timeout. Wait after the atomic block. In a "
+    "TestCase, call django_durable.testing.drain() first."
+)
+
+
+class TimeoutInTransaction(exceptions.TimeoutError, RuntimeError):  # type: ignore[misc]
+    """A wait inside a transaction has ended without a result."""
+
+
+def is_uncommitted(task_ids: Sequence[str]) -> bool:
+    """Return whether one of the caller's open transactions has queued any of these tasks."""
+    own_transaction = Func(function="pg_current_xact_id_if_assigned")
+    runs = WorkflowStatus.objects.filter(pk__in=task_ids, enqueued_xid=own_transaction)
+    return any(runs.using(alias).exists() for alias in control.databases() if _has_transaction(alias))
+
+
+def keeps_snapshot(using: str) -> bool:
+    """Return whether the caller is in a transaction that doesn't see what others commit."""
+    return _has_transaction(using) and not integration.fetch("select_read_committed", {}, using)[0][0]
+
+
+def _has_transaction(using: str) -> bool:
+    return connections[using].in_atomic_block and connections[using].vendor == "postgresql"
+
+
+class Wait:
+    """One call of `get()`. In a worker, other runs may use the caller's slot until the `with` block ends."""
+
+    def __init__(self, timeout: float | None, on_interval: Callable[[], object] | None) -> None:
+        self._began = time.monotonic()
+        self._deadline = self._began + (math.inf if timeout is None else timeout)
+        self._on_interval = on_interval
+        self._is_in_transaction = is_in_transaction()
+        self._loan = integration.create_loan()
+        self._lenders = 0  # the worker's runs that wait without a slot, if this is one of them
+
+    def __enter__(self) -> Self:
+        return self
+
+    def __exit__(self, error_class: type[BaseException] | None, *_: object) -> None:
+        self._take_slot(is_urgent=error_class is exceptions.SoftTimeLimitExceeded)
+
+    @property
+    def seconds_left(self) -> float:
+        return max(self._deadline - time.monotonic(), 0)
+
+    def lend_slot(self) -> None:
+        """Call this between two reads, in place of `on_interval`."""
+        if self._on_interval is not None:
+            self._on_interval()
+        if time.monotonic() - self._began >= LONGEST_PAUSE:
+            self._lenders = self._loan.offer()
+            self._close_connections()
+
+    def pause(self) -> None:
+        """Like `lend_slot()`, but also take the place of Celery's fixed sleep and its timeout."""
+        self.lend_slot()
+        if not self.seconds_left:
+            if self._is_in_transaction:
+                raise TimeoutInTransaction(WAIT_IN_TRANSACTION)
+            raise exceptions.TimeoutError("The operation timed out.")
+        waited = time.monotonic() - self._began
+        seconds = min(max(waited * PAUSE_SHARE, SHORTEST_PAUSE), LONGEST_PAUSE)
+        time.sleep(min(seconds + self._lenders / CONNECTIONS_PER_SECOND, self.seconds_left))
+
+    def iterate(self, results: Iterable[T]) -> Iterator[T]:
+        """Yield the results of a group. The caller has its slot while it handles each."""
+        with self:
+            for each in results:
+                self._take_slot(is_urgent=False)
+                yield each
+
+    def _take_slot(self, *, is_urgent: bool) -> None:
+        try:
+            self._close_connections()
+        finally:
+            self._lenders = 0
+            self._loan.end(0 if is_urgent else min(self.seconds_left, MAX_WAIT_FOR_SLOT))
+
+    def _close_connections(self) -> None:
+        if self._lenders:  # The run that has the slot needs the connection too.
+            integration.call_despite_loop(integration.close_spare_connections)
+
+
+class OtherBackend(Proxy):  # type: ignore[misc]
+    """Stands in for a result backend other than ours, and lends the caller's slot while that waits."""
+
+    def wait_for_pending(self, awaited: Any, on_interval: Any = None, **options: Any) -> Any:
+        with Wait(options.get("timeout"), on_interval) as wait:
+            return self._get_current_object().wait_for_pending(awaited, on_interval=wait.lend_slot, **options)
+
+    def iter_native(self, awaited: Any, on_interval: Any = None, **options: Any) -> Iterator[Any]:
+        wait = Wait(options.get("timeout"), on_interval)
+        results = self._get_current_object().iter_native(awaited, on_interval=wait.lend_slot, **options)
+        return wait.iterate(results)
+
+
+def adapt_results(app: Any) -> None:
+    """Give an app with another result backend classes of results that wait through `OtherBackend`."""
+
+    class AsyncResult(app.AsyncResult):  # type: ignore[misc]
+        backend: Any
+
+        def __init__(self, *args: Any, **kwargs: Any) -> None:
+            super().__init__(*args, **kwargs)
+            backend = self.backend
+            self.backend = OtherBackend(lambda: backend)
+
+    class GroupResult(app.GroupResult):  # type: ignore[misc]
+        backend = OtherBackend(lambda: app.backend)
+
+    app.AsyncResult = AsyncResult
+    app.GroupResult = GroupResult
