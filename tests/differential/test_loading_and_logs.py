@@ -42,7 +42,9 @@ LOGGING = {
             "class": "logging.FileHandler", "filename": "shop.log", "formatter": "task", "filters": [mask]
         },
         "audit": {"class": "logging.FileHandler", "filename": "audit.log"},
-        "mail_admins": {"class": "django.utils.log.AdminEmailHandler", "formatter": "task", "filters": [mask]},
+        "mail_admins": {
+            "class": "django.utils.log.AdminEmailHandler", "formatter": "task", "filters": [mask]
+        },
     },
     "loggers": {
         "shop": {"handlers": ["file"], "level": "INFO", "propagate": False},
