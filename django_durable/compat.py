@@ -29,6 +29,7 @@ from asgiref.sync import AsyncToSync, SyncToAsync, ThreadSensitiveContext
 from django.db import connections, models, transaction
 from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.models.deletion import Collector
+from django.db.utils import DatabaseErrorWrapper
 from django.dispatch import Signal
 from django.utils.autoreload import StatReloader
 
@@ -240,11 +241,11 @@ def get_pool(connection: BaseDatabaseWrapper) -> Any:
     return connection.pool  # type: ignore[attr-defined]
 
 
-def find_raising_pool(error: BaseException) -> Any:
-    """Return the psycopg pool that raised an error, or None. Only the traceback identifies it."""
+def find_raising_connection(error: BaseException) -> BaseDatabaseWrapper | None:
+    """Return the connection that raised one of Django's database errors. Only the traceback identifies it."""
     for frame, _ in walk_tb(error.__traceback__):
-        if get_module_name(frame) == "psycopg_pool.pool":
-            return frame.f_locals.get("self")
+        if frame.f_code is DatabaseErrorWrapper.__exit__.__code__:
+            return getattr(frame.f_locals.get("self"), "wrapper", None)  # The frame may have been cleared.
     return None
 
 

@@ -29,6 +29,7 @@ from django_durable.database.locks import retry_while_locked
 from django_durable.database.prepared import MISSING
 from django_durable.database.retry import (
     OUTAGE_BACKOFF,
+    check_login,
     is_conflict,
     is_in_transaction,
     remember_outage,
@@ -115,6 +116,7 @@ __all__ = [
     "redact_arguments",
     "redacted",
     "redacts",
+    "release_if_locked_out",
     "reset_connections",
     "retry_later",
     "retry_while_locked",
@@ -177,6 +179,12 @@ def is_transient(error: BaseException) -> bool:
     """Return whether the same database work may succeed later."""
     has_lost_plans = get_sqlstate(error) == MISSING  # as after a task's DISCARD ALL
     return is_unavailable(error) or is_conflict(error) or is_own_timeout(error) or has_lost_plans
+
+
+def release_if_locked_out(error: BaseException) -> None:
+    """After a database error, leave the current run to another worker if this one can no longer log in."""
+    if (context := enclosing_workflow()) is not None:
+        check_login(error, context.using)
 
 
 def read_error(run_id: str) -> BaseException | None:

@@ -22,6 +22,11 @@ from django_durable.exceptions.messages import first_line
 class LockedOut(WorkerStopping):
     """The run needs a connection that its worker can't open, so it is left to another worker."""
 
+    def __init__(self, using: str, rejection: Rejection) -> None:
+        super().__init__()
+        self.using = using
+        self.rejection = rejection
+
 
 class Rejection(NamedTuple):
     """A series of rejected logins. Times are monotonic."""
@@ -45,6 +50,11 @@ def get_lockout(using: str) -> Rejection | None:
     if rejection is None or rejection.last_at - rejection.first_at < settings().lease:
         return None
     return rejection
+
+
+def adopt_lockout(error: LockedOut) -> None:
+    """Take over the lockout of a task process, which logs in with the worker's credentials."""
+    _rejections[error.using] = error.rejection
 
 
 def forget_rejection(using: str) -> None:

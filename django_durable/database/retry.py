@@ -16,7 +16,6 @@ from typing import TypeVar
 from weakref import WeakKeyDictionary
 
 from django.db import Error, connections
-from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.transaction import atomic
 
 from django_durable import compat
@@ -29,6 +28,7 @@ from django_durable.database.errors import (
     get_sqlstate,
     is_connection_lost,
     is_connection_shortage,
+    is_login_rejected,
     is_own_error,
     is_own_timeout,
     is_pool_error,
@@ -36,7 +36,7 @@ from django_durable.database.errors import (
 )
 from django_durable.database.kept import keeps_connections, wait_for_two_connections
 from django_durable.database.losses import forget_losses, has_lost_connection, is_disrupted_since, is_stale
-from django_durable.database.shortages import requesting_connection
+from django_durable.database.shortages import is_server_down, requesting_connection
 from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
 
@@ -233,14 +233,14 @@ def is_outage(error: BaseException, using: str) -> bool:
     # Built-in exceptions don't support weak references.
     if isinstance(error, Error) and error in _outages:
         return _outages[error]
+    if is_unavailable(error) and _is_from_another_database(error, using):
+        return is_server_down(using)  # One outage may have hit both.
     match classify_error(error):
         case ErrorKind.SERVER_FULL:
             return True
         case ErrorKind.READ_ONLY:
             return _is_read_only(using)
         case ErrorKind.CONNECTION_LOST:
-            if _is_from_another_server(error, connections[using]):
-                return False
             # A thread that the code has started can be refused while this one has a connection.
             return is_connection_shortage(error.__cause__) or has_lost_connection(using)
     return False
@@ -252,21 +252,13 @@ def remember_outage(error: BaseException, using: str) -> None:
         _outages[cause] = is_outage(cause, using)
 
 
-def _is_from_another_server(error: BaseException, connection: BaseDatabaseWrapper) -> bool:
-    """Return whether the error comes from an attempt to connect to another server or database."""
-    if error.__cause__ is not None and is_pool_error(error.__cause__):
-        own_pool = compat.get_pool(connection)
-        return own_pool is None or compat.find_raising_pool(error.__cause__) not in (own_pool, None)
-    pgconn = getattr(error.__cause__, "pgconn", None)
-    if pgconn is None:
+def _is_from_another_database(error: BaseException, using: str) -> bool:
+    """Return whether the error comes from an alias that connects elsewhere than `using`, or differently."""
+    source = compat.find_raising_connection(error)
+    if source is None or source.alias == using:
         return False
-    ours = compat.get_connection_params(connection)
-    tried = {"host": pgconn.host, "port": pgconn.port, "dbname": pgconn.db}
-    return any(
-        # A parameter may be a comma-separated list, for several hosts.
-        value and name in ours and value.decode() not in str(ours[name]).split(",")
-        for name, value in tried.items()
-    )
+    own = connections[using].settings_dict
+    return any(source.settings_dict[key] != own[key] for key in ("HOST", "PORT", "NAME", "USER", "OPTIONS"))
 
 
 def _is_read_only(using: str) -> bool:
@@ -309,9 +301,21 @@ def wait_for_database(using: str) -> bool:
     if not is_reachable(using):
         with requesting_connection():
             while not failures or not is_reachable(using):
-                if keeps_connections() and logins.get_lockout(using):
-                    raise logins.LockedOut
+                _raise_if_locked_out(using)
                 failures += 1
                 time.sleep(OUTAGE_BACKOFF.delay(failures))
     forget_losses(using)
     return failures > 0
+
+
+def check_login(error: BaseException, using: str) -> None:
+    """Raise LockedOut as `wait_for_database()` does, for code that waits for several databases by itself."""
+    if is_login_rejected(error.__cause__) or is_pool_error(error.__cause__):
+        logins.try_login(using)
+        _raise_if_locked_out(using)
+
+
+def _raise_if_locked_out(using: str) -> None:
+    lockout = logins.get_lockout(using)
+    if lockout is not None and keeps_connections():
+        raise logins.LockedOut(using, lockout)

@@ -127,7 +127,7 @@ def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWai
             except Exception as error:
                 if not is_connection_shortage(error):
                     raise
-                if is_pool_error(error) and _is_server_down(wait.using):
+                if is_pool_error(error) and is_server_down(wait.using):
                     raise  # An outage also makes a pool time out.
                 reason = first_line(error)
             wait.check(reason)
@@ -170,7 +170,7 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait)
     return taken.result()
 
 
-def _is_server_down(using: str) -> bool:
+def is_server_down(using: str) -> bool:
     import psycopg
 
     try:

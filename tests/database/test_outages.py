@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 import select
+import socket
 from concurrent.futures import ThreadPoolExecutor
+from contextlib import closing
 
 import psycopg
 import pytest
@@ -183,17 +185,36 @@ def test_a_transaction_that_a_time_limit_of_the_server_ended_is_done_again(limit
     assert len(tries) == 2
 
 
-def refused_by(**where):
-    own = connections["default"].get_connection_params()
-    reached = {"host": own["host"], "port": own["port"], "dbname": own["dbname"]}
-    with pytest.raises(psycopg.OperationalError) as refused:
-        psycopg.connect(**{**reached, "user": own["user"], "connect_timeout": 2, **where})
-    return caused_by_the_driver(OperationalError, refused.value)
+def fail_on_another_alias(statement="SELECT 1", **settings):
+    other = connection.copy("other")
+    other.settings_dict.update(settings)
+    with pytest.raises(OperationalError) as caught, closing(other):
+        other.cursor().execute(statement)
+    return caught.value
 
 
-def test_a_refusal_by_another_database_is_not_an_outage_even_if_the_thread_is_not_connected():
-    assert not judged_by_a_thread_without_a_connection(refused_by(host="127.0.0.1", port=1))
-    assert not judged_by_a_thread_without_a_connection(refused_by(dbname="no_such_database"))
+def test_a_refusal_by_another_database_is_not_an_outage_even_if_the_thread_is_not_connected(db):
+    assert not judged_by_a_thread_without_a_connection(fail_on_another_alias(NAME="no_such_database"))
+
+
+@pytest.mark.parametrize(
+    "statement", ["SELECT pg_terminate_backend(pg_backend_pid())", "DO $$ BEGIN RAISE disk_full; END $$"]
+)
+def test_an_error_belongs_to_the_database_that_raised_it(db, statement):
+    assert not judged_by_a_thread_without_a_connection(fail_on_another_alias(statement, NAME="postgres"))
+    assert judged_by_a_thread_without_a_connection(fail_on_another_alias(statement))
+
+
+def test_an_error_of_another_server_is_an_outage_only_while_the_own_one_is_down_too(db, monkeypatch):
+    with socket.socket() as closed, monkeypatch.context() as patch:
+        closed.bind(("127.0.0.1", 0))
+        host, port = closed.getsockname()
+        error = fail_on_another_alias(HOST=host, PORT=port, NAME="other")
+        assert not judged_by_a_thread_without_a_connection(error)
+
+        patch.setitem(connection.settings_dict, "HOST", host)
+        patch.setitem(connection.settings_dict, "PORT", port)
+        assert judged_by_a_thread_without_a_connection(error)
 
 
 @pytest.mark.parametrize(

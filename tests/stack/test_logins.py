@@ -57,6 +57,22 @@ WORKFLOWS = """
     def connected():
         keep_connection()
 """
+CELERY_SETTINGS = """
+    INSTALLED_APPS += ["django_durable.contrib.celery"]
+    CELERY_BROKER_TRANSPORT = "django_durable.contrib.celery.transport:Transport"
+    CELERY_RESULT_BACKEND = "django_durable.contrib.celery.results:Backend"
+"""
+CELERY_TASK = """
+    from celery import Celery
+
+    app = Celery("shop")
+    app.config_from_object("django.conf:settings", namespace="CELERY")
+    app.set_default()
+
+    @app.task(name="greet")
+    def greet():
+        return "hello"
+"""
 TOKEN_BACKEND = """
     from pathlib import Path
 
@@ -126,6 +142,24 @@ def test_runs_that_cannot_connect_are_left_to_a_worker_with_the_new_password(sho
     assert postgres.value(used, dbname="shop") == 0
     project.manage("run_queues", "--burst")
     assert shop.list_runs("SUCCESS") == {"connected", *names}
+
+
+@pytest.mark.parametrize("pool", ["threads", "prefork"])
+def test_a_celery_task_is_left_to_a_worker_with_the_new_password(shop, postgres, project, pool):
+    project.write("settings.py", CELERY_SETTINGS)
+    project.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
+    project.write("app/workflows.py", CELERY_TASK)
+    project.manage("migrate")
+    old = shop.start_worker()
+    postgres.query("ALTER ROLE shop PASSWORD 'new'")
+    project.environment["PGPASSWORD"] = "new"
+    project.python("from app.workflows import greet; greet.delay()")
+
+    old.says("keeps rejecting").until(lambda: shop.fails_probe() and not shop.list_runs("PENDING"))
+
+    assert postgres.value("SELECT claims + attempt FROM durable_workflow_status", dbname="shop") == 0
+    project.manage("run_queues", "--burst")
+    assert shop.list_runs("SUCCESS") == {"greet"}
 
 
 @pytest.mark.parametrize("pool", [False, {"max_size": 22, "timeout": 2}], ids=["direct", "pool"])

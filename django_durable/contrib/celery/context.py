@@ -132,6 +132,7 @@ def _keep_trying(action: Callable[[], R]) -> R:
                     raise
                 if not failures:
                     outage.enter_context(integration.pausing_timeouts())
+                integration.release_if_locked_out(error)
                 logger.warning(INTERRUPTED, attempt.message.id, error, extra={"event": "celery_interrupted"})
             for alias in get_aliases():
                 integration.discard_connection(alias)

@@ -23,7 +23,7 @@ from asgiref.sync import sync_to_async
 
 from django_durable import exceptions
 from django_durable.core.obstacles import Obstacle
-from django_durable.database import locks, tenants
+from django_durable.database import locks, logins, tenants
 from django_durable.database.kept import close_all, close_spare_connections, lend_connections
 from django_durable.database.losses import get_last_disruption
 from django_durable.database.retry import LOSS_BACKOFF, MAX_LOSSES
@@ -145,6 +145,8 @@ def _unpack(target: Target, ending: ProcessEnding) -> Any:
         exception_class, arguments, attributes = result.raised
         exception = exception_class.__new__(exception_class, *arguments)
         vars(exception).update(attributes)
+        if isinstance(exception, logins.LockedOut):
+            logins.adopt_lockout(exception)
         raise exception
     if result.error is not None:
         error = serializer.decode_error(result.error, in_body=True)
