@@ -100,8 +100,8 @@ def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
 class QueueAtWork(NamedTuple):
     """The load of a queue.
 
-    `first` is the id of its next run, and `oldest` is the id of the run that has waited longest. Both leave
-    out the runs of paused workflows.
+    `first` is the id of its next run, and `oldest` is the id of the run that has waited longest. A run of a
+    paused workflow is never the oldest, and is the first only if no other run is queued.
     """
 
     name: str

@@ -233,18 +233,19 @@ class Survey:
         reasons = [
             reason
             for reason in self.reasons.get(queue.name, ())
-            if reason.needs_you and reason.cause != Cause.NO_WORKER
+            if reason.needs_you and reason.cause not in (Cause.NO_WORKER, Cause.WORKFLOW_PAUSED)
         ]
+        is_paused = queue.is_paused or queue.oldest is None  # The workflows of all its runs may be paused.
         facts: dict[str, Any] = {"queue": queue.name, "waited": queue.waited}
         for reason in reasons:
-            severity = Severity.NOTICE if queue.is_paused else self._escalate(Severity.STUCK, queue.waited)
+            severity = Severity.NOTICE if is_paused else self._escalate(Severity.STUCK, queue.waited)
             yield _from_reason(reason, severity, **facts)
         if not self.workers.alive:
             return
         if not self.workers.serving(queue.name):
-            severity = Severity.NOTICE if queue.is_paused else Severity.OUTAGE
+            severity = Severity.NOTICE if is_paused else Severity.OUTAGE
             yield _from_reason(self.workers.report_no_worker(queue.name), severity, **facts)
-        elif not (reasons or queue.is_paused) and queue.waited is not None and queue.waited > self.max_age:
+        elif not (reasons or is_paused) and queue.waited is not None and queue.waited > self.max_age:
             text = _("A run in queue '%(queue)s' has been waiting for %(time)s.")
             text %= {"queue": queue.name, "time": _round(queue.waited)}
             text = " ".join([text, *(reason.text for reason in self.reasons.get(queue.name, ()))])

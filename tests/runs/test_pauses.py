@@ -137,7 +137,7 @@ def test_the_workflow_of_another_service_can_be_paused_while_it_has_runs():
 
 
 def test_the_command_warns_about_older_workers(sync):
-    ExecutorFactory.create(hostname="outdated", format=4)
+    ExecutorFactory.create(hostname="outdated", format=5)
     assert "outdated" in manage("durable_workflows", "pause", "shop.sync")
 
 
@@ -154,6 +154,7 @@ def test_a_pause_is_shown_and_only_other_runs_fail_the_health_check():
         (reason,) = control.why_waiting(run)
         assert (reason.cause, reason.workflow) == (control.Cause.WORKFLOW_PAUSED, "shop.nap")
     assert "durable_workflows resume shop.nap" in manage("durable_status")
+    assert "shop.nap" in manage("durable_queues", "list")
     assert "shop.nap" not in manage("durable_limits", "list")
     manage("durable_health", "--deep")
 

@@ -7,14 +7,14 @@ from typing import Any
 from django.core.management.base import CommandParser
 
 from django_durable import control
-from django_durable.core import formats
 from django_durable.database import routing
 from django_durable.diagnostics.reasons import AbleWorkers
 from django_durable.management.base import DurableCommand, add_database_option
 from django_durable.management.output import printable
 from django_durable.models.pause import check_names, read_pauses
 
-OLD_WORKER = "Worker {} runs an older release of django_durable. Releases before 0.6.0 ignore this pause."
+FIRST_FORMAT_WITH_PAUSES = 6
+OLD_WORKER = "Worker {} runs a release before 0.6.0, so it ignores this pause. Stop it, or pause its queues."
 STILL_HELD = "{0} is still on hold. To end that, run `manage.py durable_limits lift {0}`."
 
 
@@ -42,7 +42,7 @@ class Command(DurableCommand):
             self.stdout.write(f"{printable(name)}: {'paused' if count else 'already paused'}")
         for using in routing.visible():
             for worker in AbleWorkers(using).alive:
-                if worker.format < formats.current():
+                if worker.format < FIRST_FORMAT_WITH_PAUSES:
                     self.stderr.write(OLD_WORKER.format(worker), self.style.WARNING)
 
     def _resume(self, names: list[str]) -> None:
