@@ -28,6 +28,7 @@ from django_durable.database.statements import ClockTimestamp, aware, text_array
 from django_durable.diagnostics.limits import FullLimits, explain_hold, explain_waiting_steps
 from django_durable.diagnostics.reasons import AbleWorkers, Cause, Reason, format_error_type, format_time
 from django_durable.exceptions import UnknownWorkflow, WorkflowNotFound
+from django_durable.exceptions.messages import closest
 from django_durable.models import Queue, StepOutput, WorkflowStatus
 from django_durable.models.pause import (
     WorkflowPause,
@@ -321,6 +322,10 @@ class WhyWaiting:
         return extract_pauses(self.queues.values())
 
     @cached_property
+    def queue_names(self) -> list[str]:
+        return list(Queue.objects.using(self.using).values_list("name", flat=True))
+
+    @cached_property
     def retries(self) -> dict[str, str | None]:
         """The latest retry record of each run that is retrying a step, by the id of the run."""
         return dict(statements.fetch("select_open_retries", {"ids": text_array(self._begun)}, self.using))
@@ -368,6 +373,8 @@ class WhyWaiting:
         queue = self.queues.get(run.queue)
         if queue is None:
             text = _("Queue '%(queue)s' does not exist.") % {"queue": run.queue}
+            if similar := closest(run.queue, self.queue_names):
+                text += " " + _("Did you mean '%(queue)s'?") % {"queue": similar}
             yield Reason(cause=Cause.NO_QUEUE, text=text, todo=_("create the queue."), queue=run.queue)
         elif queue.paused_at is not None:
             text = _("Queue '%(queue)s' is paused.") % {"queue": run.queue}

@@ -191,9 +191,10 @@ def test_other_arguments_for_an_id_that_is_taken_are_warned_of(caplog):
 @pytest.mark.parametrize(("typed", "meant"), [("defualt", "default"), ("mials", "mails"), ("video", None)])
 def test_a_misspelled_queue_gets_a_suggestion(caplog, typed, meant):
     Queue.objects.set("mails")
-    pack.using(queue=typed).enqueue()
+    run = pack.using(queue=typed).enqueue()
     (warning,) = caplog.messages
-    assert (f"'{meant}'" in warning) if meant else ("did you mean" not in warning)
+    for text in (warning, control.why_waiting(run.id)[0].text):
+        assert (f"'{meant}'" in text) if meant else ("you mean" not in text)
 
 
 def test_the_size_of_a_payload_that_was_not_encoded_whole_is_called_a_lower_bound():

@@ -16,6 +16,7 @@ from typing import NamedTuple
 from django_durable.claims.claimer import ClaimResult
 from django_durable.core.retry import Backoff
 from django_durable.database.errors import ErrorKind, classify_error, get_sqlstate
+from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.models import Queue
 from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
 from django_durable.planner.ordering import StoppedBy
@@ -139,7 +140,7 @@ class ServedQueues(Job):
         pauses = extract_pauses(rows)
         paused_names = tuple(list_paused_names(pauses))
         found = {row.name: row for row in rows if self.serves(row.name)}
-        self._warn_about_missing(found)
+        self._warn_about_missing([row.name for row in rows])
         self._warn_about_slow_polls(found.values())
         queues = {
             name: ServedQueue(name, row.polling_interval or self.interval, row.worker_concurrency)
@@ -160,8 +161,9 @@ class ServedQueues(Job):
         missing = set(self.only) - set(found) - self.exclude
         for name in sorted(missing - self._missing):
             extra = {"event": "no_such_queue", "queue": name}
+            ending = did_you_mean(closest(name, found)) or "."
             logger.warning(
-                "Queue %r does not exist. It will be served once it is created.", name, extra=extra
+                "Queue %r does not exist%s It will be served once it is created.", name, ending, extra=extra
             )
         self._missing = missing
 
