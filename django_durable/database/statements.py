@@ -12,7 +12,7 @@ from collections.abc import Iterable, Iterator, Mapping, Sequence
 from contextlib import contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass
-from datetime import datetime
+from datetime import UTC, datetime
 from typing import Any, NamedTuple
 from uuid import UUID
 
@@ -84,6 +84,11 @@ def aware(instant: datetime) -> datetime:
     if timezone.is_aware(instant):
         return instant
     return timezone.make_aware(instant, timezone.get_default_timezone())
+
+
+def in_utc(value: Any) -> Any:
+    """Attach UTC to a time that a statement has returned in that zone. Return other values as they are."""
+    return value.replace(tzinfo=UTC) if isinstance(value, datetime) else value
 
 
 def is_storable(text: str) -> bool:

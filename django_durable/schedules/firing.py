@@ -24,6 +24,7 @@ from django_durable.database import statements
 from django_durable.database.errors import is_connection_lost, is_own_timeout, is_read_only
 from django_durable.database.locks import LONG_LOCK, report_lock, short_lock_waits
 from django_durable.database.retry import transaction
+from django_durable.database.statements import in_utc
 from django_durable.exceptions import DurableError
 from django_durable.instrumentation import Span, report
 from django_durable.models.queue import DEFAULT_QUEUE
@@ -139,11 +140,6 @@ class Scheduler:
                 _save_progress(fired, self.using)
         _report(fired)
         return len(fired)
-
-
-def in_utc(value: Any) -> Any:
-    """Attach the time zone to a column's value if it is a time."""
-    return value.replace(tzinfo=UTC) if isinstance(value, datetime) else value
 
 
 def fire(row: DueSchedule) -> Fired:
