@@ -27,10 +27,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 
 from django_durable import compat
-from django_durable.database.connections import (
-    cut,
-    discard,
-)
+from django_durable.database.connections import cut, discard
 from django_durable.database.errors import is_connection_lost, note_hang_up
 from django_durable.database.logins import forget_rejection
 from django_durable.database.losses import (
@@ -239,6 +236,9 @@ class _KeptConnection:
         self._is_changed = False
         if self._session is not None:
             self._session.end_set_up()
+            if type(self.connection).connect is not BaseDatabaseWrapper.connect:
+                # What a backend sends in its own connect() can't be repeated after a reset.
+                self._session.is_changed_permanently |= self._session.has_custom_set_up and not self.is_pooled
             if self.is_short_lived:
                 compat.ignore_max_age(self.connection)
 
@@ -257,6 +257,7 @@ class _KeptConnection:
         if (session := self.session) is not None:
             self.connection.validate_thread_sharing()
             session.stop_observing()
+            session.is_used |= session.has_custom_set_up  # The receivers may have selected this run's tenant.
             if self._is_left_in_transaction() or not session.reset():
                 self.connection.connection.close()
         close()
@@ -358,6 +359,8 @@ def expire_set_up() -> None:
     for kept in _list_open():
         if kept.is_short_lived and kept.is_spare:
             kept.needs_set_up = True
+        elif kept.is_pooled and kept.is_spare:
+            kept.close()
 
 
 def discard_lost_connections() -> None:

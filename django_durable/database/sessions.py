@@ -60,8 +60,9 @@ _DATA_ACCESS = re.compile(
 )
 
 _ACCESS_CHANGE = re.compile(
-    r"search_path|session.authorization|'role'|set\s+(?:session\s+)?(?:role|schema)\b", re.IGNORECASE
+    r"search_path|session.authorization|'role'|set\s+(?:session\s+)?\"?(?:role|schema)\b", re.IGNORECASE
 )
+_PLAIN_SET = re.compile(r"\s*set\s[^;]+;?\s*", re.IGNORECASE)  # It can't call a function.
 
 TENANT_SWITCH = re.compile(r"SET search_path = [^;]+")
 
@@ -106,6 +107,7 @@ class Session:
         self._has_set_access = False  # whether the text of a statement says so
         self._is_package_active = False
         self._is_setting_up = False
+        self._may_set_up_access = False  # whether the receivers may have changed the role or the path
         self._default_access: Access | None = None
         self._access: Access | None = None  # as the receivers have left it
         self._django_statements: set[str] = set()
@@ -126,6 +128,7 @@ class Session:
         """Start to observe all cursors, including those that bypass Django's execute wrappers."""
         self._raw.cursor_factory = _build_observed_cursor(self._cursor_class)
         self._is_setting_up = True
+        self._may_set_up_access = False
 
     def prepare_reset(self, connection: Any) -> None:
         """Build the reset. Call this before Django initializes the connection and calls the receivers."""
@@ -169,7 +172,7 @@ class Session:
         """Attribute further statements to the run, and note the role and search path that it starts with."""
         self._is_setting_up = False
         self._access = self._default_access
-        if self.has_custom_set_up and (description := self._describe()) is not None:
+        if self._may_set_up_access and (description := self._describe()) is not None:
             _, _, self._access = description
 
     def _describe(self) -> tuple[int, str, Access] | None:
@@ -215,6 +218,8 @@ class Session:
             self.is_changed_permanently = True
         if self._is_setting_up:
             self.has_custom_set_up = True
+            if _ACCESS_CHANGE.search(text) or not _PLAIN_SET.fullmatch(text):
+                self._may_set_up_access = True
             self.is_used |= self._is_short_lived
         elif not is_change and _DATA_ACCESS.fullmatch(text):
             return

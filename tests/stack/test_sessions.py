@@ -61,7 +61,14 @@ JOBS = """
 
     @workflow(name="count_queues")
     def count_queues():
-        ask("SELECT 1")
+        return enqueue_and_count()
+
+    @step
+    def enqueue_and_count():
+        run = in_step.using(delay=3600).enqueue("SELECT 1")
+        for statement in "SELECT 1", "SET search_path = own, public":
+            ask(statement)
+            assert run.status == "DELAYED"
         return Queue.objects.count()
 """
 RECEIVER = """
@@ -80,6 +87,43 @@ BACKEND = """
             super().init_connection_state()
             self.connection.execute("SET lock_timeout = '77s'")
 """
+TENANT_JOBS = """
+    from contextlib import contextmanager
+    from contextvars import ContextVar
+
+    from django.db.backends.signals import connection_created
+    from django_durable import sleep
+
+    tenant = ContextVar("tenant", default=None)
+
+    class TenantHook:
+        def capture(self):
+            return tenant.get()
+
+        @contextmanager
+        def restored(self, value):
+            token = tenant.set(value)
+            try:
+                yield
+            finally:
+                tenant.reset(token)
+
+    def select_schema(connection, **_):
+        if tenant.get():
+            ask(f"SET search_path = {tenant.get()}, public")
+
+    connection_created.connect(select_schema)
+
+    @step(atomic=True)
+    def load_report():
+        return "x" * 5000  # A claim doesn't include such a history, so the slot reads it.
+
+    @workflow
+    def show_path():
+        load_report()
+        sleep(2)
+        return step(ask)("SHOW search_path")[0]
+"""
 TENANT_MODELS = """
     from django_tenants.models import DomainMixin, TenantMixin
 
@@ -92,6 +136,7 @@ SETTINGS = {
     "pool": "DATABASE['OPTIONS'] = {'pool': {'max_size': 22}}",
     "assumed role": "DATABASE['OPTIONS'] = {'assume_role': 'shop'}",
     "custom backend": "DATABASE['ENGINE'] = 'backend'",
+    "custom connect": "DATABASE['ENGINE'] = 'connector'",
     "session pooler": "",
     "transaction pooler": "",
     "tenants": """
@@ -127,6 +172,7 @@ def project(project, postgres):
     project.write("settings.py", settings)
     project.write("app/workflows.py", JOBS)
     project.write("backend/base.py", BACKEND)
+    project.write("connector/base.py", BACKEND.replace("init_connection_state", "connect"))
     project.manage("migrate")
     postgres.query("CREATE ROLE shop SUPERUSER")
     postgres.query("CREATE FUNCTION configure(text, text) RETURNS text RETURN set_config($1, $2, false)")
@@ -169,6 +215,25 @@ def test_jobs_see_the_same_sessions_as_on_new_connections(project, postgres, sta
         assert result == json.loads(line), job
 
 
+def test_receivers_set_up_a_pooled_connection_for_a_run_that_wakes_up(project, postgres):
+    project.write("settings.py", SETTINGS["pool"])
+    project.write("settings.py", "DURABLE.update(CONTEXT=['app.workflows.TenantHook'], SUSPEND_AFTER=0)")
+    project.write("app/workflows.py", TENANT_JOBS)
+    names = ["a", None, "b", None, "c"]
+    project.python(f"""
+        from app.workflows import show_path, tenant
+
+        for name in {names}:
+            tenant.set(name)
+            show_path.enqueue()
+    """)
+
+    project.worker("--slots=1").until(lambda: (None,) not in postgres.query(RESULTS))
+
+    schemas = [path.split(",")[0] for (path,) in postgres.query(RESULTS)]
+    assert schemas == [name or '"$user"' for name in names]
+
+
 def test_jobs_that_change_nothing_share_one_connection(project, postgres):
     project.python("""
         from app.workflows import identify_with_orm, identify_with_sql
@@ -185,9 +250,11 @@ def test_jobs_that_change_nothing_share_one_connection(project, postgres):
     assert pids == pids[:1] * 100
 
 
+@pytest.mark.parametrize("receiver", ["", RECEIVER], ids=["plain", "receiver"])
 def test_the_worker_never_sets_what_another_client_left_on_a_shared_session(
-    project, postgres, start_pgbouncer
+    project, postgres, start_pgbouncer, receiver
 ):
+    project.write("app/models.py", receiver)
     url = start_pgbouncer(default_pool_size=1).url()
     with psycopg.connect(url, autocommit=True) as stranger:
         stranger.execute("SET search_path = stranger, public; SET lock_timeout = 987654")
@@ -196,7 +263,7 @@ def test_the_worker_never_sets_what_another_client_left_on_a_shared_session(
 
     project.manage("run_queues", "--burst", "--slots=1", DATABASE_URL=url)
 
-    assert postgres.query(RESULTS) == [(1,)] * 3
+    assert postgres.query(RESULTS)[:3] == [(1,)] * 3
     statements = (postgres.data / "server.log").read_text()
     assert "RESET ALL" in statements
     assert "stranger" not in statements
