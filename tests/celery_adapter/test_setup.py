@@ -151,7 +151,7 @@ assert find_related_module("django_durable", "tasks") is None
 
 
 def test_the_settings_and_the_app_of_the_guide_work(settings):
-    setup, moving = blocks("py", "docs/celery.md")
+    setup, _, moving = blocks("py", "docs/celery.md")
     given = {"INSTALLED_APPS": []}
     exec(setup, given)
     assert given["INSTALLED_APPS"] == ["django_durable", ADAPTER]

@@ -45,7 +45,7 @@ ON_START = "Use Celery's worker_process_init, or django_durable.signals.process_
 ON_STOP = "Use Celery's worker_process_shutdown, or django_durable.signals.process_stopping."
 LOGGING = "Use Django's LOGGING setting."
 EVENTS = "Use the admin instead of events and Flower."
-REPEATS = "A task runs again if its worker dies. Make it safe to repeat, or give it at_most_once=True."
+REPEATS = "A task runs again if its worker dies. Make it safe to repeat, or use at_most_once=True instead."
 PRIORITIES = "Priorities need no setup. A higher one starts first, which is the opposite of Redis's order."
 SLOTS = "Choose the number of tasks with `run_queues --slots`."
 
