@@ -13,6 +13,7 @@ BENCHMARKS = (
     "agents",
     "backfill",
     "celery",
+    "children",
     "claim",
     "cost",
     "growth",
@@ -67,7 +68,9 @@ def arguments() -> argparse.Namespace:
     parser.add_argument("only", nargs="*", help="names of data sets or loads; all of them if none is given")
     parser.add_argument("--quick", action="store_true", help="small sizes, few rounds: minutes, not an hour")
     parser.add_argument(
-        "--rows", type=int, help="backfill, claim and schedules only: this many instead of the usual sizes"
+        "--rows",
+        type=int,
+        help="backfill, children, claim and schedules only: this size instead of the usual ones",
     )
     parser.add_argument("--seconds", type=int, help="schedules only: run this long instead of a minute")
     parser.add_argument("--runs", type=int, help="admin only: beside this many runs")

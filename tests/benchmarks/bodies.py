@@ -4,13 +4,14 @@ from __future__ import annotations
 
 import asyncio
 import os
+import random
 import time
 from typing import Any
 
 from django.apps import apps
 from django.db.models import F, QuerySet
 
-from django_durable import arecv, in_batches, recv, sleep, step, workflow
+from django_durable import arecv, gather, in_batches, recv, sleep, step, wait_first, workflow
 
 STEPS = 5
 ASKS = os.environ.get("BENCH_ORM") == "1"  # whether the steps of an agent use the ORM
@@ -85,3 +86,52 @@ async def call_model(seconds: float) -> int:
 @workflow(name="benchmarks.agent")
 async def agent() -> int:
     return sum([await call_model(seconds) for seconds in (1.0, 2.0, 2.0)])
+
+
+@workflow
+def slow_child(number: int) -> int:
+    time.sleep(random.Random(number).uniform(1, 2))
+    return number
+
+
+@workflow
+def with_gather(size: int) -> int:
+    return sum(gather(*[slow_child.enqueue(number) for number in range(size)]))
+
+
+@workflow
+async def with_asyncio_gather(size: int) -> int:
+    return sum(await asyncio.gather(*[slow_child.acall(number) for number in range(size)]))
+
+
+@workflow
+async def with_task_group(size: int) -> int:
+    async with asyncio.TaskGroup() as group:
+        tasks = [group.create_task(slow_child.acall(number)) for number in range(size)]
+    return sum(task.result() for task in tasks)
+
+
+@workflow
+def with_result(size: int) -> int:
+    children = [slow_child.enqueue(number) for number in range(size)]
+    return sum(child.result() for child in children)
+
+
+@workflow
+def with_wait_first(size: int) -> int:
+    children = [slow_child.enqueue(number) for number in range(size)]
+    total = 0
+    while children:
+        first = wait_first(*children)
+        children.remove(first)
+        total += first.result()
+    return total
+
+
+FAN_OUTS: dict[str, Any] = {
+    "gather": with_gather,
+    "asyncio-gather": with_asyncio_gather,
+    "task-group": with_task_group,
+    "result": with_result,
+    "wait-first": with_wait_first,
+}

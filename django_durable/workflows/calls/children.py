@@ -70,8 +70,13 @@ def _begin(name: str, options: Options, call: Call) -> DurableCall:
     context = current()
     if context is None:
         return at_once(lambda: _enqueue(name, options, call))
-    start = converted(_start(context, name, options, call), Handle)
+    start = converted(_start(context, name, options, call), partial(_add_child, context))
     return context.on_loop_if_recorded(start) if replays_without_blocking(context, call) else start
+
+
+def _add_child(context: WorkflowContext, child: str) -> Handle:
+    context.awaited.add_child(child)
+    return Handle(child)
 
 
 def _enqueue(name: str, options: Options, call: Call) -> Handle:
@@ -133,18 +138,21 @@ def _begin_many(name: str, options: Options, calls: list[Call]) -> Operation:
         return enqueue_runs.enqueue_children(name, inherited, calls, parent, restarts=context.run.restarts)
 
     start = record_enqueue(context, Enqueue(ENQUEUE_MANY, name, calls, insert, options=inherited))
-    return converted(start, lambda ids: list(map(Handle, ids)))
+    return converted(start, lambda ids: [_add_child(context, child) for child in ids])
 
 
 def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context = required(name)
     context.check_no_transaction(f"{name}()")
     start = _start(context, name, options, call, is_awaited=True)
+    context.awaited.begin_wait(context.calls)
     started, ended = context.numbering.last, context.take_number(waits=False)
+    context.awaited.result_steps[started] = ended
     wait = _wait_for(context, start, ended)
-    return (
-        context.on_loop_if_recorded(wait, started, ended) if replays_without_blocking(context, call) else wait
-    )
+    if not replays_without_blocking(context, call):
+        return wait
+    numbers = (started, ended) if ended in context.history else (started,)
+    return context.on_loop_if_recorded(wait, *numbers)
 
 
 def _wait_for(context: WorkflowContext, start: Operation, number: int) -> Operation:

@@ -24,13 +24,15 @@ from django_durable.registry import several
 from django_durable.runs.tasks import AnyTaskResult, find_task
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, by_database, find_databases, record_result
-from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses, get_run_id
+from django_durable.workflows.calls.handle import AnyRun, Handle, get_addresses
+from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.calls.results import RunResult
 from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
-from django_durable.workflows.replay.records import Operation, Raised, converted, replayed
+from django_durable.workflows.replay.records import Operation, Pause, Raised, converted, replayed
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow, required
 from django_durable.workflows.runtime.guards import warn_once
 
+PLAIN_RUNS = (Handle, str, WorkflowStatus)
 HANDLES = "handles or ids of runs, not their results"
 HINT = f"gather() takes {HANDLES}"
 WARN_AFTER_WINS = 3  # Two calls may well see one message before it is received, for example in two tasks.
@@ -53,7 +55,7 @@ def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
 
 def _ids(call: str, runs: Sequence[Any]) -> list[str]:
     for run in runs:
-        if isinstance(run, str | Handle | WorkflowStatus):
+        if isinstance(run, PLAIN_RUNS):
             continue
         if not isinstance(run, AnyTaskResult):
             is_collection = isinstance(run, list | tuple | set | dict)
@@ -65,7 +67,7 @@ def _ids(call: str, runs: Sequence[Any]) -> list[str]:
                 f"A task can't wait for other tasks with {call}, because it would enqueue them again "
                 "when it continues. Enqueue them from a workflow."
             )
-    return [get_run_id(run) for run in runs]
+    return [run if isinstance(run, str) else run.id for run in runs]
 
 
 def _gather(
@@ -131,10 +133,12 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     if context is None:
         return _wait_first_outside(get_addresses(runs), seconds)
     context.check_no_transaction("wait_first()")
-    number = context.take_number()
+    context.awaited.begin_wait(context.calls)
+    known = None if topics else context.awaited.find_first(ids)
+    number = context.take_number(waits=known is None)
     # Without a timeout, the call takes a single number, as it did in earlier releases.
-    timer = None if seconds is None else (context.take_number(), seconds)
-    waiting = _wait_first(context, number, ids, topics, timer)
+    timer = None if seconds is None else (context.take_number(waits=known is None), seconds)
+    waiting = _wait_first(context, number, ids, topics, timer, known)
     return converted(
         waiting, lambda first: Handle(first) if isinstance(first, str) else first and first["topic"]
     )
@@ -146,8 +150,12 @@ def _wait_first(
     ids: Sequence[str],
     topics: tuple[str, ...],
     timer: tuple[int, float] | None,
+    known: str | None,
 ) -> Operation:
-    """Return the winner as it is recorded: the id of a run, {"topic": …} or None."""
+    """Return the winner as it is recorded: the id of a run, {"topic": …} or None.
+
+    `known` is the winner if an earlier reading shows it.
+    """
     recorded = context.find(number, WAIT_FIRST)
     if recorded is not None:
         winner = replayed(recorded)
@@ -158,22 +166,29 @@ def _wait_first(
             )
             raise context.broken_by
         return winner
-    if not (topics or timer) and len(behind := results.find_runs_behind(context, ids)) == len(ids):
+    if not (topics or timer or known) and len(behind := results.find_runs_behind(context, ids)) == len(ids):
         return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
     until = None if timer is None else start_timer(context, timer[0], WAIT_FIRST_TIMER, timer[1])
+    patience = Patience(context)
 
-    def poll(_: Wait | None) -> str | dict[str, str] | Wait:
+    def poll(_: Wait | None) -> str | dict[str, str] | Wait | Pause:
         found = results.poll_statuses(context, ids) if ids else {}
         ended = _find_first(ids, found)
         if topics and (topic := _find_oldest_topic(context, topics, ended)):
             return {"topic": topic}
+        if ended:
+            results.remember_reading(context, found)
+            return ended
+        if patience.lasts([run.status for run in found.values()]):
+            return Pause(get_poll_interval(len(found)))
         are_children = all(run.parent == context.run.id for run in found.values())
-        return ended or Wait(mailboxes=topics, runs=tuple(ids), children_only=are_children)
+        return Wait(mailboxes=topics, runs=tuple(ids), children_only=are_children)
 
     try:
-        first = yield from wait_for(context, poll, until)
+        first = known or (yield from wait_for(context, poll, until))
     except exceptions.WorkflowNotFound as missing:
         first = Raised(missing)
+    context.awaited.end_wait(context.calls)
     return record_result(context, number, WAIT_FIRST, None if first is TIMED_OUT else first)
 
 

@@ -7,7 +7,8 @@ import logging
 import math
 import time
 from collections.abc import Callable, Collection, Sequence
-from datetime import timedelta
+from datetime import UTC, datetime, timedelta
+from functools import partial
 from typing import Any, NamedTuple
 
 from django.db import connections
@@ -18,9 +19,9 @@ from django_durable.core.header_keys import TURN_HEADER
 from django_durable.core.record_names import RESULT, RESULT_TIMER
 from django_durable.core.run import Wait
 from django_durable.core.states import FINAL, PARKED, Status
-from django_durable.database import statements
+from django_durable.database import statements, tenants
 from django_durable.database.querysets import unindexed
-from django_durable.database.retry import retry_on_outage
+from django_durable.database.retry import remember_outage, retry_on_outage
 from django_durable.database.statements import batch_slices, text_array
 from django_durable.diagnostics.waiting import why_waiting
 from django_durable.exceptions.tracebacks import show_traceback
@@ -29,9 +30,26 @@ from django_durable.payloads import serializer
 from django_durable.payloads.errors import restore
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.workflows.calls.base import add_database_hint, build_poll
-from django_durable.workflows.calls.sleep import TIMED_OUT, check_timeout, start_timer, wait_for
+from django_durable.workflows.calls.patience import MANY_CALLS, Patience, get_poll_interval
+from django_durable.workflows.calls.sleep import (
+    TIMED_OUT,
+    check_timeout,
+    database_time,
+    start_timer,
+    wait_for,
+)
+from django_durable.workflows.calls.watcher import Remaining, ResultCall, watch
 from django_durable.workflows.faults import check_awaited_error
-from django_durable.workflows.replay.records import DurableCall, Operation, Raised, decoded, replayed
+from django_durable.workflows.replay.records import (
+    DurableCall,
+    NonBlocking,
+    OnLoop,
+    Operation,
+    Pause,
+    Raised,
+    decoded,
+    replayed,
+)
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow, required
 
 SILENT_FOR = 3.0  # seconds until result() checks why the run is still waiting
@@ -59,6 +77,11 @@ class RunResult(NamedTuple):
     @property
     def has_ended(self) -> bool:
         return self.status in FINAL
+
+    @property
+    def has_result(self) -> bool:
+        """Whether the run has ended, and its payloads were read."""
+        return self.has_ended and (not self.size or self.output is not None or self.error is not None)
 
     def outcome(self) -> Any:
         """Return the body's value, or the run's error as `Raised`, for a caller outside of workflows."""
@@ -112,6 +135,36 @@ def poll_statuses(
     return {row[0]: RunResult(*row) for row in context.commit(poll, suspension)}
 
 
+def _load_payloads(context: WorkflowContext, runs: Sequence[RunResult]) -> dict[str, RunResult]:
+    """Return ended runs with their payloads. Some are left out if one has been retried in the meantime."""
+    loaded = {run.id: run for run in runs}
+    incomplete = [run for run in runs if not run.has_result]
+    for part in batch_slices([run.size for run in incomplete]):
+        read = partial(read_results, [run.id for run in incomplete[part]], context.using)
+        loaded |= retry_on_outage(read, context.using)
+    return {run.id: run for run in loaded.values() if run.has_result}
+
+
+def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> None:
+    """Keep the runs for the next calls of the body, unless another branch could change them."""
+    if not context.numbering.has_tasks:
+        ended = {run.id: run for run in found.values() if run.has_ended}
+        context.awaited.remember(ended, found.keys() - ended.keys())
+
+
+def _take_remembered(context: WorkflowContext, workflow_id: str) -> RunResult | None:
+    """Return a result from the last reading. In a series of waits, load the other small ones with it."""
+    ended = context.awaited.ended
+    if workflow_id not in ended:
+        return None
+    if not ended[workflow_id].has_result:
+        others = ended.values() if context.awaited.streak > 1 else ()
+        small = [run for run in others if run.size * len(ended) <= BYTES_IN_BATCH]
+        ended.update(_load_payloads(context, [ended[workflow_id], *small]))
+    run: RunResult = ended.pop(workflow_id)
+    return run if run.has_result else None
+
+
 def _count_final_bytes(found: dict[str, RunResult]) -> int:
     """Return the size of the payloads, or 0 while a run is still active."""
     return sum(run.size for run in found.values()) if all(run.has_ended for run in found.values()) else 0
@@ -160,11 +213,14 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
     context = required("result()")
     seconds = check_timeout("result()", timeout)
     context.check_no_transaction("result()")
-    number = context.take_number()
-    timer_number = 0 if seconds is None else context.take_number()
-    return context.on_loop_if_recorded(
-        await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds), number
-    )
+    context.awaited.begin_wait(context.calls)
+    waits = workflow_id not in context.awaited.ended  # Otherwise the call's only effect is its checkpoint.
+    number = context.take_number(waits=waits)
+    timer_number = 0 if seconds is None else context.take_number(waits=waits)
+    waiting = await_result(context, number, workflow_id, timer_number=timer_number, seconds=seconds)
+    if context.is_async and number not in context.history:
+        return NonBlocking(waiting)
+    return context.on_loop_if_recorded(waiting, number)
 
 
 def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: float | None) -> Operation:
@@ -213,30 +269,111 @@ def await_result(
     timer_number: int = 0,
     seconds: float | None = None,
 ) -> Operation:
+    """Wait for a result in a body. Unless it is recorded, an async body can begin this on its event loop."""
     recorded = context.find(number, RESULT)
     if recorded is not None:
         return replayed(recorded)
+    has_branches = context.is_async and context.numbering.has_tasks
+    needs_timer = seconds is not None and timer_number not in context.history
+    if context.is_async and (needs_timer or not has_branches):
+        yield Pause(0)  # Continue on a thread.
     until = None if seconds is None else start_timer(context, timer_number, RESULT_TIMER, seconds)
+    if has_branches:
+        call = ResultCall(number, workflow_id, seconds, until, tenants.bind(decoded))
+        return (yield OnLoop(watch, context, _poll_for_branches, call))
+    found = _take_remembered(context, workflow_id)
+    if found is None:
+        found = yield from _await_run(context, workflow_id, seconds, until)
+    context.awaited.end_wait(context.calls)
+    return record_results(context, [result_checkpoint(context, number, found, workflow_id)])[0]
+
+
+def _await_run(
+    context: WorkflowContext, workflow_id: str, seconds: float | None, until: float | None
+) -> Operation:
+    """Return the run once it has ended, or else `Raised`."""
     wait = Wait(runs=(workflow_id,))
+    awaited = context.awaited
+    patience = Patience(context)
     context.await_quick_child(workflow_id)
 
-    def poll(suspension: Wait | None) -> RunResult | Wait:
+    def poll_alone(suspension: Wait | None) -> RunResult | Wait:
         found = poll_results(
             context, [workflow_id], suspension if statements.is_storable(workflow_id) else None
         )
         check_found([workflow_id], found)
         return found[workflow_id] if found[workflow_id].has_ended else wait
 
+    def poll_with_siblings(_: Wait | None) -> RunResult | Wait | Pause:
+        found = poll_statuses(context, siblings)
+        check_found([workflow_id], found)
+        if not found[workflow_id].has_ended:
+            is_patient = patience.lasts([run.status for run in found.values()])
+            return Pause(get_poll_interval(len(found))) if is_patient else wait
+        remember_reading(context, found)
+        return _take_remembered(context, workflow_id) or wait
+
+    # A body that has used up a reading in which all runs had ended probably wants the rest too.
+    wants_all = awaited.streak >= MANY_CALLS and not (awaited.ended or awaited.active)
+    siblings = awaited.list_from(workflow_id, statements.ROWS_PER_STATEMENT if wants_all else MANY_CALLS)
+    poll = poll_with_siblings if len(siblings) > 1 and len(awaited.children) >= MANY_CALLS else poll_alone
     try:
         check_not_own_run(context, [workflow_id], "result()")
         if behind := find_runs_behind(context, [workflow_id]):
             raise behind[workflow_id]
         found = yield from wait_for(context, poll, until, wait)
     except (exceptions.WorkflowNotFound, exceptions.InvalidOption) as error:
-        found = Raised(error)
-    if found is TIMED_OUT:
-        found = Raised(exceptions.ResultTimeout(workflow_id, seconds or 0))
-    return record_results(context, [result_checkpoint(context, number, found, workflow_id)])[0]
+        return Raised(error)
+    return Raised(exceptions.ResultTimeout(workflow_id, seconds or 0)) if found is TIMED_OUT else found
+
+
+def _poll_for_branches(context: WorkflowContext, calls: Sequence[ResultCall]) -> Remaining:
+    """Read the runs that the branches of an async body wait for, and record the calls that are over."""
+    ids = [call.run_id for call in calls]
+    has_timers = any(call.until is not None for call in calls)
+    now = database_time(context) if has_timers else 0.0
+    behind = find_runs_behind(context, ids)
+    found = poll_statuses(context, ids)
+    ended = _load_payloads(context, [run for run in found.values() if run.has_ended])
+
+    def find_answer(call: ResultCall) -> RunResult | Raised | None:
+        try:
+            check_not_own_run(context, [call.run_id], "result()")
+            check_found([call.run_id], found)
+        except (exceptions.WorkflowNotFound, exceptions.InvalidOption) as error:
+            return Raised(error)
+        if call.run_id in behind:
+            return Raised(behind[call.run_id])
+        if call.until is not None and call.until <= now and not found[call.run_id].has_ended:
+            return Raised(exceptions.ResultTimeout(call.run_id, call.timeout or 0))
+        return ended.get(call.run_id)
+
+    answers = {call: find_answer(call) for call in calls}
+    _record_answers(context, {call: answer for call, answer in answers.items() if answer is not None})
+
+    waiting = [call for call in calls if answers[call] is None]
+    runs = sorted({call.run_id for call in waiting})
+    until = min((call.until for call in waiting if call.until is not None), default=None)
+    wait = Wait(until=None if until is None else datetime.fromtimestamp(until, UTC), runs=tuple(runs))
+    may_suspend = until is None or until - now > settings().suspend_after
+    return Remaining(wait if may_suspend else None, [found[run].status for run in runs])
+
+
+def _record_answers(context: WorkflowContext, answers: dict[ResultCall, RunResult | Raised]) -> None:
+    """Record the calls that haven't been cancelled, and give each its value."""
+    checkpoints = {}
+    for call, answer in answers.items():
+        is_wanted = call.value.set_running_or_notify_cancel()
+        if is_wanted:
+            checkpoints[call] = result_checkpoint(context, call.number, answer, call.run_id)
+    _record_in_batches(context, list(checkpoints.values()))
+    for call, checkpoint in checkpoints.items():
+        context.awaited.recorded.add(call.number)
+        try:
+            call.value.set_result(call.decode(checkpoint))
+        except Exception as error:
+            remember_outage(error, context.using)
+            call.value.set_exception(error)
 
 
 def result_checkpoint(
@@ -263,9 +400,14 @@ def result_checkpoint(
 
 
 def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
-    """Record results, and return them as a replay would. Other runs can write between two batches of them."""
+    """Record results, and return them as a replay would."""
+    _record_in_batches(context, checkpoints)
+    return list(map(decoded, checkpoints))
+
+
+def _record_in_batches(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> None:
+    """Record checkpoints, and let other runs write between two batches of them."""
     for part in batch_slices([checkpoint.size for checkpoint in checkpoints]):
         if part.start:
             context.await_writes()
         context.record(*checkpoints[part])
-    return list(map(decoded, checkpoints))

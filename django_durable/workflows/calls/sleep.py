@@ -26,7 +26,7 @@ POLL_BACKOFF = Backoff(0.005, 0.5)
 TIMED_OUT = object()
 
 # Looks for a value. It returns that, or else the Wait for it. If it is given a Wait, it may suspend the run
-# in the same batch, which raises Suspended.
+# in the same batch, which raises Suspended. It returns a Pause to keep the run's slot and be called again.
 Poll = Callable[[Wait | None], Any]
 
 # Hooks that are called before each poll outside a body. In tests, they execute the runs that a step awaits.
@@ -50,11 +50,13 @@ def wait_for(
         wake_at = datetime.fromtimestamp(until, UTC) if suspends and until is not None else None
         suspension = expected._replace(until=wake_at) if suspends and expected is not None else None
         found = (expected or Wait()) if poll is None else poll(suspension)
-        if not isinstance(found, Wait):
+        if not isinstance(found, Wait | Pause):
             return found
         if left <= 0:
             return TIMED_OUT
-        if suspends:
+        if isinstance(found, Pause):
+            yield Pause(min(found.seconds, left))
+        elif suspends:
             yield found._replace(until=wake_at)
         else:
             yield Pause(left if poll is None else min(POLL_BACKOFF.delay(attempt), left))

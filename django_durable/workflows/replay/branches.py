@@ -232,6 +232,7 @@ class ResultOrder:
             asyncio.Task[Any] | None, int
         ] = {}  # the index of the call that each task is in
         self._arrivals = count()
+        self._reserved: dict[asyncio.Task[Any] | None, int] = {}  # arrivals, by task
         self._is_delivery_scheduled = False
         self._skip_timer: asyncio.TimerHandle | None = None
 
@@ -273,9 +274,16 @@ class ResultOrder:
                 self.delivered(index)
                 self._schedule_delivery()
 
+    def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
+        """Order a task's next result as if the task had called `wait_for_earlier()` now."""
+        self._reserved[task] = next(self._arrivals)
+        self._schedule_delivery()
+
     async def wait_for_earlier(self, index: int = UNRECORDED) -> None:
         """Wait until all earlier results are delivered to the body."""
-        self._replaying.pop(current_task(), None)
+        task = current_task()
+        self._replaying.pop(task, None)
+        arrival = self._reserved.pop(task, next(self._arrivals))
         if not self._numbering.is_concurrent:
             self.delivered(index)
             return
@@ -287,7 +295,7 @@ class ResultOrder:
         ):
             self._schedule_delivery()
             return
-        waiter = Waiter(index, next(self._arrivals), asyncio.get_running_loop().create_future())
+        waiter = Waiter(index, arrival, asyncio.get_running_loop().create_future())
         heappush(self._waiters, waiter)
         self._schedule_delivery()
         try:

@@ -39,7 +39,10 @@ class NonBlocking(NamedTuple):
 
 
 class OnLoop(partial[Awaitable[Any]]):
-    """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`."""
+    """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`.
+
+    An operation of an async body may also yield one as its last request.
+    """
 
 
 class AwaitAttempt(NamedTuple):

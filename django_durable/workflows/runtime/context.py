@@ -39,6 +39,7 @@ from django_durable.workflows.replay.branches import Branches, ResultOrder, Sync
 from django_durable.workflows.replay.fit import Fit
 from django_durable.workflows.replay.numbering import LAST, Numbering, current_task
 from django_durable.workflows.replay.records import NonBlocking, Operation, Raised, is_light
+from django_durable.workflows.runtime.awaited import AwaitedRuns
 
 if TYPE_CHECKING:
     from django_durable.runs.writer import Writer
@@ -263,6 +264,10 @@ class WorkflowContext:
         return Branches()
 
     @cached_property
+    def awaited(self) -> AwaitedRuns:
+        return AwaitedRuns()
+
+    @cached_property
     def failures(self) -> SeenFailures:
         return SeenFailures()
 
@@ -458,10 +463,12 @@ class WorkflowContext:
         if origin is None:
             return None
         given_up = tuple(number for number, reach in self.given_up.items() if reach >= origin.then - 1)
-        origin = origin._replace(steps=tuple(sorted({*origin.steps, *self.numbering.ordinals(given_up)})))
-        if not self.numbering.has_branches:
-            return origin
-        dropped = {*self.numbering.numbers(origin.steps), *self.numbering.taken_from(origin.then)}
+        has_branches = self.numbering.has_branches
+        failed = self.numbering.numbers(origin.steps) if has_branches else origin.steps
+        dropped = {self.awaited.get_step_to_retry(step, self.history) for step in (*failed, *given_up)}
+        if not has_branches:
+            return origin._replace(steps=tuple(sorted(dropped)))
+        dropped.update(self.numbering.taken_from(origin.then))
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
     def check_result_wanted(self, number: int) -> None:

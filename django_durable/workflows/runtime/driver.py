@@ -284,7 +284,7 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
         request = await on_thread(partial(_advance, operation, None), on_cancel)
     while not isinstance(request, _Finished):
         answer = await _await(context, request, on_cancel)
-        if isinstance(request, Commit):  # All that's left is to return, which doesn't block.
+        if isinstance(request, Commit | OnLoop):  # All that's left is to return, which doesn't block.
             request = _advance(operation, answer)
         else:
             request = await on_thread(partial(_advance, operation, answer), on_cancel)
@@ -309,6 +309,8 @@ async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowCont
 async def _await(context: WorkflowContext | None, request: Any, on_cancel: Callable[[], None]) -> Any:
     if isinstance(request, AwaitAttempt):
         return await request.begin()
+    if isinstance(request, OnLoop):
+        return await request(on_cancel)
     if isinstance(request, Commit):
         await wait_for_commit(request.receipt, on_cancel)
         if context is not None:

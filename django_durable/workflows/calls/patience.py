@@ -1,0 +1,44 @@
+"""Decides whether a parent of many runs keeps its slot while it waits for the next of them.
+
+Each suspension costs a replay, which takes longer the more children there are. A parent that was suspended
+after every child would therefore need quadratic time.
+"""
+
+from __future__ import annotations
+
+import time
+from collections.abc import Sequence
+
+from django_durable.core.states import Status
+from django_durable.workflows.runtime.context import SUSPENSION_COST, WorkflowContext
+from django_durable.workflows.runtime.tasks import LINGER
+
+MANY_CALLS = 32  # A shorter history replays so quickly that none of this pays off.
+# This many of the awaited runs must be executing. So parents hold at most a fifth of the slots of their
+# children, and never keep them all from starting.
+MIN_EXECUTING = 4
+SECONDS_PER_CALL = 0.002
+MAX_SECONDS = 2.0
+
+
+class Patience:
+    """The patience for one wait, which begins when this object is created."""
+
+    def __init__(self, context: WorkflowContext) -> None:
+        self._context = context
+        self._began = time.monotonic()
+
+    def lasts(self, statuses: Sequence[str]) -> bool:
+        """Return whether to poll again instead of suspending, given the statuses of the awaited runs."""
+        context = self._context
+        if not context.in_worker or context.is_ending or (context.stopping and context.stopping.is_set()):
+            return False
+        size = max(context.calls, len(context.awaited.children), len(statuses))
+        if size < MANY_CALLS or statuses.count(Status.PENDING) < MIN_EXECUTING:
+            return False
+        return time.monotonic() - self._began < min(size * SECONDS_PER_CALL, MAX_SECONDS)
+
+
+def get_poll_interval(runs: int) -> float:
+    """Return the seconds between two readings of this many runs."""
+    return min(SUSPENSION_COST + runs * SECONDS_PER_CALL, LINGER)

@@ -1,0 +1,186 @@
+"""Lets the branches of an async body wait for runs together, so that one poll serves them all."""
+
+from __future__ import annotations
+
+import asyncio
+from collections.abc import Callable, Sequence
+from concurrent.futures import Future
+from contextlib import suppress
+from dataclasses import dataclass, field
+from functools import partial
+from typing import Any, NamedTuple
+
+from django_durable.core.run import Wait
+from django_durable.exceptions import Suspended
+from django_durable.runs.checkpoints import Checkpoint
+from django_durable.workflows.calls.patience import Patience, get_poll_interval
+from django_durable.workflows.replay.branches import LEAVING
+from django_durable.workflows.runtime.context import WorkflowContext
+from django_durable.workflows.runtime.tasks import LINGER, suspend_soon
+from django_durable.workflows.runtime.threads import on_thread, wait_uncancellable
+
+
+@dataclass(slots=True, eq=False)
+class ResultCall:
+    """A call that waits for a run. Once its `value` is running, the result is being recorded."""
+
+    number: int
+    run_id: str
+    timeout: float | None
+    until: float | None  # the Unix time of the timeout
+    decode: Callable[[Checkpoint], Any]
+    value: Future[Any] = field(default_factory=Future)
+
+
+class Remaining(NamedTuple):
+    """What is left to wait for after a poll."""
+
+    wait: Wait | None  # None if a timeout is too close for a suspension
+    statuses: Sequence[str]
+
+
+class Caller(NamedTuple):
+    task: asyncio.Task[Any] | None
+    released: asyncio.Future[None]
+
+
+# Reads the runs, on a thread, and sets the values of the calls that it can record, in the given order.
+Poll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
+
+_watchers: dict[WorkflowContext, Watcher] = {}
+
+
+async def watch(context: WorkflowContext, poll: Poll, call: ResultCall, on_cancel: Callable[[], None]) -> Any:
+    """Wait until the call is recorded, and return its value. Raise Suspended if the run is suspended."""
+    if context not in _watchers:
+        _watchers[context] = Watcher(context, poll)
+    return await _watchers[context].wait(call, on_cancel)
+
+
+class Watcher:
+    """Polls for the waiting calls of one execution, and ends when none is left."""
+
+    def __init__(self, context: WorkflowContext, poll: Poll) -> None:
+        self._context = context
+        self._poll = poll
+        self._callers: dict[ResultCall, Caller] = {}
+        self._has_changed = False  # whether a call has come or gone since the last poll began
+        self._offered: Wait | None = None
+        self._alarm: asyncio.Timeout | None = None
+        self._task = asyncio.Task(self._run())  # The loop's task factory would make it a branch.
+
+    async def wait(self, call: ResultCall, on_cancel: Callable[[], None]) -> Any:
+        released = self._task.get_loop().create_future()
+        self._note_change()
+        self._callers[call] = Caller(asyncio.current_task(), released)
+        if self._is_body_idle:
+            self._wake()
+        try:
+            await asyncio.shield(released)
+        except asyncio.CancelledError:
+            on_cancel()
+            if call.value.cancel():
+                self._note_change()
+                self._remove(call)
+                if not self._callers:
+                    self._task.cancel()
+                    await wait_uncancellable([self._task])
+            else:
+                await wait_uncancellable([released])
+            raise
+        return call.value.result()
+
+    @property
+    def _is_body_idle(self) -> bool:
+        branches = self._context.branches
+        return branches.running == len(branches.waits) + len(self._callers)
+
+    async def _run(self) -> None:
+        try:
+            await self._poll_until_done()
+        except BaseException as error:
+            for call in list(self._callers):
+                if not call.value.done():
+                    # A shared exception would collect the tracebacks of all branches.
+                    call.value.set_exception(Suspended(error.wait) if isinstance(error, Suspended) else error)
+                self._release(call)
+
+    async def _poll_until_done(self) -> None:
+        context = self._context
+        patience = Patience(context)
+        while True:
+            await self._wait_for_other_branches()
+            calls = list(self._callers)
+            remaining = await on_thread(partial(self._poll, context, calls), lambda: None)
+            for call in calls:
+                if call.value.done() and call in self._callers:
+                    self._release(call)
+                    patience = Patience(context)
+            if not self._callers:
+                return
+            if self._has_changed:
+                continue
+            if remaining.wait is None or patience.lasts(remaining.statuses):
+                await self._sleep(get_poll_interval(len(calls)))
+            else:
+                self._offer_suspension(remaining.wait)
+                try:
+                    await self._sleep(LINGER)
+                finally:
+                    self._withdraw_offer()
+
+    async def _wait_for_other_branches(self) -> None:
+        """Give the branches that are replaying or starting children a moment to join the next poll."""
+        await self._context.deliveries.wait_for_earlier(LEAVING)
+        if self._has_changed and not self._is_body_idle:
+            await self._sleep(get_poll_interval(self._context.branches.running))
+        self._has_changed = False
+
+    async def _sleep(self, seconds: float) -> None:
+        """Sleep until the time is up or `_wake()` is called. Raise Suspended if the run is suspended."""
+        branches = self._context.branches
+        try:
+            with suppress(TimeoutError):
+                async with asyncio.timeout(seconds) as self._alarm:
+                    await branches.leaves.wait()
+        finally:
+            self._alarm = None
+        if branches.left_for is not None:
+            raise Suspended(branches.left_for)
+
+    def _wake(self) -> None:
+        if self._alarm is not None and not self._alarm.expired():
+            self._alarm.reschedule(0)
+
+    def _note_change(self) -> None:
+        self._has_changed = True
+        if self._offered is not None:
+            self._withdraw_offer()
+            self._wake()
+
+    def _offer_suspension(self, wait: Wait) -> None:
+        """Count all calls as a single one that waits, so that the run is suspended once the others do."""
+        branches = self._context.branches
+        self._offered = wait
+        branches.waits.append(wait)
+        branches.running -= len(self._callers) - 1
+        suspend_soon(self._context)
+
+    def _withdraw_offer(self) -> None:
+        if self._offered is not None:
+            branches = self._context.branches
+            branches.waits.remove(self._offered)
+            branches.running += len(self._callers) - 1
+            self._offered = None
+
+    def _release(self, call: ResultCall) -> None:
+        caller = self._remove(call)
+        # A call that is recorded later must not overtake this one while its task wakes up.
+        if call.value.exception() is None:
+            self._context.deliveries.reserve_place(caller.task)
+        caller.released.set_result(None)
+
+    def _remove(self, call: ResultCall) -> Caller:
+        if len(self._callers) == 1:
+            del _watchers[self._context]
+        return self._callers.pop(call)

@@ -1,0 +1,63 @@
+"""What one execution knows about the runs that its body waits for."""
+
+from __future__ import annotations
+
+from collections.abc import Collection, Container, Mapping
+from typing import Any
+
+
+class AwaitedRuns:
+    """The children that a body has started, and its last reading of several runs.
+
+    A body may ask for many results in a row, and one reading answers them all. Any other durable call makes
+    it obsolete, because that call may retry or delete a run.
+    """
+
+    def __init__(self) -> None:
+        self.children: list[str] = []  # in the order in which they were started
+        self.streak = 0  # how many waits have ended since the last call of another kind
+        self.ended: dict[str, Any] = {}  # the results of the reading that are unused, in order of completion
+        self.active: set[str] = set()  # the other runs of the reading
+        self.result_steps: dict[int, int] = {}  # of each direct call of a child, by the step of its start
+        self.recorded: set[int] = set()  # the steps of the results that branches have recorded
+        self._positions: dict[str, int] = {}
+        self._last_call = 0
+
+    def add_child(self, child: str) -> None:
+        self._positions[child] = len(self.children)
+        self.children.append(child)
+
+    def list_from(self, run_id: str, count: int) -> list[str]:
+        """Return a run and, if it is a child, those that were started after it."""
+        position = self._positions.get(run_id)
+        return [run_id] if position is None else self.children[position : position + count]
+
+    def get_step_to_retry(self, step: int, history: Container[int]) -> int:
+        """Return the step that a retry drops for a cancelled call.
+
+        If the call has started a child and recorded its result, that is the result. Dropping the start would
+        execute a second child, and still replay the result of the first.
+        """
+        result = self.result_steps.get(step, step)
+        return result if result in self.recorded or result in history else step
+
+    def begin_wait(self, calls: int) -> None:
+        """Note a call of `result()` or `wait_first()`, given the number of calls before it."""
+        if calls != self._last_call:
+            self.streak = 0
+            self.remember({}, ())
+
+    def end_wait(self, calls: int) -> None:
+        self.streak += 1
+        self._last_call = calls
+
+    def remember(self, ended: Mapping[str, Any], active: Collection[str]) -> None:
+        self.ended = dict(ended)
+        self.active = set(active)
+
+    def find_first(self, ids: Collection[str]) -> str | None:
+        """Return which of these runs ended first, or None if the reading doesn't tell."""
+        candidates = set(ids) - self.active if self.ended else set()
+        if not candidates <= self.ended.keys():
+            return None
+        return next((run_id for run_id in self.ended if run_id in candidates), None)

@@ -1,0 +1,97 @@
+"""A parent isn't replayed for each of many children, and gives up its slot when they make no progress."""
+
+from __future__ import annotations
+
+import threading
+
+import pytest
+
+from django_durable import Status, control, workflow, workflow_id
+from django_durable.worker.in_web_server import BackgroundWorker
+from django_durable.workflows.calls import patience
+from tests.lifecycle.workers import LONGEST, until
+from tests.workflows.calls.test_many_children import ASYNC_WAYS, WAYS
+
+pytestmark = pytest.mark.slow
+
+SIZE = 40
+
+
+class Family:
+    """A parent whose children execute until their gates are opened."""
+
+    def __init__(self, way):
+        self.gates = {f"child-{number}": threading.Event() for number in range(SIZE)}
+        self.executions = 0
+
+        @workflow
+        def child():
+            return self.gates[workflow_id()].wait(LONGEST)
+
+        def parent():
+            self.executions += 1
+            return way([child.using(id=each) for each in self.gates])
+
+        async def async_parent():
+            return await parent()
+
+        self.parent = workflow(async_parent if way in ASYNC_WAYS else parent).enqueue()
+        self.worker = BackgroundWorker(slots=10, poll_interval=0.05)
+
+    def count_results(self):
+        return sum(step.name == "durable.result" for step in self.parent.steps())
+
+    def finish_children(self, count):
+        for number in range(count):
+            self.gates[f"child-{number}"].set()
+            until(lambda number=number: self.count_results() > number)
+
+    def open_gates(self):
+        for gate in self.gates.values():
+            gate.set()
+
+
+@pytest.fixture(params=WAYS)
+def family(request, transactional_db):
+    family = Family(request.param)
+    family.worker.start()
+    yield family
+    family.open_gates()
+    family.worker.stop()
+
+
+@pytest.fixture
+def endless_patience(monkeypatch):
+    """However slow the machine is, the next child ends in time."""
+    monkeypatch.setattr(patience, "SECONDS_PER_CALL", LONGEST)
+    monkeypatch.setattr(patience, "MAX_SECONDS", 2 * LONGEST)
+
+
+def test_a_parent_is_not_replayed_while_its_children_keep_ending(endless_patience, family):
+    family.finish_children(10)
+    assert family.executions < 5
+    family.open_gates()
+    assert family.parent.result(timeout=LONGEST) == [True] * SIZE
+
+
+def test_a_parent_is_suspended_while_no_child_ends(family):
+    family.finish_children(1)
+    until(lambda: family.parent.status == Status.WAITING)
+    family.open_gates()
+    assert family.parent.result(timeout=LONGEST) == [True] * SIZE
+
+
+def test_a_parent_is_suspended_when_its_worker_stops(endless_patience, family):
+    family.finish_children(2)
+    stopping = threading.Thread(target=family.worker.stop)
+    stopping.start()
+    until(lambda: family.parent.status == Status.WAITING)
+    family.open_gates()
+    stopping.join()
+
+
+def test_a_cancel_ends_a_parent_that_has_kept_its_slot(endless_patience, family):
+    family.finish_children(2)
+    control.cancel(family.parent, cascade=False)
+    until(lambda: family.parent.record.claim_seq is None)
+    assert family.parent.status == Status.CANCELLED

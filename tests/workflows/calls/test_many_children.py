@@ -1,0 +1,202 @@
+"""Every way to wait for many children gives the same results, with few queries."""
+
+from __future__ import annotations
+
+import asyncio
+from contextlib import suppress
+
+import pytest
+from django.db import connection
+from django.test.utils import CaptureQueriesContext
+
+from django_durable import Status, arecv, control, recv, send, step, wait_first, workflow, workflow_id
+from django_durable.exceptions import ChildCancelled, ResultTimeout, WorkflowNotFound
+from django_durable.testing import drain, shift
+
+pytestmark = pytest.mark.django_db
+
+
+async def with_asyncio_gather(children):
+    return await asyncio.gather(*[child.acall() for child in children])
+
+
+async def with_task_group(children):
+    async with asyncio.TaskGroup() as group:
+        tasks = [group.create_task(child.acall()) for child in children]
+    return [task.result() for task in tasks]
+
+
+async def with_timeouts(children):
+    async def call(child):
+        run = await child.aenqueue()
+        return await run.aresult(timeout=3600)
+
+    return await asyncio.gather(*map(call, children))
+
+
+def with_result(children):
+    runs = [child.enqueue() for child in children]
+    return [run.result() for run in runs]
+
+
+def with_wait_first(children):
+    runs = [child.enqueue() for child in children]
+    results = []
+    while runs:
+        first = wait_first(*runs)
+        runs.remove(first)
+        results.append(first.result())
+    return results
+
+
+ASYNC_WAYS = [with_asyncio_gather, with_task_group, with_timeouts]
+WAYS = [*ASYNC_WAYS, with_result, with_wait_first]
+
+
+@pytest.fixture
+def child():
+    @workflow
+    def child():
+        return recv("go")
+
+    return child
+
+
+def start_parent(way, child, size):
+    """Return a waiting parent, and the ids of its children."""
+    ids = [f"child-{size}-{number}" for number in range(size)]
+    children = [child.using(id=each) for each in ids]
+
+    async def await_children():
+        return await way(children)
+
+    body = await_children if way in ASYNC_WAYS else lambda: way(children)
+    parent = workflow(name=f"parent-{size}")(body).enqueue()
+    drain()
+    return parent, ids
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("way", WAYS)
+def test_the_queries_of_a_wake_do_not_grow_with_the_children(way, child):
+    counts = []
+    for size in (35, 70):
+        parent, ids = start_parent(way, child, size)
+        send(ids[0], 0, "go")
+        with CaptureQueriesContext(connection) as queries:
+            drain()
+        counts.append(len(queries))
+        assert parent.status == Status.WAITING
+        for number in range(1, size):
+            send(ids[number], number, "go")
+        drain()
+        assert sorted(parent.result(timeout=0)) == list(range(size))
+        assert control.replay(parent).fits
+    assert counts[1] < counts[0] + 10
+
+
+def test_each_branch_gets_its_own_outcome(child):
+    @workflow
+    async def parent():
+        runs = [await child.using(id=name).aenqueue() for name in ("large", "cancelled", "deleted", "late")]
+        results = [run.aresult(timeout=3600) for run in [*runs, runs[0]]]
+        outcomes = await asyncio.gather(*results, return_exceptions=True)
+        return [len(each) if isinstance(each, str) else type(each).__name__ for each in outcomes]
+
+    run = parent.enqueue()
+    drain()
+    send("large", "x" * 1_500_000, "go")
+    control.cancel(["cancelled", "deleted"])
+    control.delete("deleted")
+    drain()
+    assert run.status == Status.WAITING
+    shift(3601)
+    drain()
+    errors = [each.__name__ for each in (ChildCancelled, WorkflowNotFound, ResultTimeout)]
+    assert run.result(timeout=0) == [1_500_000, *errors, 1_500_000]
+
+
+def test_a_cancelled_branch_leaves_the_others_waiting(child):
+    @workflow
+    async def parent():
+        dropped, kept = [asyncio.create_task(child.using(id=name).acall()) for name in ("dropped", "kept")]
+        await arecv("drop")
+        dropped.cancel()
+        return await kept
+
+    run = parent.enqueue()
+    drain()
+    send(run, True, "drop")
+    drain()
+    assert run.status == Status.WAITING
+    send("kept", 7, "go")
+    drain()
+    assert run.result(timeout=0) == 7
+
+
+@pytest.mark.parametrize("way", ASYNC_WAYS)
+def test_one_retry_of_the_parent_is_enough_after_several_children_were_repaired(way, child):
+    parent, ids = start_parent(way, child, 4)
+    control.cancel(ids)
+    drain()
+    assert parent.status == Status.ERROR
+    control.resume(ids)
+    for each in ids:
+        send(each, 7, "go")
+    drain()
+    control.retry(parent)
+    drain()
+    assert parent.result(timeout=0) == [7] * 4
+
+
+@pytest.mark.parametrize("way", ASYNC_WAYS)
+def test_a_retry_repeats_only_the_children_that_had_failed(way):
+    calls = []
+
+    @workflow
+    def child():
+        calls.append(workflow_id())
+        if len(calls) in (2, 4):
+            raise ValueError
+
+    @workflow
+    async def parent():
+        await way([child] * 5)
+
+    run = parent.enqueue()
+    drain()
+    control.retry(run)
+    drain()
+    assert run.status == Status.SUCCESS
+    assert sorted(calls[5:]) == [calls[1], calls[3]]
+
+
+def test_a_result_that_was_read_ahead_is_read_again_after_a_step(child):
+    @workflow
+    def parent():
+        runs = [child.using(id=f"child-{number}").enqueue() for number in range(3)]
+        for run in runs:
+            run.cancel()
+        with suppress(ChildCancelled):
+            wait_first(*runs).result()
+        step(name="resume")(lambda: control.resume("child-2"))()
+        return runs[2].result()
+
+    run = parent.enqueue()
+    drain()
+    send("child-2", 7, "go")
+    drain()
+    assert run.result(timeout=0) == 7
+
+
+def test_wait_first_returns_runs_in_the_order_of_their_ends(child):
+    @workflow
+    def parent():
+        return [wait_first(*ids).id for ids in ("abc", "ab", "ad", "a")]
+
+    for name in "dcba":
+        send(child.using(id=name).enqueue(), name, "go")
+        drain()
+    run = parent.enqueue()
+    drain()
+    assert run.result(timeout=0) == ["c", "b", "d", "a"]
