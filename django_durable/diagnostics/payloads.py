@@ -85,6 +85,10 @@ class Payload(NamedTuple):
         value = self._parse_for_redaction()
         for adapter in adapters:
             value = adapter.unwrap_output(value, workflow, step)
+        match value:
+            case {"state": "RETRY", "due": _, "next": {"envelope": _}}:
+                # This is a retried Celery attempt, and its adapter isn't installed. The rest is bookkeeping.
+                value = {"state": value["state"]}
         return self._format(redacted(value, workflow, "output", step))
 
     def list_arguments(self, workflow: str) -> list[tuple[str, str]]:

@@ -32,8 +32,6 @@ def pages(dump, client, django_db_blocker):
 def test_stored_histories_show_calls_and_no_internal_records(dump, pages):
     for id, page in pages.items():
         text = strip_tags(page.text)
-        # The result of a retried Celery attempt is shown as it is stored, with the time of the next one.
-        text = re.sub(r"&quot;due&quot;: [\d.]+", "", text)
         assert not re.search(r"\b1[78]\d{8}\b|durable\.(sleep|re|enqueue)|workflow &#x27;&#x27;", text), id
     rows = {id: page.context["durable"]["steps"].rows for id, page in pages.items()}
     child, slept = (row for row in rows["time"] if row.number in (8, 9, 10))
