@@ -10,6 +10,7 @@ temporary tables, the connection is closed, which leaves them to the pooler.
 
 from __future__ import annotations
 
+import json
 import re
 import threading
 import time
@@ -88,6 +89,15 @@ class Access(NamedTuple):
     path: str | None
 
 
+class Description(NamedTuple):
+    """What the server says about a session."""
+
+    pid: int
+    restoring: str  # a statement that restores the settings that were made in the session, if there are any
+    digests: dict[str, int]  # of those settings, by name
+    access: Access
+
+
 class Session:
     """Tracks what the project's code has done with one psycopg connection since its last reset."""
 
@@ -108,7 +118,8 @@ class Session:
         self._is_package_active = False
         self._is_setting_up = False
         self._may_set_up_access = False  # whether the receivers may have changed the role or the path
-        self._default_access: Access | None = None
+        self._found_access: Access | None = None
+        self._default_access: Access | None = None  # the same, unless that may be another client's
         self._access: Access | None = None  # as the receivers have left it
         self._django_statements: set[str] = set()
         self._reset_statements: list[str] = []
@@ -146,21 +157,30 @@ class Session:
         client_settings = self._read_client_settings()
         if (description := self._describe()) is None:
             return
-        pid, settings, access = description
-        self.is_shared = pid != self._raw.info.backend_pid
-        self._default_access = access._replace(role=role or access.role)
+        self.is_shared = description.pid != self._raw.info.backend_pid
+        self._found_access = description.access._replace(role=role or description.access.role)
+        self._default_access = self._found_access
         if self.is_shared:  # Its current settings may be another client's.
             pool = connection.settings_dict["OPTIONS"].get("pool")
             if isinstance(pool, dict) and pool.get("configure"):
                 return  # Nothing could restore the pool's settings after a reset.
             self._default_access = Access(None, role or None, client_settings.get("search_path"))
-            for name, value in client_settings.items():
-                params = {"name": name, "value": value}
-                restoring.insert(0, _bind(sql.load("set_session_setting"), params, self._raw))
-        elif settings and settings not in restoring:  # A pool or a custom backend has made them.
-            restoring.insert(0, settings)
-        names = RESET_SETTINGS if self.is_shared else RESET_SETTINGS + RELEASE_OBJECTS
-        self._reset_statements = [*map(sql.load, names), *restoring]
+            resetting = self._build_shared_reset(description.digests, client_settings)
+        else:
+            resetting = [sql.load(name) for name in RESET_SETTINGS + RELEASE_OBJECTS]
+            if description.restoring and description.restoring not in restoring:
+                resetting.append(description.restoring)  # A pool or a custom backend has made settings.
+        self._reset_statements = resetting + restoring
+
+    def _build_shared_reset(self, digests: dict[str, int], client_settings: dict[str, str]) -> list[str]:
+        if digests.keys() - {*client_settings, "TimeZone"}:
+            statements = [_bind(sql.load("reset_shared_settings"), {"found": json.dumps(digests)}, self._raw)]
+        else:
+            statements = [sql.load(name) for name in RESET_SETTINGS]
+        for name, value in client_settings.items():
+            params = {"name": name, "value": value}
+            statements.append(_bind(sql.load("set_session_setting"), params, self._raw))
+        return statements
 
     def _read_client_settings(self) -> dict[str, str]:
         """Return this client's startup parameters, as the server has confirmed them."""
@@ -173,19 +193,18 @@ class Session:
         self._is_setting_up = False
         self._access = self._default_access
         if self._may_set_up_access and (description := self._describe()) is not None:
-            _, _, self._access = description
+            self._access = description.access
 
-    def _describe(self) -> tuple[int, str, Access] | None:
-        """Return the server's process id, a statement that restores the current settings, and the access."""
+    def _describe(self) -> Description | None:
         if not self._raw.autocommit:
             return None
         if (result := self._send(sql.load("select_session_settings").encode())) is None:
             return None  # The server only resembles PostgreSQL, or the role may not read its settings.
         encoding = self._raw.info.encoding
-        pid, settings, *access = [
+        pid, restoring, digests, *access = [
             (result.get_value(0, column) or b"").decode(encoding) for column in range(result.nfields)
         ]
-        return int(pid), settings, Access(*access)
+        return Description(int(pid), restoring, json.loads(digests), Access(*access))
 
     def apply_own_setting(self, statement: str) -> None:
         """Apply a setting that the package needs, and make each reset restore it."""
@@ -272,6 +291,9 @@ class Session:
         is_local = not raw.autocommit or raw.pgconn.transaction_status != IDLE
         if self.is_shared and not is_local and not self._has_set_access:
             return None  # Switching back could spread another client's settings to other sessions.
+        if is_local and access is self._default_access:
+            # The tables may need what a pooler's connect query has set. No other client sees a local setting.
+            access = self._found_access or access
         params = {**access._asdict(), "is_local": is_local}
         (row,) = raw.execute(sql.load("set_user_and_path"), params).fetchall()
         previous = Access(*row[: len(access)])

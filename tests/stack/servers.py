@@ -154,7 +154,8 @@ class Replica(Postgres):
 class PgBouncer(Endpoint):
     """A pooler for every database of a server, in transaction mode unless the settings say otherwise."""
 
-    def __init__(self, server, users=("postgres",), **settings):
+    def __init__(self, server, users=("postgres",), connect_query=None, **settings):
+        self.connect_query = connect_query
         self.program = find_program("pgbouncer")
         self.server = server
         self.folder = _make_folder()
@@ -204,7 +205,10 @@ class PgBouncer(Endpoint):
         shutil.rmtree(self.folder)
 
     def _write_configuration(self):
-        lines = ["[databases]", f"* = host=127.0.0.1 port={self.server.port}", "[pgbouncer]"]
+        database = f"* = host=127.0.0.1 port={self.server.port}"
+        if self.connect_query:
+            database += f" connect_query='{self.connect_query}'"
+        lines = ["[databases]", database, "[pgbouncer]"]
         lines += [f"{name} = {value}" for name, value in self.settings.items()]
         return self._write("pgbouncer.ini", lines)
 

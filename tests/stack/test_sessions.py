@@ -46,6 +46,10 @@ JOBS = """
     async def in_async_body(change):
         return await read_and_change.acall(change)
 
+    @workflow(name="atomic")
+    def in_atomic_step():
+        return step(ask, atomic=True)("SELECT current_setting('work_mem'), configure('work_mem', '71MB')")[0]
+
     @task
     def in_task(change):
         return read_and_change.__wrapped__(change)
@@ -268,3 +272,19 @@ def test_the_worker_never_sets_what_another_client_left_on_a_shared_session(
     assert "RESET ALL" in statements
     assert "stranger" not in statements
     assert "987654" not in statements
+
+
+@pytest.mark.parametrize("mode", ["transaction", "session"])
+def test_a_reset_keeps_the_settings_of_a_poolers_connect_query(project, postgres, start_pgbouncer, mode):
+    postgres.query("SELECT durable_enqueue('atomic') FROM generate_series(1, 3)")
+    postgres.query("ALTER SCHEMA public RENAME TO shop")
+    pooler = start_pgbouncer(
+        connect_query="SET search_path = shop",
+        pool_mode=mode,
+        default_pool_size=1 if mode == "transaction" else 20,
+        server_reset_query="",
+    )
+
+    project.manage("run_queues", "--burst", "--slots=1", DATABASE_URL=pooler.url())
+
+    assert pooler.query(RESULTS) == [("4MB",)] * 3
