@@ -167,7 +167,7 @@ def has_begun() -> bool:
     """Return whether this or an earlier execution of the run has marked the current step as begun."""
     context = get_run_context()
     runs = WorkflowStatus.objects.using(context.using)
-    return runs.filter(pk=context.run.id, headers__contains={BEGUN_HEADER: _identify_step()}).exists()
+    return bool(runs.filter(pk=context.run.id, headers__contains={BEGUN_HEADER: _identify_step()}).exists())
 
 
 def _identify_step() -> str:
