@@ -33,7 +33,9 @@ def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
         is_resume = "resume" in request.GET
         name = request.GET["resume"] if is_resume else request.POST.get("name", "").strip()
         try:
-            text = _resume(name) if is_resume else _pause(name)
+            # Unpin the database, because the runs of that name may be in any of them.
+            with routing.DatabaseScope(routing.current(), pinned=False):
+                text = _resume(name) if is_resume else _pause(name)
         except (InvalidIdentifier, UnknownWorkflow):
             messages.error(request, _("There is no workflow or task named '%(name)s'.") % {"name": name})
         else:

@@ -99,7 +99,7 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
             "select_queued_by_limit_key",
             "select_overdue_runs",
         ):
-            cursor.execute(f"EXPLAIN {sql.load(name)}", params)
+            cursor.execute(f"EXPLAIN {sql.load(name)}", params | {"paused": None})
             plans.append("\n".join(line for (line,) in cursor.fetchall()))
     for plan in plans:
         assert "Seq Scan on durable_workflow_status" not in plan, plan
