@@ -39,7 +39,6 @@ from django_durable.planner.capacity import HEAD, Candidate, Position, get_limit
 from django_durable.planner.cursors import GroupCursor
 from django_durable.planner.limits import SEPARATOR
 
-# The run header that stores the hash of the call, for tasks that have unique=True.
 UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
 # The parameters for a plan without limited keys.
@@ -68,16 +67,6 @@ class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: 
         The statements of `batch` are sent first, in the claim's first round trip.
         """
         return Claim(queue, worker, batch, self.db)
-
-    def claim_head(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-        """Claim the first runs of a queue, or none if the claim needs a plan."""
-        return self.claim(queue, mine).take_first(slots) or []
-
-    def claim_woken(self, queue: str, slots: int, mine: Mapping[str, Any]) -> list[Run]:
-        """Claim suspended runs that are due."""
-        claim = self.claim(queue, mine)
-        claim.add_woken(slots)
-        return claim.woken
 
     def mark_claimed(self, params: Mapping[str, Any]) -> list[Run]:
         """Claim all the runs in `params["ids"]`, or none if one of them is locked or no longer queued."""

@@ -26,7 +26,9 @@ class Worker:
 
     def takes(self, slots: int = 10, queue: str = "woken") -> list[str]:
         mine = WorkerIdentity.load(self.executor, "default").new_claim()
-        return sorted(run.id for run in WorkflowStatus.objects.claim_woken(queue, slots, mine))
+        woken_claim = WorkflowStatus.objects.claim(queue, mine)
+        woken_claim.add_woken(slots)
+        return sorted(run.id for run in woken_claim.woken)
 
 
 @pytest.fixture

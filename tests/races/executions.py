@@ -34,8 +34,7 @@ def claim(queue: str = "default", slots: int = 10) -> list[Run]:
 def claim_the_head(slots: int = 10) -> list[Run]:
     """The claim's one statement, so that the caller can hold its transaction open."""
     mine = {"executor": uuid4(), "token": uuid4(), **ANYBODY}
-    runs: list[Run] = WorkflowStatus.objects.db_manager(USING).claim_head("default", slots, mine)
-    return runs
+    return WorkflowStatus.objects.db_manager(USING).claim("default", mine).take_first(slots) or []
 
 
 def running(workflow_id: str = "w", queue: str = "default") -> Run:

@@ -145,7 +145,7 @@ def test_a_caller_keeps_no_lock_on_a_run_that_started_while_it_waited(race):
     caller.begin()
     late = caller.blocked(follow.enqueue, 2)
     mine = {"executor": ExecutorFactory.create().id, "token": uuid4(), **ANYBODY}
-    assert worker.do(WorkflowStatus.objects.claim_head, "default", 1, mine)
+    assert worker.do(WorkflowStatus.objects.claim("default", mine).take_first, 1)
     worker.commit()
     assert late.result(30) != first
     with transaction.atomic():

@@ -169,5 +169,7 @@ def claim_woken():
         "skipped": None,
         "paused": None,
     }
-    runs = WorkflowStatus.objects.claim_woken("default", 5, mine)
+    woken_claim = WorkflowStatus.objects.claim("default", mine)
+    woken_claim.add_woken(5)
+    runs = woken_claim.woken
     assert [run.id for run in runs] == ["w"]
