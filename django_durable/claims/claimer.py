@@ -39,8 +39,8 @@ from django_durable.database.retry import transaction
 from django_durable.database.statements import Rows, Statement
 from django_durable.instrumentation import instrument
 from django_durable.models import WorkflowStatus
+from django_durable.models.claim import Claim
 from django_durable.models.transitions import announce_claims, has_claim_receivers
-from django_durable.models.workflow import Claim
 from django_durable.planner.capacity import get_group
 from django_durable.planner.limits import QueueLimits, queue_bucket
 

@@ -20,7 +20,7 @@ from typing import NamedTuple
 
 from django_durable.core.run import Run
 from django_durable.database.statements import Rows
-from django_durable.models.workflow import Claim
+from django_durable.models.claim import Claim
 from django_durable.planner.capacity import END, HEAD, Candidate, Position, get_limit_key, get_partition
 from django_durable.planner.cursors import WHOLE_QUEUE, GroupCursor, QueueCursors
 from django_durable.planner.plan import Planner, Seek, window_size

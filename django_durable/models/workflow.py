@@ -1,12 +1,9 @@
-"""The table of runs, its indexes, and the manager that claims them."""
+"""The table of runs, with its indexes and constraints."""
 
 from __future__ import annotations
 
-from collections.abc import Mapping, Sequence
 from datetime import timedelta
-from operator import itemgetter
-from typing import TYPE_CHECKING, Any
-from uuid import UUID
+from typing import TYPE_CHECKING
 
 from django.db import models
 from django.db.models import Q
@@ -17,11 +14,9 @@ from django.utils.translation import gettext_lazy as _
 from django_durable.core.durations import LONGEST_DURATION
 from django_durable.core.header_keys import ABOUT_HEADER, CALL_HEADER, KEEP_HEADER, VERSION_HEADER
 from django_durable.core.options import EARLIEST, LATEST
-from django_durable.core.run import Run
 from django_durable.core.states import ACTIVE, FINAL, LABELS, Status
-from django_durable.database import statements
-from django_durable.database.statements import Rows, Statement, text_array, uuid_array
 from django_durable.models.base import OnPostgreSQL
+from django_durable.models.claim import ClaimManager
 from django_durable.models.executor import Executor
 from django_durable.models.fields import (
     ContentsIndex,
@@ -34,15 +29,9 @@ from django_durable.models.fields import (
     UniqueIndex,
     Xid8Field,
 )
-from django_durable.planner.bounds import Exclusions
-from django_durable.planner.capacity import HEAD, Candidate, Position, get_limit_key, get_partition
-from django_durable.planner.cursors import GroupCursor
-from django_durable.planner.limits import SEPARATOR
 
 UNDO_WORKFLOW = "django_durable.undo"  # the name of the runs that undo the steps of others
 ONLY_WHILE_QUEUED = ("line", "group_line", "enqueued_xid")
-# The parameters for a plan without limited keys.
-NO_KEYS = {"keys": "", "oldest": "", "oldest_waiters": "{}", "wanted": "{}", "counts_starts": "{}"}
 
 
 if TYPE_CHECKING:
@@ -58,185 +47,8 @@ class WorkflowQuerySet(BaseQuerySet):
         return self.filter(status__in=sorted(ACTIVE))
 
 
-class WorkflowManager(models.Manager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]
-    """Builds and sends the statements that claim runs. See docs/claim.md."""
-
-    def claim(self, queue: str, worker: Mapping[str, Any], batch: Sequence[Statement] = ()) -> Claim:
-        """Begin a claim from a queue. `worker` has the executor, the claim's token and the app version.
-
-        The statements of `batch` are sent first, in the claim's first round trip.
-        """
-        return Claim(queue, worker, batch, self.db)
-
-    def mark_claimed(self, params: Mapping[str, Any]) -> list[Run]:
-        """Claim all the runs in `params["ids"]`, or none if one of them is locked or no longer queued."""
-        return self.claim(params["queue"], params).take_planned(params["ids"])
-
-    def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
-        """Claim again, under new tokens, the runs that an executor owns but that are not in `known`."""
-        ids, tokens = text_array(run.id for run in known), uuid_array(run.token for run in known)
-        params = {"executor": executor, "ids": ids, "tokens": tokens}
-        return _to_runs(statements.fetch("update_adopted", params, self.db))
-
-
-class Claim:
-    """The statements of one claim: windows that read a queue, and SKIP LOCKED updates that take its runs.
-
-    To save round trips, the `add` methods only add a statement to the next one. They return an empty list,
-    which receives the statement's rows when it is sent. All other methods send at once.
-    """
-
-    def __init__(self, queue: str, worker: Mapping[str, Any], batch: Sequence[Statement], using: str) -> None:
-        self.queue = queue
-        self.using = using
-        self._params = {**worker, "queue": queue, "alone": not batch}
-        self._unsent: list[tuple[Statement, Rows]] = []
-        self.batch_rows = self.add_all(batch)
-        self._woken: Rows | None = None
-
-    def add(self, statement: str, /, **params: Any) -> Rows:
-        return self.add_all([(statement, self._params | params)])[0]
-
-    def add_all(self, queries: Sequence[Statement]) -> list[Rows]:
-        results: list[Rows] = [[] for _ in queries]
-        self._unsent += zip(queries, results, strict=True)
-        return results
-
-    def send(self) -> None:
-        """Send the added statements. Outside atomic(), they are one transaction."""
-        unsent, self._unsent = self._unsent, []
-        if unsent:
-            answers = statements.fetch_all([statement for statement, _ in unsent], self.using)
-            for (_statement, rows), answer in zip(unsent, answers, strict=True):
-                rows.extend(answer)
-
-    def _fetch(self, statement: str, **params: Any) -> Rows:
-        rows = self.add(statement, **params)
-        self.send()
-        return rows
-
-    # Claims that need no plan
-
-    def add_woken(
-        self, slots: int, *, ahead: bool = False, lookback: float | None = None, oldest: int = 0
-    ) -> None:
-        """Claim suspended runs that are due. `take_first` and `take_after` then fill only the slots left.
-
-        `lookback` comes from `TimerCursors`, and `oldest` from `OldestInFlight`. Both skip dead rows.
-        """
-        self._woken = self.add(
-            "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
-        )
-
-    @property
-    def woken(self) -> list[Run]:
-        """The runs that `add_woken` has claimed, by priority and then by position."""
-        if self._woken is None:
-            return []
-        self.send()
-        return _sort_runs(self._woken)
-
-    def take_first(self, slots: int) -> list[Run] | None:
-        """Claim the first unlocked runs of the queue. Return None if the claim needs a plan."""
-        rows = self._fetch("update_claimed_from_front", slots=slots if self._woken is None else None)
-        return _sort_runs(rows) if rows else None
-
-    def take_after(self, cursor: GroupCursor, slots: int) -> tuple[list[Run], list[Candidate]]:
-        """Claim the first unlocked runs after a cursor. Return them, and all the rows that were read."""
-        position = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit}
-        rows = self._fetch(
-            "update_claimed_after_cursor", slots=slots if self._woken is None else None, **position
-        )
-        rows.sort(key=itemgetter(1, 2))
-        return _to_runs([row[3:] for row in rows]), [Candidate(*row[:3]) for row in rows]
-
-    # Windows, which take no locks
-
-    def add_first_window(self, size: int) -> Rows:
-        """Read the first rows of the queue."""
-        return self.add("select_waiting_runs", rank=HEAD[0], line=HEAD[1], size=size)
-
-    def read_window(
-        self, after: Position, size: int, stretch: int, excluded: Exclusions
-    ) -> tuple[list[Candidate], Position | None]:
-        """Read up to `size` rows that are not excluded, among the next `stretch` rows after a position.
-
-        Also return where the stretch ended, if it had too few such rows and the queue continues.
-        """
-        # In SQL, '' stands for the null partition and the null key.
-        partitions = [name or "" for name in excluded.partitions]
-        partitions += [name for name in map(get_partition, excluded.groups) if name is not None]
-        key_groups = [get_limit_key(group) or "" for group in excluded.groups if get_partition(group) is None]
-        bounds = {"rank": after[0], "line": after[1], "size": size, "stretch": stretch}
-        skipped = {"partitions": text_array(partitions), "key_groups": text_array(key_groups)}
-        rows = self._fetch(
-            "select_waiting_except_full", keys=SEPARATOR.join(excluded.keys), **bounds, **skipped
-        )
-        reached = rows.pop()[1:3] if rows and rows[-1][0] is None else None
-        return [Candidate(*row) for row in rows], reached
-
-    def list_groups(self, after: str | None, count: int, full: Sequence[str]) -> Rows:
-        """List the next `count` groups by name, with the position of each one's first row."""
-        return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
-
-    def read_groups(self, starts: Sequence[GroupCursor], excluded_keys: Sequence[str]) -> Rows:
-        """Read the next rows of each of these groups, at the given rank and all later ones."""
-        return self._fetch(
-            "select_waiting_of_groups", keys=SEPARATOR.join(excluded_keys), **_to_columns(starts)
-        )
-
-    def add_cursor_window(
-        self, cursors: Sequence[GroupCursor], excluded_keys: list[str], *, by_group: bool
-    ) -> Rows:
-        """Read the rows after each cursor, at the cursor's rank only."""
-        statement = "select_waiting_of_groups_after_cursor" if by_group else "select_waiting_after_cursor"
-        return self.add(statement, keys=excluded_keys, **_to_columns(cursors))
-
-    # Planned claims
-
-    def take_planned(
-        self,
-        ids: list[str],
-        starts: Sequence[tuple[str, str]] = (),
-        keys: Mapping[str, str] = NO_KEYS,
-        *,
-        commits: bool = False,
-    ) -> list[Run]:
-        """Claim all these runs, or none if one is locked or gone, or if a limit key has no room for them.
-
-        `starts` pairs ids with rate buckets, and `keys` is the result of `UsageCounter.build_check`.
-        """
-        rows = self.add("update_claimed_planned", ids=text_array(ids), **keys)
-        if starts:
-            started, buckets = zip(*starts, strict=True)
-            self.add("insert_starts_of_claim", ids=text_array(started), buckets=text_array(buckets))
-        if commits:
-            self.add_all([("commit", {})])
-        self.send()
-        runs = {run.id: run for run in _to_runs(rows)}
-        return [runs[run_id] for run_id in ids if run_id in runs]
-
-    def lock_runs(self, ids: list[str]) -> tuple[set[str], set[str]]:
-        """Lock queued runs. Return the ids that were locked, and those that other transactions hold."""
-        locked = self.add("lock_planned_runs", ids=text_array(ids))
-        queued = self._fetch("select_still_waiting", ids=text_array(ids))
-        ours = {run_id for (run_id,) in locked}
-        return ours, {run_id for (run_id,) in queued} - ours
-
-
-def _to_runs(rows: Rows) -> list[Run]:
-    return [Run(*row) for row in rows if row[0] is not None]
-
-
-def _sort_runs(rows: Rows) -> list[Run]:
-    """Return the claimed runs by priority, and then by position."""
-    return sorted(_to_runs(rows), key=lambda run: (run.rank, run.seq or 0))
-
-
-def _to_columns(cursors: Sequence[GroupCursor]) -> dict[str, str]:
-    groups, *numbers = zip(*cursors, strict=True)
-    ranks, lines, limits = map(statements.plain_array, numbers)
-    return {"groups": text_array(groups), "ranks": ranks, "lines": lines, "limits": limits}
+class WorkflowManager(ClaimManager.from_queryset(WorkflowQuerySet)):  # type: ignore[misc]
+    """The manager of runs. Its `claim()` is in `models.claim`."""
 
 
 def _exactly_while(statuses: frozenset[Status], columns: tuple[str, ...]) -> Q:

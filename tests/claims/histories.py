@@ -17,7 +17,7 @@ from django_durable import sql
 from django_durable.claims import cursors, readers
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.workflow import NO_KEYS
+from django_durable.models.claim import NO_KEYS
 from django_durable.planner import cursors as cursors_module
 from django_durable.planner import plan
 from django_durable.planner.capacity import Candidate, FreeCapacity

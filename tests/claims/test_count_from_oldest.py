@@ -24,7 +24,7 @@ from django_durable.claims.claimer import Claimer, ClaimResult
 from django_durable.claims.usage import FROM_START, ClaimNumbers, OldestInFlight
 from django_durable.database import statements
 from django_durable.models import Limit, Queue, WorkflowStatus
-from django_durable.models.workflow import NO_KEYS
+from django_durable.models.claim import NO_KEYS
 from django_durable.planner.limits import limit_bucket, queue_bucket
 from tests.benchmarks.pinned import END, end, hold_snapshot
 from tests.claims.histories import ALWAYS, History, closing_peers, differences

@@ -12,7 +12,7 @@ from django.db.models.functions import Now
 from django_durable import Status, sql
 from django_durable.database import statements
 from django_durable.models import Limit, Queue
-from django_durable.models.workflow import NO_KEYS
+from django_durable.models.claim import NO_KEYS
 from django_durable.testing import drain
 from tests.factories import WorkflowFactory
 from tests.support.plan_budgets import IDS, MINE, QUEUE, READY
