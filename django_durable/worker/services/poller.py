@@ -105,7 +105,9 @@ class Poller:
         self.on_claimed = on_claimed
         self.may_begin = may_begin
         self.notifier = CapacityNotifier(served_queues.using)
-        self.stray_runs = AdoptStrayRuns(self, served_queues.using, served_queues.lease)
+        self.stray_runs = AdoptStrayRuns(
+            slots, writer, served_queues.lease, get_executor=lambda: self.executor, start=self.dispatch
+        )
         self._suspects = Suspects(writer, lambda: slots.owned, flush=writer.write)
         self._cooldown = Cooldown()
         self.last_full_poll = FullPoll(0, True)
@@ -520,9 +522,19 @@ class AdoptStrayRuns(Job):
 
     name = "stray runs"
 
-    def __init__(self, poller: Poller, using: str, lease: float) -> None:
-        self.poller = poller
-        self.using = using
+    def __init__(
+        self,
+        slots: Slots,
+        writer: ResultWriter,
+        lease: float,
+        *,
+        get_executor: Callable[[], UUID | None],
+        start: Callable[[list[Run]], None],
+    ) -> None:
+        self.slots = slots
+        self.writer = writer
+        self.get_executor = get_executor
+        self.start = start
         self.lease = lease
         self._pause = lease
         self._searched_at = time.monotonic()
@@ -533,15 +545,17 @@ class AdoptStrayRuns(Job):
         self.wake()
 
     def tick(self) -> float:
-        executor, now = self.poller.executor, time.monotonic()
+        executor = self.get_executor()
+        now = time.monotonic()
         if executor is None or now < self._searched_at + RECHECK_DELAY:
             return max(self._pause, RECHECK_DELAY)
         self._searched_at = now
-        known = self.poller.slots.owned
-        self.poller.writer.write()  # Runs that are being released are not known, but are no strays either.
-        if runs := adopt_stray_runs(executor, known, self.using):
+        known = self.slots.owned
+        self.writer.write()  # Runs that are being released are not known, but are no strays either.
+        runs = adopt_stray_runs(executor, known, self.writer.using)
+        if runs:
             logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
-            self.poller.dispatch(runs)
+            self.start(runs)
         self._pause = min(self._pause * 2, self.lease)
         return self._pause
 
