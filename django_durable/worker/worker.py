@@ -40,6 +40,7 @@ from django_durable.worker.services.base import JobThread, OutageLog
 from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.login import RetryLogin
+from django_durable.worker.services.loop import WriteAndClaim
 from django_durable.worker.services.maintenance import (
     CorrectFutureTimes,
     MaintenanceTimer,
@@ -59,7 +60,7 @@ from django_durable.worker.services.monitors import (
     ReportUnservedQueues,
     Watchdog,
 )
-from django_durable.worker.services.poller import Poller, WriteAndClaim
+from django_durable.worker.services.poller import Poller
 from django_durable.worker.services.timing import ServedQueues
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.worker.signals import ExitStatus, StopRequests, Wakeup, log_stacks

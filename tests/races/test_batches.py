@@ -29,7 +29,7 @@ from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import statements
 from django_durable.models import Event, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.worker.services.poller import WriteAndClaim
+from django_durable.worker.services.loop import WriteAndClaim
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from tests.races.executions import claim, running, status

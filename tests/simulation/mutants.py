@@ -17,7 +17,7 @@ from django_durable.runs.ownership import Witnesses
 from django_durable.schedules import firing
 from django_durable.tasks.execution import TaskDeclaration
 from django_durable.worker.pool import admission
-from django_durable.worker.services import maintenance, poller
+from django_durable.worker.services import maintenance, strays
 from django_durable.workflows import faults, follow_ups, outcome
 from django_durable.workflows.calls import events
 from django_durable.workflows.calls.base import build_unrecorded_change
@@ -85,7 +85,7 @@ def fenced_only_in_steps(key, value):
 MUTANTS = {
     "hole": Mutant(in_python(Witnesses, "find", lambda *_: {}), "is missing|without a record"),
     "stays-pending": Mutant(
-        in_python(poller, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
+        in_python(strays, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
     ),
     "unfenced-progress": Mutant(
         in_python(events, "set_from_step", fenced_only_in_steps), "without holding its claim"

@@ -15,7 +15,7 @@ from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.runs.writes import Ending
-from django_durable.worker.services.poller import WriteAndClaim
+from django_durable.worker.services.loop import WriteAndClaim
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held

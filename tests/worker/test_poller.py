@@ -30,7 +30,12 @@ from tests.testapp.workflows import echo
 
 pytestmark = pytest.mark.django_db
 LONGEST = 30
-POLLING = ("worker.services.poller", "worker.services.timing")
+POLLING = (
+    "worker.services.loop",
+    "worker.services.poller",
+    "worker.services.strays",
+    "worker.services.timing",
+)
 
 
 @pytest.fixture(autouse=True)

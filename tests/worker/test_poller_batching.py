@@ -12,7 +12,7 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.signals import transition
 from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
-from django_durable.worker.services.poller import ENOUGH, GATHER, WriteAndClaim
+from django_durable.worker.services.loop import ENOUGH, GATHER, WriteAndClaim
 from tests.support.still_clock import StillClock
 from tests.support.worker_jobs import claim_ready, submit
 from tests.worker.test_poller import POLLING, Watch, ready

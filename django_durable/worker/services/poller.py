@@ -1,25 +1,15 @@
 """Polls the queues of a worker, and claims runs for its free slots.
 
 `timing` decides when each queue is polled. A notification that names a queue is answered with a claim.
-
-One batch of bodies runs while the results of the previous batch are written. When there is a backlog, a
-single result doesn't wake the thread. It waits briefly for other results, and they are all written in one
-transaction with the next claim. If runs take only milliseconds, the worker claims more runs than it has free
-slots, so that no slot is idle.
-
-The poller also adopts runs that this worker owns but is not executing. Such runs appear when the response to
-a claim is lost, when a failover loses the outcome of a run, and when a claim is revoked because a failover
-lost some of its records.
 """
 
 from __future__ import annotations
 
-import logging
 import math
 import random
 import time
 from collections import Counter
-from collections.abc import Callable, Sequence
+from collections.abc import Callable
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -31,15 +21,12 @@ from django_durable.claims.cursors import COMMIT_MARGIN
 from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.core.run import Run
-from django_durable.database import statements
 from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
-from django_durable.database.statements import Rows, Statement
-from django_durable.models import WorkflowStatus
 from django_durable.worker.pool.admission import Suspects
-from django_durable.worker.pool.slots import ClaimAhead, Slots
-from django_durable.worker.services.base import Job
+from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.heartbeat import Heartbeat
 from django_durable.worker.services.listener import CapacityNotifier
+from django_durable.worker.services.strays import AdoptStrayRuns
 from django_durable.worker.services.timing import (
     LISTENING_INTERVAL,
     MAX_PAUSE,
@@ -52,18 +39,10 @@ from django_durable.worker.services.timing import (
     QueueState,
     ServedQueues,
 )
-from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
+from django_durable.worker.services.writer import ResultWriter
 
 LEARN_WAKES = 1.0  # the most seconds between a suspension and the poll that learns when the run wakes
 JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
-
-GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
-ENOUGH = 5  # Stop gathering results once one slot in this many is free.
-
-RECHECK_DELAY = 1.0  # minimum seconds between two searches for stray runs
-FOUND = "Continuing %d runs whose claim was not answered or whose latest commits were lost"
-
-logger = logging.getLogger("django_durable.worker")
 
 
 class FullPoll(NamedTuple):
@@ -421,145 +400,3 @@ class Poller:
             return is_contended
         self.finish_claim(claim, result, began)
         return bool(result.runs) or result.peer_at_work or result.leaves_capacity
-
-
-class WriteAndClaim(Job):
-    """The job that writes the results of all of a worker's runs and sends its claims."""
-
-    name = "claims and results"
-
-    def __init__(self, writer: ResultWriter, poller: Poller, slots: Slots) -> None:
-        self.writer = writer
-        self.poller = poller
-        self.slots = slots
-        self._ahead = ClaimAhead(slots)
-        self._is_gathering = False
-        self._is_called = False  # whether a tick was requested since the last one began
-        self._sent: tuple[NextClaim, ClaimResult, float] | None = None
-        self._has_failed = False
-
-    def tick(self) -> float:
-        self._is_called = False
-        self._is_gathering = not self._is_gathering and self._may_gather
-        if self._is_gathering:
-            return OUTCOME_INTERVAL if self._ahead.keeps_slots_busy else GATHER
-        # After a full claim, let more slots become free before the next one.
-        is_full = self.writer.backlog and self._write() and not self.poller.has_several_backlogs
-        until_next = (self.poller.until_next_poll if is_full else 0.0) or self.poller.tick()
-        return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
-
-    def finish(self) -> None:
-        self.writer.finish()
-
-    @property
-    def _may_gather(self) -> bool:
-        """Whether results can wait for a larger batch: no body is waiting for them, and more work exists."""
-        if self.writer.is_waited_for:
-            return False
-        if self._ahead.keeps_slots_busy:
-            return True
-        if self.slots.unstarted and self._ahead.count:
-            # Under a limit, these quick runs were only just claimed. If their results were written apart from
-            # the earlier ones, each claim from now on would get only a part of the limit's capacity.
-            return self._ahead.claimed_at == math.inf and self.poller.is_limited
-        return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
-
-    def request_tick(self) -> None:
-        """Wake the thread, unless it has already been woken or is still gathering results."""
-        if not (self._is_called or (self._is_gathering and self._may_gather)):
-            self._is_called = True
-            self.wake()
-
-    def _write(self) -> bool:
-        """Write the results, with a claim if possible. Return whether that claim filled its slots."""
-        self._ahead.throughput.record(self.slots.ended, time.monotonic())
-        # After an error, write without a claim, so that a failing claim can't hold the results back.
-        send, self._has_failed = None if self._has_failed else self._send, False
-        try:
-            self.writer.write(send, is_busy=bool(self.slots.unstarted))
-            if send is not None and self._sent is None and self.writer.has_receivers():
-                send(())  # Signal receivers kept the claim out of the batch, but it can still claim ahead.
-        finally:
-            # Start the runs only now, because the results have freed the slots for them.
-            sent, self._sent = self._sent, None
-            if sent is not None:
-                self.poller.finish_claim(*sent)
-        if sent is None:
-            return False
-        claim, result, _ = sent
-        if claim.ahead and result.runs:
-            self._ahead.claimed_at = time.monotonic()
-        return result.has_more and len(result.runs) >= max(claim.slots + claim.ahead, 1)
-
-    def _send(self, batch: Sequence[Statement]) -> list[Rows]:
-        """Send a batch and the next claim in one transaction. Return the batch's rows after the commit."""
-        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count, is_alone=not batch)
-        if claim is None:
-            return statements.fetch_all(batch, self.writer.using) if batch else []
-        claim.state.made_ready = 0
-        try:
-            result = claim.claimer.claim(
-                claim.state.queue.name,
-                claim.slots,
-                ahead=claim.ahead,
-                batch=batch,
-                count_slots=claim.count_slots,
-            )
-        except BaseException:
-            self._has_failed = True
-            self.poller.stray_runs.search_soon()
-            raise
-        self._sent = claim, result, began
-        return list(result.batch_rows)
-
-
-class AdoptStrayRuns(Job):
-    """Finds and executes runs that this worker owns but is not executing.
-
-    It searches once per lease period, because a pooler can hide a failover, and sooner if there is a reason
-    to. It must share a thread with the poller, or it would adopt the runs of a claim that is in progress.
-    """
-
-    name = "stray runs"
-
-    def __init__(
-        self,
-        slots: Slots,
-        writer: ResultWriter,
-        lease: float,
-        *,
-        get_executor: Callable[[], UUID | None],
-        start: Callable[[list[Run]], None],
-    ) -> None:
-        self.slots = slots
-        self.writer = writer
-        self.get_executor = get_executor
-        self.start = start
-        self.lease = lease
-        self._pause = lease
-        self._searched_at = time.monotonic()
-
-    def search_soon(self) -> None:
-        """Search now, and again at growing intervals, as an unanswered commit may still be in progress."""
-        self._pause = RECHECK_DELAY / 2
-        self.wake()
-
-    def tick(self) -> float:
-        executor = self.get_executor()
-        now = time.monotonic()
-        if executor is None or now < self._searched_at + RECHECK_DELAY:
-            return max(self._pause, RECHECK_DELAY)
-        self._searched_at = now
-        known = self.slots.owned
-        self.writer.write()  # Runs that are being released are not known, but are no strays either.
-        runs = adopt_stray_runs(executor, known, self.writer.using)
-        if runs:
-            logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
-            self.start(runs)
-        self._pause = min(self._pause * 2, self.lease)
-        return self._pause
-
-
-def adopt_stray_runs(executor: UUID, known: Sequence[Run], using: str) -> list[Run]:
-    runs: list[Run] = WorkflowStatus.objects.db_manager(using).adopt(executor, known)
-    return runs

@@ -1,0 +1,75 @@
+"""Adopts runs that this worker owns but is not executing.
+
+Such runs appear when the response to a claim is lost, when a failover loses the outcome of a run, and when a
+claim is revoked because a failover lost some of its records.
+"""
+
+from __future__ import annotations
+
+import logging
+import time
+from collections.abc import Callable, Sequence
+from uuid import UUID
+
+from django_durable.core.run import Run
+from django_durable.models import WorkflowStatus
+from django_durable.worker.pool.slots import Slots
+from django_durable.worker.services.base import Job
+from django_durable.worker.services.writer import ResultWriter
+
+RECHECK_DELAY = 1.0  # minimum seconds between two searches for stray runs
+FOUND = "Continuing %d runs whose claim was not answered or whose latest commits were lost"
+
+logger = logging.getLogger("django_durable.worker")
+
+
+class AdoptStrayRuns(Job):
+    """Finds and executes runs that this worker owns but is not executing.
+
+    It searches once per lease period, because a pooler can hide a failover, and sooner if there is a reason
+    to. It must share a thread with the poller, or it would adopt the runs of a claim that is in progress.
+    """
+
+    name = "stray runs"
+
+    def __init__(
+        self,
+        slots: Slots,
+        writer: ResultWriter,
+        lease: float,
+        *,
+        get_executor: Callable[[], UUID | None],
+        start: Callable[[list[Run]], None],
+    ) -> None:
+        self.slots = slots
+        self.writer = writer
+        self.get_executor = get_executor
+        self.start = start
+        self.lease = lease
+        self._pause = lease
+        self._searched_at = time.monotonic()
+
+    def search_soon(self) -> None:
+        """Search now, and again at growing intervals, as an unanswered commit may still be in progress."""
+        self._pause = RECHECK_DELAY / 2
+        self.wake()
+
+    def tick(self) -> float:
+        executor = self.get_executor()
+        now = time.monotonic()
+        if executor is None or now < self._searched_at + RECHECK_DELAY:
+            return max(self._pause, RECHECK_DELAY)
+        self._searched_at = now
+        known = self.slots.owned
+        self.writer.write()  # Runs that are being released are not known, but are no strays either.
+        runs = adopt_stray_runs(executor, known, self.writer.using)
+        if runs:
+            logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})
+            self.start(runs)
+        self._pause = min(self._pause * 2, self.lease)
+        return self._pause
+
+
+def adopt_stray_runs(executor: UUID, known: Sequence[Run], using: str) -> list[Run]:
+    runs: list[Run] = WorkflowStatus.objects.db_manager(using).adopt(executor, known)
+    return runs
