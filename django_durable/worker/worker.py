@@ -40,7 +40,7 @@ from django_durable.worker.services.base import JobThread, OutageLog
 from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.login import RetryLogin
-from django_durable.worker.services.loop import WriteAndClaim
+from django_durable.worker.services.loop import WorkerLoop
 from django_durable.worker.services.maintenance import (
     CorrectFutureTimes,
     MaintenanceTimer,
@@ -144,7 +144,7 @@ class WorkerThreads:
             on_claimed=self._claimed,
             may_begin=self._may_begin,
         )
-        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.slots)
+        self.loop = WorkerLoop(self.writer, self.poller, self.slots)
         self.maintenance_timer = MaintenanceTimer(
             using, self.listener, schedules=options.schedules, on_work=self.poller.notify
         )
@@ -218,7 +218,7 @@ class WorkerThreads:
             needs_connection=True,
             on_outage=self._heartbeat_interrupted,
         )
-        jobs = [self.write_and_claim, self.served_queues, self.poller.notifier, self.poller.stray_runs]
+        jobs = [self.loop, self.served_queues, self.poller.notifier, self.poller.stray_runs]
         jobs += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
         yield thread("poller", *jobs, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
@@ -239,7 +239,7 @@ class WorkerThreads:
             yield thread("listener", listener, using=listener.using, interrupt=listener.interrupt)
 
     def _wake_poller(self) -> None:
-        self.write_and_claim.request_tick()
+        self.loop.request_tick()
 
     def _needs_restart(self) -> bool:
         is_locked_out = logins.get_lockout(self.using) is not None

@@ -29,7 +29,7 @@ from django_durable.core.run import Completed, Outcome, Run
 from django_durable.database import statements
 from django_durable.models import Event, Message, StepOutput, StreamEntry, WorkflowStatus
 from django_durable.signals import transition
-from django_durable.worker.services.loop import WriteAndClaim
+from django_durable.worker.services.loop import WorkerLoop
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from tests.races.executions import claim, running, status
@@ -420,7 +420,7 @@ def test_a_worker_claims_the_run_that_its_batch_made_ready_without_a_notificatio
     worker = Watch(slots=2, interval=1000.0)
     bench.writer = bench.runner.writer = worker.pool.writer
     bench.writer.expect_work = worker.poller.expect_work
-    job = WriteAndClaim(bench.writer, worker.poller, worker.pool)
+    job = WorkerLoop(bench.writer, worker.poller, worker.pool)
     assert job.tick() > 900
     bench.execute(run)
     job.tick()

@@ -15,7 +15,7 @@ from django_durable.claims import usage
 from django_durable.claims.claimer import Claimer
 from django_durable.models import Limit, Queue, WorkflowStatus
 from django_durable.runs.writes import Ending
-from django_durable.worker.services.loop import WriteAndClaim
+from django_durable.worker.services.loop import WorkerLoop
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory, WorkflowFactory
 from tests.races.stage import held
@@ -43,7 +43,7 @@ class Worker(Watch):
     def __init__(self) -> None:
         ready(3, partition_key="p", limit_key="k")
         super().__init__(slots=5)
-        self.job = WriteAndClaim(self.pool.runner.writer, self.poller, self.pool)
+        self.job = WorkerLoop(self.pool.runner.writer, self.poller, self.pool)
         self.job.wake = self._wake
         self.job.tick()
         self.job.tick()
@@ -80,7 +80,7 @@ def test_runs_that_end_during_a_batch_leave_their_slots_to_its_claim():
     for execution in list(worker.pool.threads.executions):
         worker.pool.end_body(execution)
         worker.job.writer.end(Ending(execution.fence, execution.outcome), execution.written)
-    worker.poller.tick()
+    worker.poller.poll_and_claim()
     claim = worker.poller.choose_claim(0)
     assert claim.slots == 0
     for execution in list(worker.pool.threads.executions):
@@ -116,7 +116,7 @@ def test_a_run_whose_outcome_was_rolled_back_with_a_claim_still_counts_toward_th
     with fault("53100", times=1, condition=CLAIMS), pytest.raises(Error):
         worker.job.tick()
     worker.poller.poll_all()
-    worker.poller.tick()
+    worker.poller.poll_and_claim()
     assert (count(Status.SUCCESS), count(Status.PENDING)) == (0, 1)
 
 

@@ -138,7 +138,7 @@ class Watch:
         self.wakes += 1
 
     def tick(self) -> float:
-        return self.poller.tick()
+        return self.poller.poll_and_claim()
 
     @property
     def taken(self) -> list[str]:

@@ -12,7 +12,7 @@ from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
 from django_durable.signals import transition
 from django_durable.worker.pool.slots import MAX_WAIT_FOR_SLOT, STALLED
-from django_durable.worker.services.loop import ENOUGH, GATHER, WriteAndClaim
+from django_durable.worker.services.loop import ENOUGH, GATHER, WorkerLoop
 from tests.support.still_clock import StillClock
 from tests.support.worker_jobs import claim_ready, submit
 from tests.worker.test_poller import POLLING, Watch, ready
@@ -33,13 +33,13 @@ class Full(Watch):
         ready(3 * SLOTS)
         super().__init__(slots=SLOTS)
         self.writer = self.pool.runner.writer
-        self.write_and_claim = WriteAndClaim(self.writer, self.poller, self.pool)
-        self.write_and_claim.wake = self._wake
-        self.writer.wake = self.poller.wake = self.write_and_claim.request_tick
+        self.loop = WorkerLoop(self.writer, self.poller, self.pool)
+        self.loop.wake = self._wake
+        self.writer.wake = self.poller.wake = self.loop.request_tick
         assert self.tick() == math.inf
 
     def tick(self) -> float:
-        return self.write_and_claim.tick()
+        return self.loop.tick()
 
     def end(self, count: int) -> None:
         for execution in self.pool.threads.executions[:count]:
@@ -180,10 +180,10 @@ def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_ba
 
 def test_the_worker_does_not_wait_for_more_outcomes_when_the_queue_is_empty():
     watch = Watch(slots=SLOTS)
-    write_and_claim = WriteAndClaim(watch.pool.runner.writer, watch.poller, watch.pool)
+    loop = WorkerLoop(watch.pool.runner.writer, watch.poller, watch.pool)
     ready(SLOTS - 1)
-    assert write_and_claim.tick() != GATHER
+    assert loop.tick() != GATHER
     ready(1)
     watch.poller.notify()
-    write_and_claim.tick()
+    loop.tick()
     assert len(watch.taken) == SLOTS

@@ -1,4 +1,4 @@
-"""The worker's loop: write the results, poll, claim, start, wait. `WriteAndClaim.tick()` is one round.
+"""The worker's loop: write the results, poll, claim, start, wait. `WorkerLoop.tick()` is one round.
 
 One batch of bodies runs while the results of the previous batch are written. When there is a backlog, a
 single result doesn't wake the thread. It waits briefly for other results, and they are all written in one
@@ -24,7 +24,7 @@ GATHER = 0.005  # seconds to wait for more results, as a batch costs little more
 ENOUGH = 5  # Stop gathering results once one slot in this many is free.
 
 
-class WriteAndClaim(Job):
+class WorkerLoop(Job):
     """The job that writes the results of all of a worker's runs and sends its claims."""
 
     name = "claims and results"
@@ -46,7 +46,7 @@ class WriteAndClaim(Job):
             return OUTCOME_INTERVAL if self._ahead.keeps_slots_busy else GATHER
         # After a full claim, let more slots become free before the next one.
         is_full = self.writer.backlog and self._write() and not self.poller.has_several_backlogs
-        until_next = (self.poller.until_next_poll if is_full else 0.0) or self.poller.tick()
+        until_next = (self.poller.until_next_poll if is_full else 0.0) or self.poller.poll_and_claim()
         return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
 
     def finish(self) -> None:

@@ -35,7 +35,7 @@ from django_durable.worker.services.timing import (
     SOON,
     WORKER_LIMIT,
     Cooldown,
-    FollowUp,
+    ExtraPolls,
     QueueState,
     ServedQueues,
 )
@@ -63,7 +63,7 @@ class NextClaim(NamedTuple):
 
 
 class Poller:
-    """Polls and claims in `tick()`. When other threads report a change, it calls `wake` to request a tick."""
+    """Polls and claims for the worker's loop. It calls `wake` when other threads report a change."""
 
     def __init__(
         self,
@@ -95,7 +95,7 @@ class Poller:
         self._claimer: Claimer | None = None
         self._check_version_at = 0.0
         self._notified: set[str | None] = set()  # None stands for all queues.
-        self._follow_up = FollowUp()
+        self._extra_polls = ExtraPolls()
         self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
         self._is_short_of_slots = False
         self._is_closed = False
@@ -140,7 +140,7 @@ class Poller:
             self.notifier.queue_freed(queue)
         if limit_key is not None:
             self.notifier.limit_freed(limit_key)
-        if self._follow_up.record_end() and self._plan_follow_up():
+        if self._extra_polls.record_end() and self._plan_extra_poll():
             self.wake()
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
@@ -167,7 +167,7 @@ class Poller:
         """The executor id to claim runs under, or None if this worker must not claim now."""
         return None if self._is_closed else self.heartbeat.executor
 
-    def tick(self) -> float:
+    def poll_and_claim(self) -> float:
         """Poll the queues that are due and claim runs. Return the seconds until the next tick."""
         self.slots.runner.paused_names = self.served_queues.paused_names
         executor = self.executor
@@ -238,8 +238,8 @@ class Poller:
         self._cooldown.record(found_work=bool(result.runs))
         if result.runs:
             self._clock_offset = time.monotonic() - result.runs[0].started_us / 1_000_000
-            self._follow_up.record_claim(len(result.runs), began)
-            self._plan_follow_up()
+            self._extra_polls.record_claim(len(result.runs), began)
+            self._plan_extra_poll()
             if claimer.wake_cursors.is_used_for(queue):
                 state.poll_by(state.polled_at + COMMIT_MARGIN)  # Only a poll advances that cursor.
             if claimer.identity.paused and result.has_more:
@@ -337,13 +337,13 @@ class Poller:
                     # Notifications arrive constantly under load, so throttle polls of a backlogged queue.
                     state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if state.has_backlog else instant)
 
-    def _plan_follow_up(self) -> bool:
+    def _plan_extra_poll(self) -> bool:
         """Poll again after work was found, if more may come without a notification. Return whether it may."""
         if self.served_queues.listener.is_reliable:
             return False
         idle = [state for state in self._queues.values() if not (state.is_limited or state.has_backlog)]
         for state in idle:
-            state.poll_by(self._follow_up.next_poll_at)
+            state.poll_by(self._extra_polls.next_poll_at)
         return bool(idle)
 
     def _poll(self, claimer: Claimer, is_full_poll: bool) -> list[QueueState]:
@@ -361,7 +361,7 @@ class Poller:
                 if (seconds := claimer.hints[name].wakes_in) is not None:
                     earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
                     states[name].poll_by(max(now + seconds, earliest))
-            self._plan_follow_up()
+            self._plan_extra_poll()
         return [state for name, state in states.items() if state.has_backlog or name in found]
 
     def _claim_each(self, states: list[QueueState], claimer: Claimer) -> bool:

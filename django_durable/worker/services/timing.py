@@ -56,7 +56,7 @@ class Cooldown:
             self.ends_at = now + Backoff(SOON, MAX_PAUSE, jitter=0.25).delay(self._misses)
 
 
-class FollowUp:
+class ExtraPolls:
     """Times the polls that look for more work, at doubling pauses, while notifications may be dropped.
 
     The first pause is normally long enough for a batch to gather. But if runs come one at a time, their
