@@ -12,12 +12,11 @@ import math
 import time
 from collections.abc import Sequence
 
-from django_durable.claims.claimer import ClaimResult
 from django_durable.database import statements
 from django_durable.database.statements import Rows, Statement
 from django_durable.worker.pool.slots import ClaimAhead, Slots
 from django_durable.worker.services.base import Job
-from django_durable.worker.services.poller import NextClaim, Poller
+from django_durable.worker.services.poller import CommittedClaim, Poller
 from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
 
 GATHER = 0.005  # seconds to wait for more results, as a batch costs little more to write than one result
@@ -25,7 +24,7 @@ ENOUGH = 5  # Stop gathering results once one slot in this many is free.
 
 
 class WorkerLoop(Job):
-    """The job that writes the results of all of a worker's runs and sends its claims."""
+    """Writes the results of all of a worker's runs, and claims its next runs."""
 
     name = "claims and results"
 
@@ -34,20 +33,35 @@ class WorkerLoop(Job):
         self.poller = poller
         self.slots = slots
         self._ahead = ClaimAhead(slots)
+        self._last_batch_claim: BatchClaim | None = None
         self._is_gathering = False
-        self._is_called = False  # whether a tick was requested since the last one began
-        self._sent: tuple[NextClaim, ClaimResult, float] | None = None
-        self._has_failed = False
+        self._is_tick_requested = False  # by another thread, since the last tick began
 
     def tick(self) -> float:
-        self._is_called = False
-        self._is_gathering = not self._is_gathering and self._may_gather
-        if self._is_gathering:
+        """Do one round, and return the seconds that the thread waits before the next, unless it is woken."""
+        self._is_tick_requested = False
+
+        # Let more results gather, but never twice in a row.
+        if not self._is_gathering and self._may_gather:
+            self._is_gathering = True
             return OUTCOME_INTERVAL if self._ahead.keeps_slots_busy else GATHER
-        # After a full claim, let more slots become free before the next one.
-        is_full = self.writer.backlog and self._write() and not self.poller.has_several_backlogs
-        until_next = (self.poller.until_next_poll if is_full else 0.0) or self.poller.poll_and_claim()
-        return min(until_next, self.writer.due_in, self._ahead.release_stalled(time.monotonic()))
+        self._is_gathering = False
+
+        # Write the results. If a queue is known to have work, the same transaction claims from it.
+        has_filled_slots = False
+        if self.writer.backlog:
+            has_filled_slots = self._write_and_claim()
+
+        # Poll the queues, claim from those with work, and start the runs, unless the slots were just filled.
+        until_poll = self.poller.until_next_poll
+        can_skip_poll = has_filled_slots and until_poll > 0 and not self.poller.has_several_backlogs
+        if not can_skip_poll:
+            until_poll = self.poller.poll_and_claim()
+
+        # Wait for the next poll, the next write, or the next check of the runs that were claimed ahead.
+        until_write = self.writer.due_in
+        until_stall_check = self._ahead.release_stalled(time.monotonic())
+        return min(until_poll, until_write, until_stall_check)
 
     def finish(self) -> None:
         self.writer.finish()
@@ -67,48 +81,65 @@ class WorkerLoop(Job):
 
     def request_tick(self) -> None:
         """Wake the thread, unless it has already been woken or is still gathering results."""
-        if not (self._is_called or (self._is_gathering and self._may_gather)):
-            self._is_called = True
-            self.wake()
+        if self._is_tick_requested or (self._is_gathering and self._may_gather):
+            return
+        self._is_tick_requested = True
+        self.wake()
 
-    def _write(self) -> bool:
-        """Write the results, with a claim if possible. Return whether that claim filled its slots."""
+    def _write_and_claim(self) -> bool:
+        """Write the results with a claim, and start its runs. Return whether they fill their slots."""
         self._ahead.throughput.record(self.slots.ended, time.monotonic())
-        # After an error, write without a claim, so that a failing claim can't hold the results back.
-        send, self._has_failed = None if self._has_failed else self._send, False
+        is_busy = bool(self.slots.unstarted)
+        if self._last_batch_claim is not None and self._last_batch_claim.has_failed:
+            # Write without a claim this time, so that a failing claim can't hold the results back.
+            self._last_batch_claim = None
+            self.writer.write(None, is_busy=is_busy)
+            return False
+
+        claim = BatchClaim(self.poller, self._ahead, self.writer.using)
+        self._last_batch_claim = claim
         try:
-            self.writer.write(send, is_busy=bool(self.slots.unstarted))
-            if send is not None and self._sent is None and self.writer.has_receivers():
-                send(())  # Signal receivers kept the claim out of the batch, but it can still claim ahead.
+            self.writer.write(claim.send_with, is_busy=is_busy)
+            if claim.committed is None and self.writer.has_receivers():
+                claim.send_with(())  # Signal receivers kept it out of the batch, but it can claim ahead.
         finally:
             # Start the runs only now, because the results have freed the slots for them.
-            sent, self._sent = self._sent, None
-            if sent is not None:
-                self.poller.finish_claim(*sent)
-        if sent is None:
+            has_filled_slots = claim.start_runs()
+        return has_filled_slots
+
+
+class BatchClaim:
+    """A claim that shares its transaction with a batch of writes, which saves a round trip and a commit."""
+
+    def __init__(self, poller: Poller, ahead: ClaimAhead, using: str) -> None:
+        self.committed: CommittedClaim | None = None  # until its runs are started
+        self.has_failed = False
+        self._poller = poller
+        self._ahead = ahead
+        self._using = using
+
+    def send_with(self, batch: Sequence[Statement]) -> list[Rows]:
+        """Send the batch, with a claim if the poller wants one. Return the batch's rows after the commit."""
+        claim = self._poller.choose_claim(self._ahead.count, is_alone=not batch)
+        if claim is None:
+            return statements.fetch_all(batch, self._using) if batch else []
+        try:
+            self.committed = claim.send(batch)
+        except BaseException:
+            self.has_failed = True
+            self._poller.stray_runs.search_soon()
+            raise
+        return list(self.committed.result.batch_rows)
+
+    def start_runs(self) -> bool:
+        """Start the claimed runs. Return whether the claim got all it asked for, and its queue has more."""
+        if self.committed is None:
             return False
-        claim, result, _ = sent
+        committed = self.committed
+        self.committed = None
+        self._poller.start_runs(committed)
+        claim, result, _ = committed
         if claim.ahead and result.runs:
             self._ahead.claimed_at = time.monotonic()
-        return result.has_more and len(result.runs) >= max(claim.slots + claim.ahead, 1)
-
-    def _send(self, batch: Sequence[Statement]) -> list[Rows]:
-        """Send a batch and the next claim in one transaction. Return the batch's rows after the commit."""
-        began, claim = time.monotonic(), self.poller.choose_claim(self._ahead.count, is_alone=not batch)
-        if claim is None:
-            return statements.fetch_all(batch, self.writer.using) if batch else []
-        claim.state.made_ready = 0
-        try:
-            result = claim.claimer.claim(
-                claim.state.queue.name,
-                claim.slots,
-                ahead=claim.ahead,
-                batch=batch,
-                count_slots=claim.count_slots,
-            )
-        except BaseException:
-            self._has_failed = True
-            self.poller.stray_runs.search_soon()
-            raise
-        self._sent = claim, result, began
-        return list(result.batch_rows)
+        wanted = max(claim.slots + claim.ahead, 1)
+        return result.has_more and len(result.runs) >= wanted

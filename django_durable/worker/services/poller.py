@@ -9,7 +9,7 @@ import math
 import random
 import time
 from collections import Counter
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from dataclasses import replace
 from datetime import datetime
 from functools import partial
@@ -22,6 +22,7 @@ from django_durable.claims.identity import WorkerIdentity
 from django_durable.claims.rates import seconds_to_next_start
 from django_durable.core.run import Run
 from django_durable.database.errors import get_sqlstate, is_connection_lost, is_unavailable
+from django_durable.database.statements import Statement
 from django_durable.worker.pool.admission import Suspects
 from django_durable.worker.pool.slots import Slots
 from django_durable.worker.services.heartbeat import Heartbeat
@@ -53,13 +54,29 @@ class FullPoll(NamedTuple):
 
 
 class NextClaim(NamedTuple):
-    """A claim that the poller has chosen to send with a batch."""
+    """A claim that the poller has chosen to make."""
 
     claimer: Claimer
     state: QueueState
     slots: int
     ahead: int = 0
     count_slots: Callable[[], int] | None = None
+
+    def send(self, batch: Sequence[Statement] = ()) -> CommittedClaim:
+        began = time.monotonic()
+        self.state.made_ready = 0
+        result = self.claimer.claim(
+            self.state.queue.name, self.slots, ahead=self.ahead, batch=batch, count_slots=self.count_slots
+        )
+        return CommittedClaim(self, result, began)
+
+
+class CommittedClaim(NamedTuple):
+    """A claim whose runs this worker now owns, and has to start."""
+
+    claim: NextClaim
+    result: ClaimResult
+    began: float  # on the monotonic clock
 
 
 class Poller:
@@ -85,7 +102,7 @@ class Poller:
         self.may_begin = may_begin
         self.notifier = CapacityNotifier(served_queues.using)
         self.stray_runs = AdoptStrayRuns(
-            slots, writer, served_queues.lease, get_executor=lambda: self.executor, start=self.dispatch
+            slots, writer, served_queues.lease, get_executor=lambda: self.executor, start=self._dispatch
         )
         self._suspects = Suspects(writer, lambda: slots.owned, flush=writer.write)
         self._cooldown = Cooldown()
@@ -99,6 +116,71 @@ class Poller:
         self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
         self._is_short_of_slots = False
         self._is_closed = False
+
+    def poll_and_claim(self) -> float:
+        """Poll the queues that are due, claim runs and start them. Return the seconds until the next call."""
+        self.slots.runner.paused_names = self.served_queues.paused_names
+        executor = self.executor
+        if executor is None:
+            return math.inf
+        if not self._may_claim:
+            return SOON
+        self._follow_served_queues()
+        claimer = self._prepare_claimer(executor)
+        self._take_notifications(claimer)
+        self._is_short_of_slots = True  # Set this before the check, so that no wake-up is lost.
+        # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
+        if not (self._has_capacity or self.slots.unstarted):
+            return math.inf
+
+        full_poll_number = self._wanted_full_poll
+        is_full_poll = self._wants_full_poll
+        queues_with_work = self._poll(claimer, is_full_poll)
+        found_work = self._claim_from_each(queues_with_work, claimer)
+        if is_full_poll:
+            self.last_full_poll = FullPoll(full_poll_number, found_work or bool(self._backlogged))
+
+        if not self._has_capacity:
+            return math.inf
+        self._is_short_of_slots = bool(self._backlogged)
+        return 0.0 if self.has_backlog else self.until_next_poll
+
+    def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
+        """Choose the claim to send with the next batch, if any. It may take `ahead` runs beyond the slots.
+
+        With `is_alone`, the batch has been sent already, and only a claim ahead is chosen.
+        """
+        executor, states = self.executor, self._queues.values()
+        if executor is None or not self._may_claim:
+            return None
+        claimer = self._prepare_claimer(executor)
+        self._take_notifications(claimer)
+        ended = self._count_ended_runs(claimer)
+        wanting = [
+            each for each in states if each.has_backlog or (each.is_limited and ended[each.queue.name])
+        ]
+        if not wanting or wanting[0].next_poll_at <= time.monotonic():
+            return None
+        state, queue = wanting[0], wanting[0].queue.name
+        count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
+        if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
+            ahead = 0
+        # Runs that end so quickly will probably free their slots again while the batch is being written.
+        expects_slots = (
+            ended[queue] and claimer.hints[queue].needs_plan and not self.slots.has_only_async_runs(queue)
+        )
+        claim = NextClaim(claimer, state, count_slots(), ahead, count_slots)
+        if is_alone:
+            return claim if ahead else None
+        has_room = claim.slots or ahead or expects_slots
+        return claim if has_room and claimer.can_share(queue) else None
+
+    def start_runs(self, committed: CommittedClaim) -> None:
+        """Start the runs that a claim took, and decide when to return to its queue."""
+        claim, result, began = committed
+        may_wait = claim.slots + claim.ahead if claim.ahead else 0
+        self._dispatch(result.runs, may_wait)
+        self._plan_next_poll(claim.claimer, claim.state, result, began)
 
     def notify(self, queue: str | None = None) -> None:
         """Claim from a queue that has new runs, or poll all queues. Any thread may call this."""
@@ -140,8 +222,11 @@ class Poller:
             self.notifier.queue_freed(queue)
         if limit_key is not None:
             self.notifier.limit_freed(limit_key)
-        if self._extra_polls.record_end() and self._plan_extra_poll():
-            self.wake()
+        has_restarted_polls = self._extra_polls.record_end()
+        if has_restarted_polls:
+            is_planned = self._plan_extra_poll()
+            if is_planned:
+                self.wake()
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
         """Poll when the run wakes, or shortly to learn when. One poll covers all runs of the queue."""
@@ -167,73 +252,8 @@ class Poller:
         """The executor id to claim runs under, or None if this worker must not claim now."""
         return None if self._is_closed else self.heartbeat.executor
 
-    def poll_and_claim(self) -> float:
-        """Poll the queues that are due and claim runs. Return the seconds until the next tick."""
-        self.slots.runner.paused_names = self.served_queues.paused_names
-        executor = self.executor
-        if executor is None:
-            return math.inf
-        if not self._may_claim:
-            return SOON
-        self._follow_served_queues()
-        claimer = self._get_claimer(executor)
-        self._take_notifications(claimer)
-        self._is_short_of_slots = True  # Set this before the check, so that no wake-up is lost.
-        # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
-        if not (self._has_capacity or self.slots.unstarted):
-            return math.inf
-        wanted, is_full_poll = self._wanted_full_poll, self._wants_full_poll
-        found = self._claim_each(self._poll(claimer, is_full_poll), claimer)
-        if is_full_poll:
-            self.last_full_poll = FullPoll(wanted, found or bool(self._backlogged))
-        if not self._has_capacity:
-            return math.inf
-        self._is_short_of_slots = bool(self._backlogged)
-        return 0.0 if self.has_backlog else self.until_next_poll
-
-    def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Choose the claim to send with the next batch, if any. It may take `ahead` runs beyond the slots.
-
-        With `is_alone`, the batch has been sent already, and only a claim ahead is chosen.
-        """
-        executor, states = self.executor, self._queues.values()
-        if executor is None or not self._may_claim:
-            return None
-        claimer = self._get_claimer(executor)
-        self._take_notifications(claimer)
-        # The outcomes in the batch free capacity in the limits of their queues.
-        ended: Counter[str] = Counter()
-        if any(
-            claimer.hints[state.queue.name].needs_plan
-            for state in states
-            if state.has_backlog or state.is_limited
-        ):
-            ended.update(
-                each.run.queue for each, phase in self.slots.active.copy().items() if "ended" in phase
-            )
-        wanting = [
-            each for each in states if each.has_backlog or (each.is_limited and ended[each.queue.name])
-        ]
-        if not wanting or wanting[0].next_poll_at <= time.monotonic():
-            return None
-        state, queue = wanting[0], wanting[0].queue.name
-        count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
-        if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
-            ahead = 0
-        # Runs that end so quickly will probably free their slots again while the batch is being written.
-        expects_slots = (
-            ended[queue] and claimer.hints[queue].needs_plan and not self.slots.has_only_async_runs(queue)
-        )
-        claim = NextClaim(claimer, state, count_slots(), ahead, count_slots)
-        if is_alone:
-            return claim if ahead else None
-        return claim if (claim.slots or ahead or expects_slots) and claimer.can_share(queue) else None
-
-    def finish_claim(self, claim: NextClaim, result: ClaimResult, began: float) -> None:
-        """Start the runs that a claim took, and decide when to return to its queue."""
-        claimer, state, slots, ahead, _ = claim
+    def _plan_next_poll(self, claimer: Claimer, state: QueueState, result: ClaimResult, began: float) -> None:
         queue = state.queue.name
-        self.dispatch(result.runs, slots + ahead if ahead else 0)
         state.record_claim(result)
         self._cooldown.record(found_work=bool(result.runs))
         if result.runs:
@@ -253,9 +273,10 @@ class Poller:
             if seconds is not None:
                 state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
-    def dispatch(self, runs: list[Run], ahead: int = 0) -> None:
+    def _dispatch(self, runs: list[Run], ahead: int = 0) -> None:
         """Start claimed runs, of which `ahead` may wait for a slot."""
-        if runs := self._suspects.admit(runs):
+        runs = self._suspects.admit(runs)
+        if runs:
             # Start the runs first, so that they aren't stranded if the callback raises.
             self.slots.start(runs, ahead)
             self.notifier.record_claimed(runs)
@@ -309,10 +330,12 @@ class Poller:
         for name, state in self._queues.items():
             state.queue, state.interval = served[name], max(served[name].interval, shortest)
 
-    def _get_claimer(self, executor: UUID) -> Claimer:
+    def _prepare_claimer(self, executor: UUID) -> Claimer:
         """Return the claimer, updating its identity for the current lease, version and workflows to skip."""
         now, using = time.monotonic(), self.served_queues.using
-        claimer = self._claimer = self._claimer or Claimer(executor, using)
+        if self._claimer is None:
+            self._claimer = Claimer(executor, using)
+        claimer = self._claimer
         paused = self.served_queues.paused_names
         if claimer.identity.paused != paused:
             claimer.identity = replace(claimer.identity, paused=paused)
@@ -364,18 +387,28 @@ class Poller:
             self._plan_extra_poll()
         return [state for name, state in states.items() if state.has_backlog or name in found]
 
-    def _claim_each(self, states: list[QueueState], claimer: Claimer) -> bool:
+    def _claim_from_each(self, states: list[QueueState], claimer: Claimer) -> bool:
         """Divide the free slots among these queues and claim runs. Return whether there was work."""
         found = False
         for index, state in enumerate(states):
             # The claim from an earlier queue may have taken the last slot, or filled the group of suspects.
             if self.slots.capacity(state.queue.name) <= 0 or not self._suspects.allows_claims:
                 state.has_backlog = True
-            elif not (slots := self._count_slots(state, len(states) - index)):
+                continue
+            slots = self._count_slots(state, sharers=len(states) - index)
+            if not slots:
                 state.stop_claiming(WORKER_LIMIT)
             elif not self._is_closed:
-                found |= self._claim(NextClaim(claimer, state, slots))
+                found |= self._claim_and_start(NextClaim(claimer, state, slots))
         return found
+
+    def _count_ended_runs(self, claimer: Claimer) -> Counter[str]:
+        """Count the unwritten outcomes by queue, if a limit may need the capacity that they free."""
+        busy = [name for name, state in self._queues.items() if state.has_backlog or state.is_limited]
+        if not any(claimer.hints[name].needs_plan for name in busy):
+            return Counter()
+        executions = self.slots.active.copy()
+        return Counter(each.run.queue for each, phase in executions.items() if "ended" in phase)
 
     def _count_slots(self, state: QueueState, sharers: int, ended: int = 0) -> int:
         """Return a queue's share of the free slots. `ended` of its runs end in the same transaction."""
@@ -384,10 +417,10 @@ class Poller:
             share = min(share, limit - self.slots.active.in_queue(state.queue.name) + ended)
         return max(share, 0)
 
-    def _claim(self, claim: NextClaim) -> bool:
-        began, claim.state.made_ready = time.monotonic(), 0
+    def _claim_and_start(self, claim: NextClaim) -> bool:
+        """Return whether the queue had work, even if another worker has taken it."""
         try:
-            result = claim.claimer.claim(claim.state.queue.name, claim.slots)
+            committed = claim.send()
         except Exception as error:
             if get_sqlstate(error) is None or is_connection_lost(error):
                 # The server didn't confirm a rollback, so the claim may have committed.
@@ -395,8 +428,10 @@ class Poller:
             if is_unavailable(error):
                 raise
             self._cooldown.record(found_work=False)
-            if is_contended := claim.state.record_failure(error):
+            is_contended = claim.state.record_failure(error)
+            if is_contended:
                 claim.state.poll_by(self._cooldown.ends_at)
             return is_contended
-        self.finish_claim(claim, result, began)
+        self.start_runs(committed)
+        result = committed.result
         return bool(result.runs) or result.peer_at_work or result.leaves_capacity
