@@ -132,12 +132,14 @@ class Claimer:
         return [queue for queue in queues if queue in found]
 
     def _poll(self, queues: Sequence[str]) -> set[str]:
-        cursors, wake_cursors = self.cursors, self.wake_cursors
+        cursors = self.cursors
+        wake_cursors = self.wake_cursors
         with_cursors = set(filter(cursors.is_used_for, queues))
         arrival_poll = cursors.build_poll() if with_cursors else []
         were_empty = set(filter(cursors.is_empty, queues)) if arrival_poll else set()
         from_front = [queue for queue in queues if queue not in with_cursors and queue not in were_empty]
-        horizon, lag_check = wake_cursors.begin_read(queues), cursors.build_lag_check(queues)
+        horizon = wake_cursors.begin_read(queues)
+        lag_check = cursors.build_lag_check(queues)
         params = {
             "queues": list(queues),
             "from_front": from_front,
@@ -165,7 +167,8 @@ class Claimer:
         """Record the rows of select_queue_work, and return the queues that have work."""
         found = set()
         for queue in queues:
-            self.hints[queue].has_woken, self.hints[queue].wakes_in = False, horizon
+            self.hints[queue].has_woken = False
+            self.hints[queue].wakes_in = horizon
             self.wake_cursors.advance(queue, None)
         for queue, has_queued, first_wake, next_wake, many_are_queued, many_are_due, *limits in rows:
             if many_are_queued:
@@ -173,7 +176,8 @@ class Claimer:
             if many_are_due:
                 self.wake_cursors.use_during_pause(queue)
             hints = self.hints[queue]
-            hints.limits, hints.wakes_in = QueueLimits(*limits), next_wake or horizon
+            hints.limits = QueueLimits(*limits)
+            hints.wakes_in = next_wake or horizon
             hints.has_woken = first_wake is not None and first_wake <= 0 and not hints.limits.paused
             self.wake_cursors.advance(queue, first_wake)
             if has_queued or hints.has_woken:
@@ -218,7 +222,8 @@ class Claimer:
         The statements of `batch` run first, in the same transaction. More slots may become free meanwhile,
         so a planned claim then calls `count_slots`. See also `can_share` and `can_claim_ahead`.
         """
-        hints, request = self.hints[queue], Request(slots + ahead, ahead > 0, batch, count_slots)
+        hints = self.hints[queue]
+        request = Request(slots + ahead, ahead > 0, batch, count_slots)
         with instrument("claim", queue=queue, slots=request.slots) as facts:
             try:
                 if batch or ahead:
@@ -251,7 +256,8 @@ class Claimer:
         return self._claim(queue, Request(slots))
 
     def _claim(self, queue: str, request: Request) -> ClaimResult:
-        hints, batch = self.hints[queue], request.batch
+        hints = self.hints[queue]
+        batch = request.batch
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         result = self._take(reader, request)
@@ -319,7 +325,8 @@ class Claimer:
 
     def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs and then the first queued ones, in one round trip."""
-        claim, hints = reader.claim, self.hints[reader.claim.queue]
+        claim = reader.claim
+        hints = self.hints[reader.claim.queue]
         if hints.has_woken is not False:
             self._add_woken(claim, request.slots, ahead=request.is_ahead)
         queued = reader.take_first(request.slots)
@@ -332,7 +339,9 @@ class Claimer:
 
     def _take_planned(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
-        claim, hints, slots = reader.claim, self.hints[reader.claim.queue], request.slots
+        claim = reader.claim
+        hints = self.hints[reader.claim.queue]
+        slots = request.slots
         if hints.has_woken is not False:
             self._add_woken(claim, slots)
         if request.waits and not claim.woken:  # A claim that holds locks must not wait.
@@ -345,8 +354,11 @@ class Claimer:
 
     def _plan(self, reader: Reader, request: Request, expected: QueueLimits) -> ClaimResult:
         """Lock and count the queue as the `expected` limits require, read the first window, and plan."""
-        claim, queue, executor = reader.claim, reader.claim.queue, self.identity.executor
-        hints, oldest = self.hints[queue], self.numbers.oldest
+        claim = reader.claim
+        queue = reader.claim.queue
+        executor = self.identity.executor
+        hints = self.hints[queue]
+        oldest = self.numbers.oldest
         numbers = claim.add_all(self.numbers.build_poll() if expected.counts else [])
         found = claim.add("lock_queue" if expected.has_fleet_budget else "select_queue_limits")
         counts = claim.add_all(build_counts(expected, build_count_params(queue, executor, oldest)))
@@ -411,7 +423,8 @@ class Claimer:
 
     def _warn_of_long_locks(self, queue: str, result: ClaimResult) -> None:
         """Warn once about each limit that claims have kept finding locked."""
-        hints, now = self.hints[queue], time.monotonic()
+        hints = self.hints[queue]
+        now = time.monotonic()
         locked = [None] if result.peer_at_work and result.planner is None else result.held_keys
         hints.locked_since = {key: hints.locked_since.get(key, now) for key in locked}
         for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:

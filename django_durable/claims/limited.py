@@ -122,7 +122,8 @@ class LimitedClaim:
         self, plan: Sequence[Candidate], wanted: Mapping[str, int], commits: bool
     ) -> tuple[list[Run], set[str]]:
         """Lock the limits of the `wanted` keys and take the plan. Also return the keys that peers hold."""
-        claim, counter = self.reader.claim, self.counter
+        claim = self.reader.claim
+        counter = self.counter
         locked = claim.add("lock_limits", keys=SEPARATOR.join(wanted)) if wanted else []
         starts = list_starts(counter.queue, counter.limits, counter.usage, plan)
         ids = [row.id for row in plan]

@@ -142,7 +142,8 @@ def _take_start(request: StartRequest, using: str) -> Answer:
         earlier = {call: dues[call] for call, _, due in waiters if dues[call] < due - LEAST_GAIN}
         earlier.pop(request.call, None)
         _move_up(earlier, using)
-        due, is_far_back = dues[request.call], len(costs) > MAX_SCHEDULED
+        due = dues[request.call]
+        is_far_back = len(costs) > MAX_SCHEDULED
         if times[request.call] > limit.now or (is_far_back and limit.rate is not None):
             params |= {"due": due, "gap": None}
             if is_far_back:
@@ -179,7 +180,8 @@ def _move_up(dues: Mapping[str, float], using: str) -> None:
 
 def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:
     """Return when each of the calls with these costs may start."""
-    first, rate = limit.held_until or limit.now, limit.rate
+    first = limit.held_until or limit.now
+    rate = limit.rate
     if rate is None:
         return [first] * len(costs)
     costs = [min(cost, rate.limit) for cost in costs]  # The limit may have been lowered since they asked.

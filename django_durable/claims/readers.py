@@ -84,7 +84,8 @@ class FrontReader:
             self.claim.send()
             first, size = self._first
             return Window([Candidate(*row) for row in first], ended=len(first) < size)
-        size, least = planner.window, max(STRETCH, ROWS_PER_GROUP * len(planner.full_groups))
+        size = planner.window
+        least = max(STRETCH, ROWS_PER_GROUP * len(planner.full_groups))
         stretch = max(size, self._grow(least) // GROWTH)
         rows, reached = self.claim.read_window(planner.cursor, size, stretch, planner.exclusions)
         return Window(rows, ended=len(rows) < size and reached is None, reached=reached)

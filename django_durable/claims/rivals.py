@@ -79,7 +79,9 @@ class Rivals:
         seconds = min(now - self._claimed_at, PATIENCE / 5)
         self._charges = {key: Charge(rivals, seconds) for key, rivals in self._favored.items()}
         self._allowances = {name: each for name, each in self._allowances.items() if each.ends_at > now}
-        self._found, self._favored, self._claimed_at = {}, {}, now
+        self._found = {}
+        self._favored = {}
+        self._claimed_at = now
 
     def forget_cursors(self) -> None:
         self._cursors = None

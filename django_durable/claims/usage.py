@@ -264,11 +264,13 @@ class UsageCounter:
         """Lower the capacity of the keys whose rivals go before planned runs. Return whether any do."""
         if self.rivals is None:
             return False
-        keys, has_changed = self.usage.keys, False
+        keys = self.usage.keys
+        has_changed = False
         for key in self.rivals.keys & keys.keys():
             ranks = sorted(row.rank for row in plan if row.limit_key == key)
             if ranks and (allowed := self.rivals.count_allowed(key, ranks, self._free[key])) < len(ranks):
-                keys[key], has_changed = keys[key]._replace(free=allowed), True
+                keys[key] = keys[key]._replace(free=allowed)
+                has_changed = True
         return has_changed
 
     def build_check(self, wanted: Mapping[str, int]) -> dict[str, str]:
@@ -314,7 +316,8 @@ class UsageCounter:
         if counts is None:
             queries = build_counts(self.limits, self._counted)
             counts = statements.fetch_all(queries, self.using) if queries else []
-        fleet, here = 0, 0
+        fleet = 0
+        here = 0
         if self.limits.fair:
             fleet, here = self._count_groups(counts[0])
         elif self.limits.counts_in_flight:
@@ -376,7 +379,8 @@ class UsageCounter:
         if keys and self.rivals is not None:
             self.rivals.record_found(rows["select_rivals"])
         for key, free, counts_starts, counts_runs, first in rows["select_capacity_of_limits"]:
-            self.usage.keys[key], self._free[key] = KeyCapacity(free, counts_starts), free
+            self.usage.keys[key] = KeyCapacity(free, counts_starts)
+            self._free[key] = free
             if counts_runs:
                 self.oldest.record(limit_bucket(key), first)
         counted = {name: ScopeUsage(*counts) for name, *counts in rows["select_running_by_partition"]}

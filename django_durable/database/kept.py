@@ -140,7 +140,8 @@ class _KeptConnection:
         self.needs_set_up = needs_set_up
 
     def reset(self) -> None:
-        connection, session = self.connection, self.session
+        connection = self.connection
+        session = self.session
         compat.clear_query_log(connection)
         self.needs_set_up = False
         if self._is_changed or self._is_left_in_transaction():
@@ -227,7 +228,8 @@ class _KeptConnection:
     def _connect(self, connect: Callable[[], None]) -> None:
         self.needs_set_up = False
         self._open.add(self)
-        self.has_queried, self.idle_since = True, math.inf
+        self.has_queried = True
+        self.idle_since = math.inf
         try:
             connect()
         except BaseException:
@@ -266,7 +268,8 @@ class _KeptConnection:
         self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any
     ) -> Any:
         is_first_use, self.has_queried = not self.has_queried, True
-        session, cursor = self._session, context["cursor"].cursor
+        session = self._session
+        cursor = context["cursor"].cursor
         if session is None:
             self._is_changed |= changes_session(as_string(sql))
         elif hasattr(cursor, "name"):  # Server-side cursors don't come from the cursor factory.

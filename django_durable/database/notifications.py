@@ -71,7 +71,8 @@ def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
 
 def parse_subjects(payloads: Sequence[str]) -> set[str]:
     """Return the subjects of notifications that arrived in this order. Unknown payloads are ignored."""
-    subjects, follows_subject = set(), False
+    subjects = set()
+    follows_subject = False
     for payload in payloads:
         if not payload and not follows_subject:
             subjects.add(ANYTHING)

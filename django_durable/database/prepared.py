@@ -73,9 +73,11 @@ class PreparedStatements:
         texts = {name: sql.load(name) for name in names}
         if self._is_direct is False or self._raw.pgconn.transaction_status == IN_ERROR:
             return texts  # A failed transaction rejects PREPARE and DEALLOCATE too.
-        now, repeated = time.monotonic(), {}
+        now = time.monotonic()
+        repeated = {}
         for name, text in texts.items():
-            since, plan = self._since.get(name), self._prepared.get(name)
+            since = self._since.get(name)
+            plan = self._prepared.get(name)
             planner = sql.load_planner(name)
             lifetime = LONG_LIFETIME if sql.Planner.LONG_LIVED in planner else LIFETIME
             if since is None or now - since >= lifetime or (plan is not None and plan.text != text):

@@ -199,7 +199,8 @@ def run_in_transaction(action: Callable[[], R], using: str) -> R:
 
     There is no retry inside the caller's transaction, because all of that would have to be repeated.
     """
-    state, is_nested = RetryState(using), is_in_transaction(using)
+    state = RetryState(using)
+    is_nested = is_in_transaction(using)
     while True:
         try:
             with transaction(using):

@@ -99,7 +99,8 @@ def routed(queue: str | None) -> str | None:
     """Return the database that the routers choose for a queue; None if the project has only one."""
     if not has_several():
         return None
-    name, model = queue or "default", apps.get_model("durable", "WorkflowStatus")
+    name = queue or "default"
+    model = apps.get_model("durable", "WorkflowStatus")
     # Django's router.db_for_write() falls back to "default", which may not be the main database.
     for each in router.routers:
         if hasattr(each, "db_for_write") and (alias := each.db_for_write(model, queue=name)):

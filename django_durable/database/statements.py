@@ -158,7 +158,8 @@ def own_transaction(using: str) -> Iterator[None]:
     The connection must be in autocommit mode, and `sends_together` must be true. Django doesn't know about
     this transaction, so the block must not run the project's code.
     """
-    connection, token = connections[using], _own_transaction.set(_OwnTransaction(using))
+    connection = connections[using]
+    token = _own_transaction.set(_OwnTransaction(using))
     try:
         yield
         if _has_begun(connection):
@@ -235,7 +236,8 @@ def _join(script: Script, texts: Mapping[str, str]) -> tuple[str, Mapping[str, A
     given = [params for _, params in script if params]
     if len(given) <= 1:
         return ";\n".join([texts[name] for name, _ in script]), given[0] if given else {}
-    parts, merged = [], {}
+    parts = []
+    merged = {}
     for index, (name, params) in enumerate(script):
         parts.append(texts[name].replace("%(", f"%({index}_"))
         merged.update({f"{index}_{key}": value for key, value in (params or {}).items()})
@@ -321,4 +323,5 @@ def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
         characters += size
         if end - start == ROWS_PER_STATEMENT or characters >= CHARACTERS_PER_STATEMENT or end == len(sizes):
             yield slice(start, end)
-            start, characters = end, 0
+            start = end
+            characters = 0

@@ -151,7 +151,8 @@ def _carry_to_parent_thread() -> Iterator[None]:
     """Pass tenants to the blocking calls of async code outside a worker, as in `drain()` or `start()`."""
     parent = None
     with suppress(RuntimeError):  # There is no event loop.
-        loop, parent = asyncio.get_running_loop(), compat.get_parent_executor()
+        loop = asyncio.get_running_loop()
+        parent = compat.get_parent_executor()
         if parent is not None and compat.is_temporary_loop(loop):
             loop.set_default_executor(TenantThreadPool())
     with nullcontext() if parent is None else compat.replace_parent_executor(_ParentThread(parent)):

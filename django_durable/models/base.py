@@ -163,7 +163,9 @@ def to_field_type(name: str, field: models.Field[Any, Any], value: Any) -> Any:
         return check_boolean(name, value)
     if isinstance(field, models.FloatField):  # a duration that is stored in seconds
         bounds = {type(each): cast(Any, each).limit_value for each in field.validators}
-        least, most, seconds = bounds[MinValueValidator], bounds[MaxValueValidator], in_seconds(value)
+        least = bounds[MinValueValidator]
+        most = bounds[MaxValueValidator]
+        seconds = in_seconds(value)
         if not is_number(seconds) or not least <= seconds <= most:
             raise invalid(
                 name, f"a timedelta or a number of seconds, from {least:g} to {most:g} seconds", value

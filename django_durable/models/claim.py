@@ -42,7 +42,8 @@ class ClaimManager(models.Manager[Any]):
 
     def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
         """Claim again, under new tokens, the runs that an executor owns but that are not in `known`."""
-        ids, tokens = text_array(run.id for run in known), uuid_array(run.token for run in known)
+        ids = text_array(run.id for run in known)
+        tokens = uuid_array(run.token for run in known)
         params = {"executor": executor, "ids": ids, "tokens": tokens}
         return _to_runs(statements.fetch("update_adopted", params, self.db))
 

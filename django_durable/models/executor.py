@@ -35,7 +35,8 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
 
     def renew(self, executor_id: UUID, lease: timedelta, steps: Mapping[str, object] | None = None) -> bool:
         """Extend the lease from now. Return False if the executor was considered lost and was deleted."""
-        row, until = self.filter(id=executor_id), ClockTimestamp() + Seconds(lease)
+        row = self.filter(id=executor_id)
+        until = ClockTimestamp() + Seconds(lease)
         return bool(row.update(heartbeat_at=ClockTimestamp(), lease_expires_at=until, steps=steps or None))
 
 

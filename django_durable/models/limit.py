@@ -255,7 +255,8 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
 
         Inside a transaction, steps with that key keep their slots until it ends.
         """
-        key, using = check_identifier("limit key", key), self.here.db
+        key = check_identifier("limit key", key)
+        using = self.here.db
         hold = LimitHold.objects.using(using).filter(pk=key, until__gt=ClockTimestamp())
         if connections[using].in_atomic_block:
             # Lock the limit before the hold, as steps do, or a later set() could deadlock with one of them.
@@ -411,7 +412,8 @@ class Limit(Settable):
         _wake_waiters([self.key], str(self._state.db))
 
     def delete(self, using: Any = None, keep_parents: bool = False) -> tuple[int, dict[str, int]]:
-        key, using = self.key, using or self._state.db or routing.current()
+        key = self.key
+        using = using or self._state.db or routing.current()
         deleted = super().delete(using, keep_parents)
         _wake_waiters([key], using)
         return deleted

@@ -320,7 +320,9 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
     """Return the groups whose next unread row could change the plan, best first."""
     last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
-    closing, loads, own = ranking.ledger.group_closing, ranking.loads, ranking.groups
+    closing = ranking.ledger.group_closing
+    loads = ranking.loads
+    own = ranking.groups
     found = []
     for group, behind in unread.items():
         rank, line = behind

@@ -17,7 +17,8 @@ HEAD: Position = (-(1 << 30), 0)
 END: Position = (1 << 30, 0)
 
 # The prefixes of group names. Each must be two characters long.
-PARTITION, LIMIT_KEY = "p:", "k:"
+PARTITION = "p:"
+LIMIT_KEY = "k:"
 
 # A stand-in for infinity: a pick that no ranking reaches, or a capacity that no ranking fills.
 NEVER = sys.maxsize

@@ -284,7 +284,8 @@ def validate_period(period: timedelta) -> str | None:
 def _exceeds(name: str, value: int | None, bound_name: str, bound: int | None) -> str | None:
     if value is None or bound is None or value <= bound:
         return None
-    words, bound_words = name.replace("_", " "), bound_name.replace("_", " ")
+    words = name.replace("_", " ")
+    bound_words = bound_name.replace("_", " ")
     return f"The {words} ({value}) cannot be above the {bound_words} ({bound})."
 
 
@@ -297,7 +298,8 @@ def _validate_rate(name: str, limit: int | None, period_name: str, period: timed
 
 
 def _partition_rate_above_queue_rate(limits: QueueLimits) -> Errors:
-    of_queue, of_partition = limits.of_queue.rate, limits.of_partition.rate
+    of_queue = limits.of_queue.rate
+    of_partition = limits.of_partition.rate
     if of_queue is None or of_partition is None or not of_partition.is_above(of_queue):
         return {}
     message = f"The rate of a partition ({of_partition}) cannot be above the rate of its queue ({of_queue})."

@@ -79,9 +79,12 @@ class RankedLine:
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
         """Replace the counts, and rebuild the subqueues only if the change may affect a known row."""
-        before, after = self.full, FullAtStart.from_capacity(capacity)
+        before = self.full
+        after = FullAtStart.from_capacity(capacity)
         stands = busy is self.busy and not self._is_touched(before, after)
-        self.capacity, self.busy, self.full = capacity, busy, after
+        self.capacity = capacity
+        self.busy = busy
+        self.full = after
         if not stands:
             self._arrange()
 
@@ -92,7 +95,8 @@ class RankedLine:
 
     def remove(self, ids: Iterable[str]) -> None:
         for id in ids:
-            row, self.rows[id] = self.rows.get(id), None
+            row = self.rows.get(id)
+            self.rows[id] = None
             if row is not None:
                 self._displace(row)
 
@@ -140,7 +144,8 @@ class RankedLine:
         return loads
 
     def _position(self, rows: Iterable[Candidate]) -> None:
-        subqueues, full = self._subqueues, self.full if any(self.full) else None
+        subqueues = self._subqueues
+        full = self.full if any(self.full) else None
         for row in rows:
             _, rank, line, partition, key = row
             if full is not None and full.holds(self.capacity, partition, key):
@@ -228,7 +233,8 @@ class Ranking:
             ready = self._first_with_capacity(subqueue, at)
             if ready == at:
                 self._pick(subqueue[at], (rank, load, line))
-                load, ready = load + run_load, at + 1
+                load = load + run_load
+                ready = at + 1
             _advance(heads, load, subqueue, ready)
 
     def _is_open(self) -> bool:

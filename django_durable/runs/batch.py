@@ -138,7 +138,9 @@ class MixedBatch(Batch):
         for receipt in self._receipts:
             write = receipt.write.outcome if type(receipt.write) is Ending else receipt.write
             kinds[SETTLE if type(write) in STATUSES else type(write)].append((receipt, write))
-        children, changes, outcomes = kinds[Children], kinds[Change], kinds[SETTLE]
+        children = kinds[Children]
+        changes = kinds[Change]
+        outcomes = kinds[SETTLE]
         self._changes = changes
         self._checkpoints = [*((each, write.checkpoint) for each, write in children), *kinds[Checkpoint]]
 
@@ -165,7 +167,8 @@ class MixedBatch(Batch):
 
     def confirm(self) -> None:
         super().confirm()
-        witnesses, checked = self._witnesses, self._checked
+        witnesses = self._witnesses
+        checked = self._checked
         for receipt, change in self._changes:
             if receipt not in self.answers or change.evidence is Evidence.NONE:
                 continue

@@ -25,7 +25,8 @@ def apply_to_batch(
     name: str, act: Callable[[list[str]], list[str]], ids: Sequence[str], using: str
 ) -> BatchResult:
     """Call `act` in one transaction. After an error, try each half to find the runs that cause it."""
-    result, parts = BatchResult([], []), [list(ids)] if ids else []
+    result = BatchResult([], [])
+    parts = [list(ids)] if ids else []
     while parts:
         part = parts.pop()
         try:

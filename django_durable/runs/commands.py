@@ -455,7 +455,8 @@ def _requeue(
     verb: str, ids: Sequence[str], queue: str | None, using: str, from_step: int = 1
 ) -> dict[str, str | None]:
     """Enqueue runs again. Return the changed ids, each with its previous error."""
-    allowed, params = lock_allowed(verb, ids, using, from_step), {"queue": queue, "of_parents": False}
+    allowed = lock_allowed(verb, ids, using, from_step)
+    params = {"queue": queue, "of_parents": False}
     changed = _record_restarts(verb, _change(verb, "update_enqueued_again", allowed, params, using), using)
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
     notify_workers(using)

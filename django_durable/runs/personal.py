@@ -94,7 +94,8 @@ class PersonalRuns:
         """Add runs with their children, forks and follow-ups, which may not be about the same rows."""
         while new := {run.pk: run for run in found if run.pk not in self.runs}:
             self.runs |= new
-            successors, copies = set[str](), set[str]()
+            successors = set[str]()
+            copies = set[str]()
             for run in new.values():
                 copies.update(run.headers.get(FOLLOW_UPS_HEADER, ()))
                 copies.update(each["run"] for each in run.activity or () if each.get("event") == "fork")

@@ -49,7 +49,8 @@ def resolve_duplicate(
     """
     if not options.follows_or_replaces:
         return insert()
-    using, key = routing.for_enqueue(options.queue), enqueue.build_turn_headers(options)[TURN_HEADER]
+    using = routing.for_enqueue(options.queue)
+    key = enqueue.build_turn_headers(options)[TURN_HEADER]
 
     def insert_and_cancel() -> EnqueueResult:
         run = insert()

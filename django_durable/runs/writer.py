@@ -45,7 +45,8 @@ class Writer:
     def submit(self, *receipts: Receipt) -> None:
         """Write in the given order, and finish the receipts. A superseded execution gets Superseded."""
         for rows in batch_slices([receipt.write.size for receipt in receipts]):
-            left, attempts = receipts[rows], 0
+            left = receipts[rows]
+            attempts = 0
             while left:
                 if delay := LOCK_BACKOFF.delay(attempts):
                     with locks.step_aside() if delay > locks.PATIENCE else nullcontext():
@@ -56,7 +57,8 @@ class Writer:
                     if type(left[0].write) is Children:
                         raise ChildrenRejected(error) from error
                     raise
-                left, attempts = tuple(receipt for receipt in left if not receipt.is_done), attempts + 1
+                left = tuple(receipt for receipt in left if not receipt.is_done)
+                attempts = attempts + 1
 
     def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
         """Write an outcome after the execution's other writes. Tell `then` whether it still owned the run."""

@@ -150,7 +150,9 @@ class Receipt:
             function()
 
     def finish(self, answer: Any = None, error: BaseException | None = None) -> None:
-        self.answer, self.error, self.is_done = answer, error, True
+        self.answer = answer
+        self.error = error
+        self.is_done = True
         callbacks, self._callbacks = self._callbacks, []
         for function in callbacks:
             function()

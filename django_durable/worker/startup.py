@@ -69,9 +69,11 @@ def find_permanent_error(alias: str) -> str | None:
 
 def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIGRATION_TIMEOUT) -> None:
     """Wait until all migrations are applied, a stop is requested, or `timeout` seconds have passed."""
-    until, is_logged = time.monotonic() + timeout, False
+    until = time.monotonic() + timeout
+    is_logged = False
     while (missing := find_unapplied_migrations(using)) and not requests.wants_stop:
-        names, extra = ", ".join(missing[:5]), {"event": "pending_migrations", "migrations": missing}
+        names = ", ".join(missing[:5])
+        extra = {"event": "pending_migrations", "migrations": missing}
         if time.monotonic() >= until:
             logger.warning("Starting although migrations are missing: %s", names, extra=extra)
             return
@@ -155,9 +157,11 @@ def count_connections(options: WorkerOptions) -> int:
 
     A slot hands its connection over to a reused process, so the two count as one.
     """
-    threads, processes = options.slots, 0 if all(reuses for _, reuses in isolated_steps) else options.slots
+    threads = options.slots
+    processes = 0 if all(reuses for _, reuses in isolated_steps) else options.slots
     if any(each.is_async for each in workflows):
-        threads, processes = threads + DATABASE_THREADS, processes + ASYNC_PROCESSES
+        threads = threads + DATABASE_THREADS
+        processes = processes + ASYNC_PROCESSES
     return 2 + options.maintains + options.listens + threads + (processes if isolated_steps else 0)
 
 

@@ -155,7 +155,8 @@ class ChildProcess:
         self.has_old_code = False  # whether the code has changed since the process started
 
     def spawn(self) -> None:
-        self._began, self.has_old_code = time.monotonic(), False
+        self._began = time.monotonic()
+        self.has_old_code = False
         self._pipe, theirs = _open_pipe()
         _pipes.add(self._pipe)
         self._is_starting = True
@@ -321,7 +322,8 @@ class ProcessSupervisor:
             log_change(path)
             self._send(STOP)
             for child in self.children:
-                child.starts_at, child.has_old_code = 0.0, True
+                child.starts_at = 0.0
+                child.has_old_code = True
 
     def _beat(self) -> None:
         """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""

@@ -205,7 +205,9 @@ class WorkerThreads:
         return self.slots.join(deadline if not left else time.monotonic()) and all(ended)
 
     def _build_threads(self) -> Iterator[JobThread]:
-        using, lease, listener = self.using, self.settings.lease, self.listener
+        using = self.using
+        lease = self.settings.lease
+        listener = self.listener
         thread = partial(JobThread, using=using, outages=OutageLog())
         jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
         jobs += [ReleaseUnstarted(self.slots), DisconnectIdleProcesses()]
@@ -373,7 +375,9 @@ class Worker:
 
     def should_exit(self) -> bool:
         """Return whether the worker is stuck, has reached its run or memory limit, or finished its burst."""
-        options, slots, stuck_since = self.options, self.threads.slots, self.threads.ownership.stuck_since
+        options = self.options
+        slots = self.threads.slots
+        stuck_since = self.threads.ownership.stuck_since
         has_no_slots = time.monotonic() - (stuck_since or math.inf) >= options.shutdown_timeout
         if self.has_own_process and (has_no_slots or self.threads.watchdog.hung):
             self.is_stuck = True
@@ -391,7 +395,8 @@ class Worker:
 
     def _check_memory(self) -> None:
         """Stop claiming at the memory limit. Every worker takes at least one run, or none might ever end."""
-        slots, limit = self.threads.slots, self.options.max_memory
+        slots = self.threads.slots
+        limit = self.options.max_memory
         if limit is None or slots.is_spent or not slots.active.totals.get("claimed"):
             return
         if (used := get_resident_megabytes()) > limit:
@@ -417,11 +422,14 @@ class Worker:
         Each read catches what the previous one missed. Maintenance goes before the poll, because it queues
         the runs whose turn has come.
         """
-        last, taken = self.threads.poller.last_full_poll, self.threads.slots.active.totals.get("claimed", 0)
+        last = self.threads.poller.last_full_poll
+        taken = self.threads.slots.active.totals.get("claimed", 0)
         timer = self.threads.maintenance_timer
         is_busy = not self.threads.is_drained or time.monotonic() < self.threads.short_sleeps_end_at
         if is_busy or self.threads.has_housekeeping or taken != self._taken:
-            self._awaited_timer, self._awaited_poll, self._taken = None, None, taken
+            self._awaited_timer = None
+            self._awaited_poll = None
+            self._taken = taken
         elif self._awaited_poll is None:
             if self._awaited_timer is None:
                 self._awaited_timer = timer.request_poll() if self.options.maintains else 0
@@ -445,7 +453,8 @@ class Worker:
 
     def _stop(self) -> bool:
         """Drain and stop the worker. Return whether all threads ended."""
-        running, limit = self._count_unfinished(), self.options.shutdown_timeout
+        running = self._count_unfinished()
+        limit = self.options.shutdown_timeout
         if self._find_awaited_tasks():
             logger.info(WAITING_FOR_TASKS, running, extra={"event": "stopping"})
         elif running:
@@ -478,7 +487,9 @@ class Worker:
         self.threads.watchdog.check()
 
     def _log_start(self) -> None:
-        options, pid, needed = self.options, os.getpid(), count_connections(self.options)
+        options = self.options
+        pid = os.getpid()
+        needed = count_connections(self.options)
         names = ", ".join(options.queues) or "all"
         if options.exclude:
             names += f" except {', '.join(options.exclude)}"

@@ -58,7 +58,9 @@ class Body:
         """Call the body on this thread and return its result."""
         if self.declaration.is_async:
             return async_to_sync(self.acall)()
-        context, run, thread_id = self.context, self.context.run, threading.get_ident()
+        context = self.context
+        run = self.context.run
+        thread_id = threading.get_ident()
         with self, running_workflow(context), restored(run.headers, run.id):
             args, kwargs = self._decode()
             sync_bodies[thread_id] = run
@@ -82,7 +84,8 @@ class Body:
 
     async def acall(self) -> Any:
         """Call an async body on the running loop and return its result."""
-        context, run = self.context, self.context.run
+        context = self.context
+        run = self.context.run
         with self, running_workflow(context), restored(run.headers, run.id):
             is_plain = serializer.is_plain_text(run.input, run.serialization)
             may_query = not is_plain or required_schema.get() is not None

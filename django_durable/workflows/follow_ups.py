@@ -51,7 +51,8 @@ def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration)
     if _lacks_handler(context, declaration):
         add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
     if _has_old_serializer(context):
-        text, tag = serializer.convert_from_json(context.run.input), serializer.own().tag
+        text = serializer.convert_from_json(context.run.input)
+        tag = serializer.own().tag
         params = {"input": text, "serialization": tag, "headers": json.dumps(build_serializer_headers())}
         context.commit(Change(context.fence, "update_serialization", params))
         context.run = context.run._replace(input=text, serialization=tag)

@@ -73,7 +73,8 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
 
     Raise if the run must be left to another worker, or if a receiver rejects a suspension or a retry.
     """
-    context, run = body.context, body.context.run
+    context = body.context
+    run = body.context.run
     if error is None:
         try:
             return Completed(
@@ -97,7 +98,8 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
 
 def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
     """Act on whose fault the error is. An outage that the body keeps causing ends up as its own error."""
-    context, run = body.context, body.context.run
+    context = body.context
+    run = body.context.run
     is_in_arguments = error is body.argument_error
     verdict = blame(error, run, context.using, context.stopping)
     if verdict.fault is Fault.DEPLOY:
@@ -124,7 +126,8 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
     """Raise the error to leave the run to other code, or fail the run if that may never help."""
-    run, origin = context.run, context.get_failure_origin(error)
+    run = context.run
+    origin = context.get_failure_origin(error)
     # Another program may have enqueued the run with JSON that no code can read.
     is_new_json = is_in_arguments and not run.has_history and run.serialization == serializer.NATIVE
     is_new_json &= not isinstance(error, exceptions.UnknownModel)
@@ -226,7 +229,8 @@ class Deferrals:
         if now >= self._forget_at:
             with self._lock:
                 self._unknown.clear()
-                self._skipped, self._forget_at = (), now + LONGEST_DEFERRAL
+                self._skipped = ()
+                self._forget_at = now + LONGEST_DEFERRAL
         return self._skipped
 
     def after(self, least: float, now: float) -> float:

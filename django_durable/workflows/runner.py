@@ -107,12 +107,15 @@ class Execution:
     def __exit__(self, *_: object) -> None:
         if self._is_cancelled and self._task is not None:
             self._task.uncancel()
-        self.context, self._task, self._is_cancelled = None, None, False
+        self.context = None
+        self._task = None
+        self._is_cancelled = False
 
     def stop(self) -> None:
         """Make the body's durable calls raise Superseded, and cancel it if it is async. Thread-safe."""
         self.is_stopped = True
-        context, task = self.last_context, self._task
+        context = self.last_context
+        task = self._task
         if context is not None:
             context.broken_by = context.broken_by or Superseded(self.fence)
         if task is not None:
@@ -212,7 +215,8 @@ class Runner:
 
     def _begin(self, execution: Execution) -> Parked | Deferred | None:
         """Start the execution's clock. Return an outcome if the run must not be executed now."""
-        execution.started_at, run = time.monotonic(), execution.run
+        execution.started_at = time.monotonic()
+        run = execution.run
         previous = self._executions.get(run.id) if run.crashes else None
         if previous is not None and previous.started_at is not None:
             # This worker was taken for dead, perhaps while it slept, and is still inside the run's step.
@@ -233,10 +237,12 @@ class Runner:
         if declaration.is_async:
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
-        context, open_blocks = None, 0 if self.in_worker else depth(self.using)
+        context = None
+        open_blocks = 0 if self.in_worker else depth(self.using)
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
-            context.await_on_loop, context.atomic_depth = self._await_on_loop, open_blocks
+            context.await_on_loop = self._await_on_loop
+            context.atomic_depth = open_blocks
             body = Body(context, declaration)
             try:
                 if is_outdated(context, declaration):
@@ -254,14 +260,18 @@ class Runner:
 
     async def _acall(self, execution: Execution) -> Outcome:
         """Call an async body until it has an outcome; see `_call`. Database work runs on a thread."""
-        run, declaration = execution.run, workflows.get(execution.run.name)
+        run = execution.run
+        declaration = workflows.get(execution.run.name)
         read = partial(self._read_history_and_topics, run)
         history, topics = await in_thread(partial(read, execution.history)) if run.has_history else ({}, None)
         context = None
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
-            context.is_async, context.topics = True, topics
-            body, value, error = Body(context, declaration), None, None
+            context.is_async = True
+            context.topics = topics
+            body = Body(context, declaration)
+            value = None
+            error = None
             try:
                 if is_outdated(context, declaration):
                     await in_thread(partial(bring_up_to_date, context, declaration))

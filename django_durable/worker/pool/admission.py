@@ -44,7 +44,9 @@ class Throughput:
         if is_enough or now - self._sampled_at >= THROUGHPUT_SAMPLE:
             rate = (ended - self._sampled) / (now - self._sampled_at)
             self.per_second = min(self._last_rate, rate)
-            self._last_rate, self._sampled, self._sampled_at = rate, ended, now
+            self._last_rate = rate
+            self._sampled = ended
+            self._sampled_at = now
 
 
 class Suspects:
@@ -78,14 +80,16 @@ class Suspects:
         if not any(map(_is_suspect, claimed)):
             return claimed
         sizes = [_group_size(run) for run in self.running() if _is_suspect(run)]
-        count, limit = len(sizes), min(sizes, default=math.inf)
+        count = len(sizes)
+        limit = min(sizes, default=math.inf)
         admitted: list[Run] = []
         surplus: list[Run] = []
         for run in claimed:
             if not _is_suspect(run):
                 admitted.append(run)
             elif count < min(limit, _group_size(run)):
-                count, limit = count + 1, min(limit, _group_size(run))
+                count = count + 1
+                limit = min(limit, _group_size(run))
                 self._patient_until = time.monotonic() + PATIENCE
                 admitted.append(run)
             else:

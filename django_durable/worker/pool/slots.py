@@ -221,7 +221,8 @@ class Slots:
 
     def has_few_slots(self, enough: int) -> bool:
         """Return whether less than 1/`enough` of the slots are free, for each kind of slot in use."""
-        count, kinds = self.active.in_state, []
+        count = self.active.in_state
+        kinds = []
         if count["async"] or count["async ended"]:
             kinds.append(self.free_async_slots < self.async_slots // enough)
         if count["sync"]:
@@ -240,7 +241,8 @@ class Slots:
             self._kinds.setdefault(queue, {})[kind] = time.monotonic()
         surplus: list[Run] = []
         for kind in set(kinds.values()):
-            alike, count = [run for run in runs if kinds[run.name] == kind], max(free[kind], 0)
+            alike = [run for run in runs if kinds[run.name] == kind]
+            count = max(free[kind], 0)
             surplus += alike[count:] if count and self.submit(*alike[:count]) else alike
         if surplus:
             self.writer.release(surplus)

@@ -187,7 +187,8 @@ class JobThread:
                 if thread is None or not thread.is_alive():
                     for timer in self._timers:
                         timer.planned_at = 0.0
-                    self.rounds, self.is_stopping = 0, False
+                    self.rounds = 0
+                    self.is_stopping = False
                     thread = self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
                     thread.start()
                 if not self.is_stopping:

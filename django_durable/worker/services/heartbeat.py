@@ -82,7 +82,9 @@ class Heartbeat(Job):
     def tick(self) -> float:
         if not self.can_write():  # Let the lease expire, so that other workers take over the runs.
             return self.registration.lease / HEARTBEATS_PER_LEASE
-        began, former, trusted_until = time.monotonic(), self._executor, self.trusted_until
+        began = time.monotonic()
+        former = self._executor
+        trusted_until = self.trusted_until
         is_worker = self.registration.is_worker
         if is_worker and former is not None and began >= trusted_until and not self._is_lapse_logged:
             self._is_lapse_logged = True
@@ -102,7 +104,8 @@ class Heartbeat(Job):
 
     def renew_or_register(self) -> UUID:
         """Renew the lease. Register a new executor if there is none, or if others have declared it lost."""
-        began, former = time.monotonic(), self._executor
+        began = time.monotonic()
+        former = self._executor
         if former is not None and self._renew(former):
             executor = former
         else:
@@ -151,7 +154,8 @@ class Heartbeat(Job):
     def _renew(self, executor: UUID) -> bool:
         """Extend the lease from now. Return False if others have declared the executor lost."""
         # Blame an outage only if the lease was still valid. A paused process also finds its connection dead.
-        is_in_time, lease = self.executor is not None, timedelta(seconds=self.registration.lease)
+        is_in_time = self.executor is not None
+        lease = timedelta(seconds=self.registration.lease)
         try:
             return Executor.objects.using(self.registration.using).renew(executor, lease, self.list_steps())
         except Error as error:

@@ -127,7 +127,9 @@ class Listener(Job):
         if not is_behind_pooler(own):
             return False
         with extra_connection(self.using) as other:
-            first, second, others = server_process(own), server_process(own), server_process(other)
+            first = server_process(own)
+            second = server_process(own)
+            others = server_process(other)
         return first != second or others == first
 
     def _receive(self, notification: Any) -> None:
@@ -186,7 +188,8 @@ class Listener(Job):
 
     def _wait(self, seconds: float) -> bool:
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
-        raw, interrupt = self._raw, self._open_interrupt_pair()
+        raw = self._raw
+        interrupt = self._open_interrupt_pair()
         with compat.wrap_database_errors(connections[self.using]), selectors.DefaultSelector() as selector:
             for end in (raw, interrupt):
                 selector.register(end.fileno(), selectors.EVENT_READ)

@@ -50,12 +50,14 @@ class TurnCursor:
     def __init__(self) -> None:
         self.first_change = 0
         self._committed = 0  # The changes up to this number have had time to commit.
-        self._last_drawn, self._drawn_at = 0, -math.inf
+        self._last_drawn = 0
+        self._drawn_at = -math.inf
 
     def advance(self, first_found: int | None, last_drawn: int, read_at: float) -> None:
         if not self._last_drawn or read_at >= self._drawn_at + COMMIT_MARGIN:
             self._committed = self._last_drawn or last_drawn
-            self._last_drawn, self._drawn_at = last_drawn, read_at
+            self._last_drawn = last_drawn
+            self._drawn_at = read_at
         self.first_change = min(self._committed, last_drawn, first_found or last_drawn)
 
 
@@ -98,7 +100,8 @@ class MaintenanceTimer(Job):
         return self._wanted_poll
 
     def tick(self) -> float:
-        number, due = self._wanted_poll, self.next_due()
+        number = self._wanted_poll
+        due = self.next_due()
         first = min((seconds for seconds in due if seconds is not None), default=math.inf)
         done = self._enqueue_due(due)
         if _is_past(due.deadline) or _is_past(due.expiry):
@@ -117,7 +120,9 @@ class MaintenanceTimer(Job):
         return self._cursors.with_fallback(allowed, self._read_timers)
 
     def _read_timers(self) -> DueTimes:
-        cursors, kinds, began = self._cursors, DueTimes._fields, time.monotonic()
+        cursors = self._cursors
+        kinds = DueTimes._fields
+        began = time.monotonic()
         self._horizon = cursors.begin_read(kinds)
         lookbacks = {kind: cursors.get_lookback(kind) for kind in kinds}
         params = {
@@ -137,7 +142,8 @@ class MaintenanceTimer(Job):
 
     def _enqueue_due(self, due: DueTimes) -> int:
         passed = self._pass_turns() if _is_past(due.turn) else 0
-        done, lookback = 0, self._cursors.get_lookback
+        done = 0
+        lookback = self._cursors.get_lookback
         if passed or _is_past(due.promotion):
             done += enqueue_delayed(self.using, lookback=lookback("promotion")).total()
         if _is_past(due.waking):

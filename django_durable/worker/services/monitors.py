@@ -103,7 +103,8 @@ class CheckOwnership(Job):
         self.stuck: set[Execution] = set()
 
     def tick(self) -> float:
-        now, states = time.monotonic(), self._slots.active.copy()
+        now = time.monotonic()
+        states = self._slots.active.copy()
         before, self._running = self._running, {each for each in states if each.started_at is not None}
         checked = before & self._running
         owned = still_owned({execution.fence for execution in checked}, self.using)
@@ -117,7 +118,8 @@ class CheckOwnership(Job):
     def _report(self, stuck: set[Execution], now: float) -> None:
         slots = self._slots.sync_slots
         for execution in stuck - self.stuck:
-            run, seconds = execution.run, now - self._lost_at[execution]
+            run = execution.run
+            seconds = now - self._lost_at[execution]
             extra = {"event": "slot_held", "workflow_id": run.id, "workflow": run.name, "held": len(stuck)}
             logger.warning(SLOT_STUCK, run.name, run.id, seconds, len(stuck), slots, extra=extra)
         self.stuck = stuck
@@ -141,7 +143,8 @@ class ReleaseUnstarted(Job):
         self._unstarted: set[Execution] = set()
 
     def tick(self) -> float:
-        before, states = self._unstarted, self._slots.active.copy()
+        before = self._unstarted
+        states = self._slots.active.copy()
         self._unstarted = {each for each in states if each.started_at is None and "ended" not in states[each]}
         overdue = {states[each] for each in before & self._unstarted}
         released = self._slots.release_unstarted() if "sync" in overdue else 0
@@ -223,7 +226,8 @@ class ReportBlockedLoop(Job):
         frame, variables = next((each for each in callbacks if each[1] is not None), (None, None))
         context = None if variables is None else variables.copy().run(enclosing_workflow)
         if frame is None or frame is not self._frame:
-            self._frame, self._is_reported = frame, False
+            self._frame = frame
+            self._is_reported = False
             self._calls = 0 if context is None else context.calls
         elif not self._is_reported:
             self._is_reported = True
@@ -238,7 +242,8 @@ def _report_blocked(context: WorkflowContext | None, frames: list[FrameType]) ->
     run = None if context is None else context.run
     who = "A task" if run is None else f"Run {run.name} {run.id}"
     frame = next((frame for frame in frames if not frame.f_code.co_filename.startswith(LIBRARIES)), frames[0])
-    path, line = frame.f_code.co_filename, frame.f_lineno
+    path = frame.f_code.co_filename
+    line = frame.f_lineno
     extra = {"event": "blocked_loop", "workflow_id": run and run.id, "workflow": run and run.name}
     body_logger.error(BLOCKED, who, INTERVAL, path, line, linecache.getline(path, line).strip(), extra=extra)
 

@@ -150,7 +150,8 @@ class Poller:
 
         With `is_alone`, the batch has been sent already, and only a claim ahead is chosen.
         """
-        executor, states = self.executor, self._queues.values()
+        executor = self.executor
+        states = self._queues.values()
         if executor is None or not self._may_claim:
             return None
         claimer = self._prepare_claimer(executor)
@@ -161,7 +162,8 @@ class Poller:
         ]
         if not wanting or wanting[0].next_poll_at <= time.monotonic():
             return None
-        state, queue = wanting[0], wanting[0].queue.name
+        state = wanting[0]
+        queue = wanting[0].queue.name
         count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
         if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
             ahead = 0
@@ -230,7 +232,8 @@ class Poller:
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
         """Poll when the run wakes, or shortly to learn when. One poll covers all runs of the queue."""
-        state, instant = self._queues.get(queue), time.monotonic() + LEARN_WAKES
+        state = self._queues.get(queue)
+        instant = time.monotonic() + LEARN_WAKES
         if until is not None:
             instant = min(instant, until.timestamp() + self._clock_offset)
         if state is not None and instant < state.next_poll_at:
@@ -332,7 +335,8 @@ class Poller:
 
     def _prepare_claimer(self, executor: UUID) -> Claimer:
         """Return the claimer, updating its identity for the current lease, version and workflows to skip."""
-        now, using = time.monotonic(), self.served_queues.using
+        now = time.monotonic()
+        using = self.served_queues.using
         if self._claimer is None:
             self._claimer = Claimer(executor, using)
         claimer = self._claimer
@@ -340,7 +344,8 @@ class Poller:
         if claimer.identity.paused != paused:
             claimer.identity = replace(claimer.identity, paused=paused)
             self._notified.add(None)
-        identity, skipped = claimer.identity, self.slots.runner.deferrals.skipped_names(now)
+        identity = claimer.identity
+        skipped = self.slots.runner.deferrals.skipped_names(now)
         if identity.executor != executor or identity.skipped != skipped or now > self._check_version_at:
             claimer.identity = replace(WorkerIdentity.load(executor, using), skipped=skipped, paused=paused)
             self._check_version_at = (
@@ -351,7 +356,8 @@ class Poller:
     def _take_notifications(self, claimer: Claimer) -> None:
         """Turn each notification into a claim if it names a queue and can be answered now, or into a poll."""
         while self._notified:
-            queue, instant = self._notified.pop(), self._cooldown.ends_at
+            queue = self._notified.pop()
+            instant = self._cooldown.ends_at
             for name, state in self._queues.items():
                 if name == queue and (state.has_backlog or instant <= time.monotonic()):
                     state.start_claiming()
@@ -371,14 +377,17 @@ class Poller:
 
     def _poll(self, claimer: Claimer, is_full_poll: bool) -> list[QueueState]:
         """Poll the queues that are due. Return all queues that have work, in round-robin order."""
-        now, states, found = time.monotonic(), self._queues, []
+        now = time.monotonic()
+        states = self._queues
+        found = []
         if states and (is_full_poll or any(state.next_poll_at <= now for state in states.values())):
             names = [name for name, state in states.items() if is_full_poll or state.joins_poll(now)]
             found = claimer.queues_with_work(names)
             if not found:
                 self._cooldown.record(found_work=False)
             # All queues get the same jitter, so that they continue to be polled together.
-            now, jitter = time.monotonic(), random.uniform(1 - JITTER, 1 + JITTER)
+            now = time.monotonic()
+            jitter = random.uniform(1 - JITTER, 1 + JITTER)
             for name in names:
                 states[name].record_poll(now, jitter, has_work=name in found)
                 if (seconds := claimer.hints[name].wakes_in) is not None:

@@ -72,13 +72,16 @@ class ExtraPolls:
     def record_claim(self, runs: int, began: float) -> None:
         now = time.monotonic()
         pause = min(max((began - self._since) / 2, SHORTEST_PAUSE), SOON)
-        self._since, self._first_pause, self._pause_after_end = now, SOON, pause if runs == 1 else None
+        self._since = now
+        self._first_pause = SOON
+        self._pause_after_end = pause if runs == 1 else None
 
     def record_end(self) -> bool:
         """Record that a run has ended. Return whether the pauses start again."""
         pause, self._pause_after_end = self._pause_after_end, None
         if pause is not None:
-            self._since, self._first_pause = time.monotonic(), pause
+            self._since = time.monotonic()
+            self._first_pause = pause
         return pause is not None
 
     @property
@@ -149,7 +152,8 @@ class ServedQueues(Job):
         }
         if queues != self.queues or paused_names != self.paused_names or not self.is_read:
             self.paused_names = paused_names
-            self.queues, self.is_read = queues, True
+            self.queues = queues
+            self.is_read = True
             self.on_change()
         interval = LISTENING_INTERVAL if self.listener.is_listening else REREAD_INTERVAL
         return min([interval, *(pause.seconds_left for pause in pauses)])
@@ -251,11 +255,14 @@ class QueueState:
 
     def start_claiming(self) -> None:
         """Claim from the queue as soon as a slot is free, without a poll."""
-        self.has_backlog, self.is_limited, self.stopped_by = True, False, None
+        self.has_backlog = True
+        self.is_limited = False
+        self.stopped_by = None
 
     def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
         """Wait for the next poll. If `limit` describes what holds the queue back, log it when it changes."""
-        self.has_backlog, self.stopped_by = False, stopped_by
+        self.has_backlog = False
+        self.stopped_by = stopped_by
         self.is_limited = bool(limit) or stopped_by is not None
         if limit != self._logged_limit:
             self._logged_limit = limit

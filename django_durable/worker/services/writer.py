@@ -159,10 +159,12 @@ class ResultWriter(Writer, Job):
 
     def _flush(self, send: Send | None = None, *, holds_outcomes: bool = False) -> None:
         """Send the writes that are due now. If the database fails, keep the unsent ones and raise."""
-        now, receivers = time.monotonic(), _list_receivers(self._queue.copy()) if self._postponed else ()
+        now = time.monotonic()
+        receivers = _list_receivers(self._queue.copy()) if self._postponed else ()
         if not holds_outcomes:
             self._queue.extendleft(reversed(self._held))
-            self._held, self._outcomes_due = [], now + OUTCOME_INTERVAL
+            self._held = []
+            self._outcomes_due = now + OUTCOME_INTERVAL
         for fence, postponed in self._postponed.items():
             # A run that is waiting for a message takes it in the batch that sends it.
             if postponed.due <= now or fence.workflow_id in receivers:
@@ -189,7 +191,9 @@ class ResultWriter(Writer, Job):
 
     def _take(self, most: int) -> int:
         """Move the next writes to the batch, and return their number. One is taken, however large it is."""
-        batch, characters, most = self._batch, 0, min(most, ROWS_PER_STATEMENT)
+        batch = self._batch
+        characters = 0
+        most = min(most, ROWS_PER_STATEMENT)
         while len(batch) < most and characters < CHARACTERS_PER_STATEMENT:
             batch.append(self._queue[0])
             characters += self._queue.popleft().write.size
@@ -263,7 +267,8 @@ class ResultWriter(Writer, Job):
     def _count_failure(self, receipt: Receipt, error: Exception) -> bool:
         """Handle the error of a single write. Return whether to send it again at once."""
         receipt.failures += 1
-        write, run = receipt.write, receipt.fence.workflow_id
+        write = receipt.write
+        run = receipt.fence.workflow_id
         if isinstance(error, Refused) and not receipt.is_awaited:
             extra = {"event": "refused", "workflow_id": run, "verb": error.verb}
             logger.error("%s; retrying", error, exc_info=error, extra=extra)
@@ -314,7 +319,8 @@ def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
 
 def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
     """Return the queues in which these writes will probably make runs ready."""
-    queues, active = set(), {receipt.fence.workflow_id for receipt in receipts}
+    queues = set()
+    active = {receipt.fence.workflow_id for receipt in receipts}
     for write in [receipt.write for receipt in receipts]:
         if type(write) is Children:
             queues.add(write.runs[0]["queue"])

@@ -62,7 +62,8 @@ def find(ids: Sequence[str]) -> dict[str, str]:
 
 def find_databases(runs: Sequence[RunAddress]) -> list[str]:
     """Return the database of each run, or the current database for a run that does not exist."""
-    found, here = find([run.id for run in runs if run.using is None]), routing.current()
+    found = find([run.id for run in runs if run.using is None])
+    here = routing.current()
     return [run.using or found.get(run.id, here) for run in runs]
 
 
@@ -287,7 +288,8 @@ def change_each(runs: Sequence[RunAddress], command: Callable[..., Changes]) -> 
 
 def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
     """Cancel runs, as a step inside a body. The caller's own run ends last, by raising Cancel."""
-    context, ids = current(), [run.id for run in runs]
+    context = current()
+    ids = [run.id for run in runs]
     own = None if context is None else context.run.id
     if not cascade and set(ids) == {own}:
         raise Cancel(reason)

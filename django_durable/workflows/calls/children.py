@@ -87,7 +87,8 @@ def enqueue_unrecorded(
     name: str, options: Options, call: Call, headers: Mapping[str, Any] = NO_HEADERS, **kept: Any
 ) -> EnqueueResult:
     """Enqueue a run that is not a child. `kept` is passed to `enqueue_one`."""
-    given, context = enqueue_runs.encoded(name, call), enclosing_workflow()
+    given = enqueue_runs.encoded(name, call)
+    context = enclosing_workflow()
     insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
     caller = None if context is None else context.run.id
     if context is not None and options.follows_or_replaces:
@@ -111,7 +112,8 @@ def enqueue_from_body(
 
     It is a child, unless it follows: such a run stands in for many callers, so it must not end with one.
     """
-    given, run = enqueue_runs.encoded(name, call), context.run
+    given = enqueue_runs.encoded(name, call)
+    run = context.run
     if options.follows_or_replaces:
         context.may_be_followed = True
     if options.on_duplicate == "follow":
@@ -146,7 +148,8 @@ def _begin_call(name: str, options: Options, call: Call) -> DurableCall:
     context.check_no_transaction(f"{name}()")
     start = _start(context, name, options, call, is_awaited=True)
     context.awaited.begin_wait(context.calls)
-    started, ended = context.numbering.last, context.take_number(waits=False)
+    started = context.numbering.last
+    ended = context.take_number(waits=False)
     context.awaited.result_steps[started] = ended
     wait = _wait_for(context, start, ended)
     if not replays_without_blocking(context, call):
@@ -223,7 +226,8 @@ def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Cal
 
 
 def _bounce(debounce: Debounce, name: str, options: Options, call: Call) -> Handle:
-    using, held = routing.for_enqueue(options.queue), debounce.deduplication_id(name)
+    using = routing.for_enqueue(options.queue)
+    held = debounce.deduplication_id(name)
     params: dict[str, Any] = {
         **enqueue_runs.run_params(name, options, enqueue_runs.NO_PARENT),
         # Runs of older releases have just the key as their deduplication id.

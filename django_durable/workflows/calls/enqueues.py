@@ -159,10 +159,13 @@ def _start_children(
 
     An insert waits for any open transaction that has inserted the same id, which a batch must never do.
     """
-    options, calls, run = enqueue.options, enqueue.calls, context.run
+    options = enqueue.options
+    calls = enqueue.calls
+    run = context.run
     may_batch = context.batches_children and 0 < len(calls) <= ROWS_PER_STATEMENT
     if may_batch and options is not None and options.id is None and options.deduplication_id is None:
-        parent, is_many = (run.id, number), enqueue.step_name == ENQUEUE_MANY
+        parent = (run.id, number)
+        is_many = enqueue.step_name == ENQUEUE_MANY
         with base.outside_body(context):
             runs = build_children(
                 enqueue.name, options, calls, parent, restarts=run.restarts, is_many=is_many
@@ -189,7 +192,8 @@ def _submit(context: WorkflowContext, children: Children) -> bool:
     except ChildrenRejected:
         context.batches_children = False
         return False
-    first, ids = children.runs[0], [run["id"] for run in children.runs]
+    first = children.runs[0]
+    ids = [run["id"] for run in children.runs]
     with base.outside_body(context):
         workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=first["name"], queue=first["queue"])
     return True

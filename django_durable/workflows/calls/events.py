@@ -106,7 +106,8 @@ def _get(
         return replayed(recorded)
     # Without a timeout, the wait also ends when the publisher does.
     ends_with_run = seconds is None and publisher != context.run.id
-    wait, until = Wait(events=((publisher, key),), runs=(publisher,) if ends_with_run else ()), None
+    wait = Wait(events=((publisher, key),), runs=(publisher,) if ends_with_run else ())
+    until = None
 
     def poll(suspension: Wait | None) -> Any:
         rows = context.commit(

@@ -44,7 +44,8 @@ NEVER_RECEIVED = (
 
 def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
     """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
-    context, ids = current(), _ids("gather()", runs)
+    context = current()
+    ids = _ids("gather()", runs)
     results.check_not_own_run(enclosing_workflow(), ids, "gather()")
     if context is None:
         return _gather_outside(get_addresses(runs), return_exceptions)
@@ -123,7 +124,8 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
 
 def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta | float | None) -> Operation:
     """Return the handle of a run, the topic of a message, or None for the timeout. A body records it."""
-    ids, seconds = _ids("wait_first()", runs), check_timeout("wait_first()", timeout)
+    ids = _ids("wait_first()", runs)
+    seconds = check_timeout("wait_first()", timeout)
     topics = tuple(dict.fromkeys(check_identifier("topic", each) for each in several("topics", topics)))
     if not (ids or topics) or len(set(ids)) < len(ids):
         raise exceptions.InvalidOption("wait_first() needs one or more runs or topics, and no run twice")

@@ -115,7 +115,8 @@ def _recv(
     recorded = context.find(number, RECV)
     if recorded is not None:
         return records.replayed(recorded)
-    wait, until = Wait(mailboxes=(topic,)), None
+    wait = Wait(mailboxes=(topic,))
+    until = None
     poll = partial(_poll, context, number, wait)
     if seconds is None and _is_empty(context, topic):
         yield wait
@@ -137,7 +138,8 @@ def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: 
     if _is_empty(context, topic):
         return wait
     change = base.build_change(context, number, RECV, "update_message_received", {"topic": topic})
-    change, rows = change._replace(is_poll=True), []
+    change = change._replace(is_poll=True)
+    rows = []
     if suspension is not None and context.sent_at_call == context.calls - 2:  # recv() takes two numbers.
         # The run is waiting for a reply. If that comes at once, keeping the slot is cheaper than a replay.
         rows = context.commit(change._replace(repeat_until=time.monotonic() + context.patience))

@@ -58,7 +58,8 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
     context.check_no_transaction("continue_as_new()")
     workflows.get(context.run.name).check_call(args, kwargs)
     if context.broken_by is None:
-        text, headers = serializer.encode_call(args, kwargs), build_restart_headers(context.run, args, kwargs)
+        text = serializer.encode_call(args, kwargs)
+        headers = build_restart_headers(context.run, args, kwargs)
         context.broken_by = ContinuedAsNew(context.run.id, text, serializer.own().tag, headers)
     context.branches.check_end()
     raise context.broken_by

@@ -87,7 +87,8 @@ def _build_target(step: StepDeclaration) -> Target:
 
 def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     """Call the target in a task process, as the current step. Kill the process if the run is lost."""
-    context, pickled = enclosing_workflow(), _pickle_call(target, args, kwargs)
+    context = enclosing_workflow()
+    pickled = _pickle_call(target, args, kwargs)
 
     def check() -> None:
         if context is not None and context.broken_by is not None:
@@ -101,7 +102,8 @@ async def acall_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[s
 
     The call gets a thread of its own, because other steps may occupy the database threads for a long time.
     """
-    pickled, is_cancelled = _pickle_call(target, args, kwargs), threading.Event()
+    pickled = _pickle_call(target, args, kwargs)
+    is_cancelled = threading.Event()
 
     def check() -> None:
         if is_cancelled.is_set():
@@ -186,7 +188,8 @@ def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], N
     The code itself may be the cause, so it gets at most MAX_LOSSES calls. A worker that is stopping leaves
     the run to another one instead. `check` raises an exception once the call is no longer wanted.
     """
-    context, calls = enclosing_workflow(), 0
+    context = enclosing_workflow()
+    calls = 0
     while True:
         ending = ProcessCall(target, check).run(pickled)
         calls += 1
@@ -263,7 +266,8 @@ class ProcessCall:
 
     def run(self, pickled: bytes) -> ProcessEnding:
         """Return once the process is back in the pool, or is gone along with the programs that it started."""
-        process, is_kept = self._process, False
+        process = self._process
+        is_kept = False
         running = [] if self._context is None else self._context.process_calls
         running.append(self)
         try:
@@ -358,7 +362,8 @@ class ProcessCall:
         return False
 
     def _conclude(self, ended: Exit, *, is_late: bool) -> ProcessEnding:
-        target, result = self.target, None
+        target = self.target
+        result = None
         if Kind.RESULT in self._replies:
             result = pickle.loads(self._replies[Kind.RESULT])
             if Kind.JOINING in self._replies and ended.code:

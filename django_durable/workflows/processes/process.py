@@ -130,7 +130,8 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
 class WorkerLink:
     """Tells the worker when the code has to wait. For `database.locks`, it stands in for the slots."""
 
-    size, aside = 1, 0
+    size = 1
+    aside = 0
 
     def __init__(self, channel: socket.socket) -> None:
         self.inbox = Inbox(channel)
@@ -259,7 +260,8 @@ class CallServer:
 
     def _adopt(self, environment: Environment) -> None:
         os.chdir(environment.directory)
-        sys.path[:], self._recycling = environment.path, environment.recycling
+        sys.path[:] = environment.path
+        self._recycling = environment.recycling
         adopt_levels(environment.log_levels, self._log_levels)
         self._log_levels = environment.log_levels
         for alias, (name, timeouts) in environment.databases.items():
@@ -368,7 +370,9 @@ def _call_in_context(
     from django_durable.runs.headers import restored
     from django_durable.runs.writer import Writer
 
-    run, using, target = call.run, call.using, call.target
+    run = call.run
+    using = call.using
+    target = call.target
     # Compute the deadline here, because the call may have had to wait for a process.
     due = None if target.limits.timeout is None else started + target.limits.timeout
     step_here.set(call.step._replace(due=due))

@@ -237,7 +237,8 @@ class LogReceiver:
 
     def use_current_context(self) -> None:
         """Let filters and handlers see the caller's run and tenant."""
-        context, handle = copy_context(), tenants.bind(_handle_line)
+        context = copy_context()
+        handle = tenants.bind(_handle_line)
         self._handle: Callable[[bytes], None] = lambda line: context.run(handle, line)
 
     def wait_for_end_of_call(self, seconds: float) -> bool:

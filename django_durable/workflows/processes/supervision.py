@@ -81,11 +81,14 @@ def _adopt_orphans() -> None:
 
 def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) -> None:
     """Kill the child when the lifeline closes, or when it exceeds the memory limit that came last."""
-    inbox, limit, pause = Inbox(lifeline), 0, 0.0
+    inbox = Inbox(lifeline)
+    limit = 0
+    pause = 0.0
     with suppress(EOFError):
         while not out_of_memory.is_set():
             if (message := inbox.receive(pause if limit else None)) is not None:
-                limit, pause = int(message.payload) << 20, 0.0
+                limit = int(message.payload) << 20
+                pause = 0.0
                 continue
             began = time.thread_time()
             # A process that hasn't run has no memory of its own. After vfork(), it even shows its parent's.

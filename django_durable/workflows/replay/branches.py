@@ -140,7 +140,8 @@ def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
 @contextmanager
 def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
     """Cancel what the current task awaits in the block once `loss` returns an error, and raise that error."""
-    loop, task = asyncio.get_running_loop(), asyncio.current_task()
+    loop = asyncio.get_running_loop()
+    task = asyncio.current_task()
     reason: BaseException | None = None
     timer: asyncio.TimerHandle
 

@@ -30,7 +30,8 @@ from django_durable.workflows.replay.numbering import FIRST, Branch, Numbering, 
 POLL_INTERVAL = 0.005  # seconds
 # A replay has stalled after this many polls without progress. Unlike seconds, they don't pass while other
 # runs block the event loop. A dry run stops no run, and may have thousands to check, so it waits less.
-STALL_POLLS, STALL_POLLS_OF_DRY_RUN = 200, 10
+STALL_POLLS = 200
+STALL_POLLS_OF_DRY_RUN = 10
 STALLS = 10  # stalls to sit out while a task awaits something that ends by itself, such as asyncio.sleep()
 FEWER_CALLS = (
     "Run %s %s ended without a call of %r, which its history has as number %d. Did the code "
@@ -161,7 +162,8 @@ class Fit:
 
     async def _wait_for_replay(self) -> bool:
         """Wait until no record is ahead, and return True. Return False if the replay gets no further."""
-        context, ahead = self._context, self._ahead
+        context = self._context
+        ahead = self._ahead
         patience = STALL_POLLS_OF_DRY_RUN if context.is_dry_run else STALL_POLLS
         polls = 0
         while context.broken_by is None:

@@ -14,7 +14,8 @@ from django_durable.runs.checkpoints import StoredCheckpoint
 
 LARGE_RESULT = 100_000  # bytes; larger results are loaded on demand
 # A short history has at most FEW_STEPS checkpoints, of at most SMALL bytes each.
-FEW_STEPS, SMALL = 20, 2_000
+FEW_STEPS = 20
+SMALL = 2_000
 START = -(1 << 31)  # lower than any step number, including the negative ones of failed attempts
 # This many of the latest checkpoints are never cached, because waits among them may not be recorded yet.
 UNSETTLED = 100

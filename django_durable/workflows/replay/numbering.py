@@ -143,7 +143,8 @@ class RecordedBranches:
         self._first: dict[str, int] = {}  # the lowest number of each branch, including its tasks
         self._tasks: dict[str, deque[str]] = defaultdict(deque)  # the tasks of each branch, in that order
         for row in sorted(history.values(), key=lambda row: abs(row.step)):
-            number, name = abs(row.step), get_branch_name(row.key)
+            number = abs(row.step)
+            name = get_branch_name(row.key)
             self._numbers[row.key or f":{number}"] = number
             while name and name not in self._first:
                 self._first[name] = number
@@ -247,12 +248,17 @@ class Numbering:
         if (wait := scope.wait_for) is None:
             return
         self._settle(wait.caller, kind)
-        caller, name, recorded = wait.caller.branch, scope.branch.name, self._recorded
+        caller = wait.caller.branch
+        name = scope.branch.name
+        recorded = self._recorded
         if not recorded.comes_next(name, caller) and (kind is None or recorded.has_task(caller.name, kind)):
             wait.parent.kinds[wait.kind] -= 1
-            scope.branch, scope.wait_for, scope.is_borrowed = caller, None, True
+            scope.branch = caller
+            scope.wait_for = None
+            scope.is_borrowed = True
         elif kind is None or recorded.has_task(name, kind):
-            self.branches[name], scope.wait_for = scope.branch, None
+            self.branches[name] = scope.branch
+            scope.wait_for = None
 
     def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
         """Return the scope's branch, or that of a `wait_for()` around the caller which once had a task."""

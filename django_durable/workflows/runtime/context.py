@@ -46,7 +46,9 @@ if TYPE_CHECKING:
 
 MAX_UNWRITTEN = 1000  # calls after which a body that only starts children waits for their commit
 # Keeping the slot is cheaper than a suspension for SUSPENSION_COST seconds, plus REPLAY_COST for each call.
-SUSPENSION_COST, REPLAY_COST, MAX_PATIENCE = 0.01, 0.00005, 0.1
+SUSPENSION_COST = 0.01
+REPLAY_COST = 0.00005
+MAX_PATIENCE = 0.1
 REFUSALS = 100  # rejected calls after which a body is assumed to be looping forever
 REFUSED_FOR = 0.1  # seconds by which each further call is delayed
 STILL_RUNNING = (

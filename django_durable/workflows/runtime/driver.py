@@ -170,7 +170,8 @@ def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
         if isinstance(begun, FromRecord):
             result = replayed(begun.recorded)
         else:
-            operation, answer = begun.operation if isinstance(begun, NonBlocking) else begun, None
+            operation = begun.operation if isinstance(begun, NonBlocking) else begun
+            answer = None
             while not isinstance(request := _advance(operation, answer), _Finished):
                 answer = _wait(context, request)
             result = request.value

@@ -193,6 +193,7 @@ async def wait_uncancellable(futures: Collection[asyncio.Future[Any]]) -> None:
 
 async def _wait_for_future(future: Future[Any]) -> None:
     loop = asyncio.get_running_loop()
-    resolver, done = _get_resolver(loop), loop.create_future()
+    resolver = _get_resolver(loop)
+    done = loop.create_future()
     future.add_done_callback(lambda _: resolver.resolve(done))
     await wait_uncancellable([done])

@@ -74,7 +74,8 @@ class StepCall:
                 continue
             self.failures += 1
             self.errors = [*self.errors, error][-KEPT_ERRORS:]
-            policy, is_retryable = self.step.retries, self.is_retryable(error)
+            policy = self.step.retries
+            is_retryable = self.is_retryable(error)
             if not (is_retryable and policy.should_retry(self.failures, error)):
                 self._report(error, None)
                 if is_retryable and self.failures >= max(policy.max_attempts, 2):
@@ -209,7 +210,9 @@ def call_unrecorded(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[s
 async def _drive_on_loop(call: StepCall) -> Any:
     """Run an unrecorded async step. Its operation sends no queries, so it needs no thread."""
     call.restart_clock()
-    operation, answer, result = call.run(), None, None
+    operation = call.run()
+    answer = None
+    result = None
     try:
         while True:
             request = operation.send(answer)

@@ -86,8 +86,10 @@ def in_batches(
     pause: timedelta | float,
     pause_while: Callable[[], object] | None,
 ) -> Operation:
-    context, bound = required("in_batches()"), BoundArguments.unwrap(function)
-    size, seconds = check_integer("size", size), to_seconds("pause", pause)
+    context = required("in_batches()")
+    bound = BoundArguments.unwrap(function)
+    size = check_integer("size", size)
+    seconds = to_seconds("pause", pause)
     if not (pause_while is None or (callable(pause_while) and not iscoroutinefunction(pause_while))):
         raise InvalidOption(f"pause_while must be a sync function, got {quoted(pause_while)}")
     rows = SelectedRows(given, context) if isinstance(given, Selection) else MatchingRows(given)
@@ -119,8 +121,11 @@ class BatchLoop:
         rows: MatchingRows | SelectedRows,
         bound: BoundArguments,
     ) -> None:
-        self.context, self.rows, self.bound = context, rows, bound
-        self.cursor_number, self.number = cursor_number, number
+        self.context = context
+        self.rows = rows
+        self.bound = bound
+        self.cursor_number = cursor_number
+        self.number = number
         self.is_queue_paused = False
         self._leaves_slot_at = context.began + MAX_TIME_IN_SLOT
         self.began = time.monotonic()  # when the work since the last pause began
@@ -232,7 +237,8 @@ class BatchCall(RecordedStepCall):
         super().__init__(loop.context, loop.number, step, (*args, batch), kwargs)
         # Each attempt gets a copy, because the one before may have cached and changed instances.
         self.function = partial(lambda: step.function(*args, batch.all(), **kwargs))
-        self.loop, self.cursor = loop, cursor
+        self.loop = loop
+        self.cursor = cursor
         self._reading_time = time.monotonic() - loop.began
 
     def build_context(self, limit: asyncio.Timeout | None = None) -> StepContext:

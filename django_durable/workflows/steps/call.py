@@ -164,7 +164,8 @@ class RecordedStepCall(StepCall):
         return self.context.run.id, int(self.number)
 
     def wait_for_limit(self, key: str, cost: int) -> Operation:
-        run, name = self.context.run, self.step.name
+        run = self.context.run
+        name = self.step.name
         call = idempotency_key(run, self.number, name)
         yield from wait_in_body(self.context, StartRequest(key, cost, name, call, run.id))
         self._store_undo()
@@ -196,7 +197,8 @@ class RecordedStepCall(StepCall):
         Once that has committed, the attempt has succeeded, even if the response to the commit is lost or an
         `on_commit()` callback raises an exception.
         """
-        context, step = self.context, self.build_context()
+        context = self.context
+        step = self.build_context()
         value, output = None, None  # The output is set once only the commit remains.
         try:
             with context.joining() as write, step_transaction(step, context.using):
@@ -219,7 +221,8 @@ class RecordedStepCall(StepCall):
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
         """Record the success of an atomic attempt in its transaction, and return the record's output."""
-        seconds, output = self.seconds, self.encode(value)
+        seconds = self.seconds
+        output = self.encode(value)
         write(self.build_checkpoint(output, None, self.failures + 1, seconds))
         if self._undo is not None:
             write(self._undo._replace(evidence=Evidence.NONE))  # The checkpoint is its evidence.
@@ -296,7 +299,8 @@ class RecordedStepCall(StepCall):
         """Hand the checkpoint to the writer, and return the result as a replay would."""
         context = self.context
         context.check_result_wanted(self.number)
-        attempts, seconds = self.failures + (error is None), self.seconds
+        attempts = self.failures + (error is None)
+        seconds = self.seconds
         if error is None:
             try:
                 output = self.encode(value)
@@ -360,7 +364,8 @@ class AtomicStepCall(RecordedStepCall):
     _unstorable: BaseException | None = None  # the error from serializing the result
 
     def invoke(self) -> Any:
-        run, using = self.context.run, self.context.using
+        run = self.context.run
+        using = self.context.using
         try:
             value, output = self.call_atomically()
         except CommittedBefore:  # An earlier attempt committed, although its response was lost.

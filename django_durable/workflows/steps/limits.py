@@ -54,7 +54,8 @@ _fronts: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock
 
 def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
     """Wait for the start of a recorded step. A long wait suspends the run."""
-    known, using = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls()), context.using
+    known = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls())
+    using = context.using
     is_gated = FORMAT_HEADER in context.run.headers
     # Pauses are limited in total, because an earlier waiter may need this run's slot to take its start.
     suspends_at = time.monotonic() + settings().suspend_after
@@ -105,7 +106,8 @@ def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
 
 def wait_in_place(key: str, cost: int, step: str) -> Operation:
     """Wait for a start outside a body, where nothing can be suspended. Return the key's limit."""
-    request, context = StartRequest(key, cost, step, uuid4().hex, workflow_id()), enclosing_workflow()
+    request = StartRequest(key, cost, step, uuid4().hex, workflow_id())
+    context = enclosing_workflow()
     while (answer := _ask(request, routing.current())).due is not None:
         yield Pause(min(answer.due - answer.limit.now, RECHECK))
         if context is not None:

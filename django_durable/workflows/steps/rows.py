@@ -62,7 +62,8 @@ def list_keys(rows: QuerySet[Any]) -> QuerySet[Any, Any]:
 
 def select_keys(queryset: QuerySet[Any]) -> QuerySet[Any, Any]:
     """Return the keys for a selection. One query reads them all, so its rows may depend on each other."""
-    query, model = _inspect(queryset), queryset.model
+    query = _inspect(queryset)
+    model = queryset.model
     if query.compares_rows or query.is_sliced or query.is_combined:
         keys = queryset.values(*_get_key_names(model))
         queryset = QuerySet(model, using=_get_database(queryset)).filter(pk__in=keys)
@@ -102,14 +103,17 @@ class SelectedRows:
     """The rows whose keys `enqueue_selection()` has stored with the run."""
 
     def __init__(self, selection: Selection, context: WorkflowContext) -> None:
-        self.selection, self.stream, self.using = selection, selection.stream, selection.using
+        self.selection = selection
+        self.stream = selection.stream
+        self.using = selection.using
         entries = StreamEntry.objects.using(context.using).filter(workflow_id=context.run.id, key=self.stream)
         self._entries = entries.order_by("position").values_list("value", flat=True)
 
     @cached_property
     def queryset(self) -> QuerySet[Any]:
         """All rows of the model, with the methods of the selected queryset, such as a soft `delete()`."""
-        model, name = get_model(self.selection.model, self.using), self.selection.queryset_class
+        model = get_model(self.selection.model, self.using)
+        name = self.selection.queryset_class
         kind = find_class(model, name) if name else type(model._default_manager.get_queryset())
         if kind is None:
             raise PayloadUnreadable(f"the rows were selected with the class {name}, which does not exist")
