@@ -233,7 +233,7 @@ MUTANTS = {
         in_every_statement("extract(epoch FROM l.window)", "0"), "started within .* the key", ("rate",)
     ),
     "outage-costs-attempt": Mutant(
-        in_source(faults.blame, "or is_outage(", "or '.tasks.' not in run.name and is_outage("),
+        in_source(faults.blame, "and is_outage(", "and '.tasks.' not in run.name and is_outage("),
         "is at attempt . after",
         ("task",),
     ),
