@@ -11,6 +11,7 @@ from collections.abc import Callable
 from typing import NoReturn
 
 from django_durable.core.os_signals import fork_signals
+from django_durable.database.connections import close_before_fork
 from django_durable.instrumentation import flush_telemetry
 from django_durable.registry import isolated_steps
 from django_durable.worker.options import WorkerOptions, pin_to_core
@@ -37,6 +38,7 @@ def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
         return
     if options.core is not None:
         pin_to_core(options.core)
+    close_before_fork()  # The threads of a connection pool end with it.
     # In a new interpreter, the project's threads keep running, so later processes see what they have
     # refreshed. On macOS, the worker's first connection has started libraries that crash after a fork.
     if sys.platform == "darwin" or fork_server.list_lost_threads():

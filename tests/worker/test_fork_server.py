@@ -83,6 +83,14 @@ def test_the_project_is_loaded_again_only_after_the_fork_server_has_died(project
     assert worker.stop() == 0
 
 
+def test_a_project_with_a_connection_pool_is_loaded_once(project, enqueue):
+    project.write("settings.py", "DATABASES['default']['OPTIONS'] = {'pool': {'max_size': 20}}")
+    enqueue()
+    output = project.manage("run_queues", "--burst", "--slots=1")
+    assert "succeeded" in output
+    assert output.count("loading the project") == 1
+
+
 def test_isolated_code_sees_what_a_thread_of_the_project_has_refreshed(project, enqueue):
     project.write("app/workflows.py", THREAD + "def work(): print('the flag is', settings.FLAG)")
     worker = project.worker("--format=json").says('"event": "start"')
