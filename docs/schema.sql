@@ -736,6 +736,7 @@ AS $function$
 #variable_conflict use_column
 DECLARE
     sent boolean;
+    violated text;
 BEGIN
     PERFORM FROM durable_workflow_status AS w WHERE w.id = $1 FOR KEY SHARE;
     IF NOT FOUND THEN
@@ -749,8 +750,20 @@ BEGIN
     WHERE optional.value IS NOT NULL;
     INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
     VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
-    ON CONFLICT (workflow_id, idempotency_key) WHERE idempotency_key IS NOT NULL DO NOTHING;
+    ON CONFLICT DO NOTHING;
     sent := FOUND;
+    IF NOT sent THEN
+        BEGIN
+            INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+            VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp());
+            sent := true;
+        EXCEPTION WHEN unique_violation THEN
+            GET STACKED DIAGNOSTICS violated = CONSTRAINT_NAME;
+            IF violated <> 'durable_message_once' THEN
+                RAISE;
+            END IF;
+        END;
+    END IF;
     UPDATE durable_workflow_status AS w
     SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
     WHERE sent AND w.id = $1 AND w.status || '' = 'WAITING' AND w.wait_topic IN ('message ' || coalesce($3, ''), 'any');

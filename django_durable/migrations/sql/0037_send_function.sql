@@ -1,4 +1,6 @@
 -- Make durable_send ignore only a repeated idempotency key, and not a collision of primary keys.
+-- Naming the key in ON CONFLICT would require the SELECT privilege, which senders may lack. So a second insert finds
+-- out what the conflict was. The first spares all other messages a subtransaction.
 SELECT set_config('search_path', relnamespace::regnamespace::text, true)
 FROM pg_class WHERE oid = 'durable_workflow_status'::regclass;
 CREATE OR REPLACE FUNCTION durable_send(
@@ -8,6 +10,7 @@ LANGUAGE plpgsql SET search_path FROM CURRENT SET enable_seqscan = off SET jit =
 #variable_conflict use_column
 DECLARE
     sent boolean;
+    violated text;
 BEGIN
     PERFORM FROM durable_workflow_status AS w WHERE w.id = $1 FOR KEY SHARE;
     IF NOT FOUND THEN
@@ -21,8 +24,20 @@ BEGIN
     WHERE optional.value IS NOT NULL;
     INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
     VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp())
-    ON CONFLICT (workflow_id, idempotency_key) WHERE idempotency_key IS NOT NULL DO NOTHING;
+    ON CONFLICT DO NOTHING;
     sent := FOUND;
+    IF NOT sent THEN
+        BEGIN
+            INSERT INTO durable_message (workflow_id, topic, payload, serialization, idempotency_key, sent_at)
+            VALUES ($1, coalesce($3, ''), $2::text, 'json', $4, clock_timestamp());
+            sent := true;
+        EXCEPTION WHEN unique_violation THEN
+            GET STACKED DIAGNOSTICS violated = CONSTRAINT_NAME;
+            IF violated <> 'durable_message_once' THEN
+                RAISE;
+            END IF;
+        END;
+    END IF;
     UPDATE durable_workflow_status AS w
     SET wake_at = clock_timestamp(), updated_at = clock_timestamp()
     WHERE sent AND w.id = $1 AND w.status || '' = 'WAITING' AND w.wait_topic IN ('message ' || coalesce($3, ''), 'any');
