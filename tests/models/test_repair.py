@@ -110,6 +110,18 @@ def test_a_lag_is_found_behind_many_newer_runs(kind, collect, execute):
     assert echo.enqueue().record.seq > 5001
 
 
+def test_a_lag_is_found_after_the_application_has_written_to_a_replica(restart_sequences, execute):
+    echo.enqueue()
+    execute("SELECT setval('durable_line_seq', 5000)")
+    echo.using(delay=60, limit_key="account", ordered=True).enqueue()
+    drain()
+    restart_sequences()
+    echo.using(limit_key="other", ordered=True).enqueue_many([((), {})] * 300)
+    assert list_lags()
+    repair_database("default")
+    assert list_lags() == []
+
+
 @pytest.mark.parametrize("is_called", [True, False])
 def test_a_sequence_is_never_moved_back(is_called, execute):
     echo.enqueue()
@@ -158,6 +170,13 @@ def limited_role(execute):
     execute(f"GRANT USAGE ON ALL SEQUENCES IN SCHEMA public TO {role}")
     yield role
     execute(f"RESET ROLE; DROP OWNED BY {role}; DROP ROLE {role}")
+
+
+def test_a_role_can_send_from_sql_without_reading_messages(collect, limited_role, execute):
+    run = collect.enqueue()
+    execute(f"REVOKE SELECT ON durable_message FROM {limited_role}; SET ROLE {limited_role}")
+    sent = [execute("SELECT durable_send(%s, '1', '', %s)", run.id, key) for key in (None, "once", "once")]
+    assert sent == [[(True,)], [(True,)], [(False,)]]
 
 
 @pytest.mark.slow
