@@ -19,6 +19,7 @@ from django.conf import settings
 from django.db import DEFAULT_DB_ALIAS, connections
 
 from django_durable import compat, sql
+from django_durable.database.connections import get_driver_connection
 from django_durable.database.sessions import as_string
 from django_durable.exceptions import TenantNotFound
 
@@ -36,9 +37,7 @@ def get_tenant_connection() -> Any:
 
 def check_schema(schema: str) -> None:
     """Raise TenantNotFound if the schema doesn't exist."""
-    connection = get_tenant_connection()
-    connection.ensure_connection()
-    if not _exists(schema, connection):
+    if not _exists(schema, get_tenant_connection()):
         raise TenantNotFound(schema)
 
 
@@ -85,7 +84,8 @@ def _exists(schema: str, connection: Any) -> bool:
     from psycopg import ClientCursor
 
     # With a cursor of Django's, django-tenants would spend another round trip on setting the search path.
-    with compat.wrap_database_errors(connection), ClientCursor(connection.connection) as cursor:
+    raw = connection.connection or get_driver_connection(connection.alias)
+    with compat.wrap_database_errors(connection), ClientCursor(raw) as cursor:
         return cursor.execute(sql.load("select_schema_exists"), {"schema": schema}).fetchone() == (True,)
 
 
