@@ -31,7 +31,7 @@ from django_durable.maintenance.recovery import BATCH, requeue_runs
 from django_durable.maintenance.timers import cancel_overdue
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.models.limit import read_limits
-from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
+from django_durable.models.pause import extract_pauses, list_paused_names, read_pauses, select_pauses
 from django_durable.models.transitions import announce_claims, has_claim_receivers, skipping_refused_runs
 from django_durable.registry import Call
 from django_durable.runs import enqueue
@@ -39,6 +39,7 @@ from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
 from django_durable.worker.services.base import Job, JobThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
+from django_durable.worker.services.timing import REREAD_INTERVAL
 from django_durable.workflows.calls.base import guarded
 from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runner import DELAY_AFTER_CRASH, Execution, Runner
@@ -97,8 +98,8 @@ def _is_limited(key: str | None, using: str) -> bool:
 class LocalExecutor(Job):
     """Executes the runs of `start()` on threads.
 
-    While any is active, it runs as a job that renews the lease and enforces deadlines, as there may be no
-    worker to do that.
+    While any is active, it runs as a job that renews the lease, enforces deadlines and reads the pauses, as
+    there may be no worker to do that.
     """
 
     name = "start()"
@@ -110,6 +111,7 @@ class LocalExecutor(Job):
         self._running: list[str] = []
         self._deadlines: dict[Execution, float] = {}  # on the monotonic clock
         self._renew_at = 0.0
+        self._pauses_due: dict[Runner, float] = {}  # when each runner needs to learn of new pauses
 
     def submit(self, workflow_id: str) -> None:
         self._threads.submit(self._run, workflow_id)
@@ -124,7 +126,15 @@ class LocalExecutor(Job):
                 cancel_overdue(self.using)
                 for execution in overdue:
                     del self._deadlines[execution]
-            return min([self._renew_at, *self._deadlines.values()]) - time.monotonic()
+            if any(due <= now for due in self._pauses_due.values()):
+                self._reread_pauses()
+            return min([self._renew_at, now + REREAD_INTERVAL, *self._deadlines.values()]) - time.monotonic()
+
+    def _reread_pauses(self) -> None:
+        names = tuple(list_paused_names(read_pauses(self.using)))
+        for runner in self._pauses_due:
+            runner.paused_names = names
+            self._pauses_due[runner] = time.monotonic() + REREAD_INTERVAL
 
     def _run(self, workflow_id: str) -> None:
         try:
@@ -140,13 +150,16 @@ class LocalExecutor(Job):
     def _execute(self, execution: Execution) -> None:
         """Execute the run. If the execution crashes, defer the run to a worker."""
         writer = Writer(self.using)
+        runner = Runner(writer, self.using)
+        with self._lock:
+            self._pauses_due[runner] = time.monotonic() + REREAD_INTERVAL
         if execution.due is not None:
             with self._lock:
                 self._deadlines[execution] = execution.due + CLOCK_MARGIN
             self.wake()
         try:
             with routing.DatabaseScope(self.using):
-                Runner(writer, self.using).execute(execution)
+                runner.execute(execution)
         except BaseException:
             deferred = Deferred(DELAY_AFTER_CRASH, keeps_position=True)
             writer.end(Ending(execution.fence, deferred), lambda was_owned: None)
@@ -154,6 +167,7 @@ class LocalExecutor(Job):
         finally:
             with self._lock:
                 self._deadlines.pop(execution, None)
+                del self._pauses_due[runner]
 
     @contextmanager
     def _lease(self, workflow_id: str) -> Iterator[UUID]:

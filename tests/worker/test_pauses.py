@@ -2,6 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
+import threading
+
 import pytest
 from django.core.management import call_command
 from django.db.models.functions import Now
@@ -9,7 +12,7 @@ from django.db.models.functions import Now
 from django_durable import Status, asleep, control, sleep, step, workflow
 from django_durable.claims.cursors import MANY_PAUSED_RUNS
 from django_durable.database import statements
-from django_durable.models import Limit, Queue, WorkflowStatus
+from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.testing import shift
 from django_durable.worker import inline
 from django_durable.worker.in_web_server import BackgroundWorker
@@ -133,3 +136,56 @@ def test_start_leaves_a_paused_run_in_its_queue(monkeypatch):
     assert echo.start(1).status == Status.ENQUEUED
     control.unpause_workflows(echo.declaration.name)
     assert echo.start(1).status == Status.SUCCESS
+
+
+def test_a_run_of_start_stops_retrying():
+    has_begun = threading.Event()
+    is_repaired = threading.Event()
+
+    @step(max_attempts=10_000, interval=0.05, backoff=1)
+    def call():
+        has_begun.set()
+        if not is_repaired.is_set():
+            raise ConnectionError
+
+    run = workflow(name="shop.poll")(lambda: call()).start()
+    try:
+        until(has_begun.is_set)
+        control.pause_workflows("shop.poll")
+        until(lambda: run.status == Status.WAITING)
+    finally:
+        is_repaired.set()
+        until(lambda: not Executor.objects.exists())
+
+
+def test_a_branch_stops_retrying_while_another_is_executing(worker):
+    calls = []
+    is_repaired = False
+
+    @step(max_attempts=10_000, interval=0.05, backoff=1)
+    async def call():
+        calls.append(None)
+        if not is_repaired:
+            raise ConnectionError
+
+    @step
+    async def wait_until_quiet():
+        seen = 0
+        while not calls or seen < len(calls):
+            seen = len(calls)
+            await asyncio.sleep(2)
+
+    @workflow(name="shop.poll")
+    async def poll():
+        await asyncio.gather(call.acall(), wait_until_quiet.acall())
+
+    run = poll.enqueue()
+    worker.start()
+    until(lambda: calls)
+    control.pause_workflows("shop.poll")
+    try:
+        until(lambda: run.status == Status.WAITING)
+    finally:
+        is_repaired = True
+    control.unpause_workflows("shop.poll")
+    run.result(timeout=60)

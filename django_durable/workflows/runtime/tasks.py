@@ -222,8 +222,11 @@ async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
     branches = context.branches
     branches.waits.append(wait)
     try:
-        suspend_soon(context, ITERATIONS_AFTER_WAIT)
-        await _linger(branches)
+        while True:
+            suspend_soon(context, ITERATIONS_AFTER_WAIT)
+            await _linger(branches)
+            if not context.is_paused:  # A branch of a paused workflow must not wake or retry.
+                return
     finally:
         branches.waits.remove(wait)
 
