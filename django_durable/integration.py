@@ -49,7 +49,7 @@ from django_durable.payloads.serializer import decode_call, encode_error
 from django_durable.registry import Isolation
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import encoded, enqueue_one
-from django_durable.runs.headers import capture, inheriting_context
+from django_durable.runs.headers import capture_without_locale, inheriting_context
 from django_durable.runs.ownership import still_owned
 from django_durable.runs.writes import Change, CommittedBefore, Deferral
 from django_durable.workflows.calls.results import read_results
@@ -128,7 +128,6 @@ __all__ = [
 
 # In the value of a self-recording step, the key of an encoded error that makes it a failed attempt.
 RETRIED_ERROR = "exception"
-LOCALE_HEADERS = (LANGUAGE_HEADER, TIMEZONE_HEADER)
 BEGUN_FORMAT = 6  # An older worker would repeat the step.
 
 
@@ -201,7 +200,7 @@ def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
 
 def omitting_locale() -> AbstractContextManager[None]:
     """Enqueue the block's runs without the caller's language and time zone."""
-    return inheriting_context({key: value for key, value in capture().items() if key not in LOCALE_HEADERS})
+    return inheriting_context(capture_without_locale())
 
 
 @contextmanager

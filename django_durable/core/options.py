@@ -6,8 +6,8 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Mapping
-from dataclasses import dataclass, field, fields, replace
+from collections.abc import Callable, Container, Mapping
+from dataclasses import dataclass, field, fields
 from datetime import UTC, datetime, timedelta
 from enum import Enum, Flag, auto
 from functools import cache, partial
@@ -83,9 +83,9 @@ def _identifier(kind: str) -> Check:
     return lambda name, value: check_identifier(kind, value)
 
 
-def _check_choice(choices: Any, name: str, value: object) -> object:
-    if value not in get_args(choices):
-        raise invalid(name, f"one of {get_args(choices)}", value)
+def _check_choice(choices: tuple[str, ...], name: str, value: object) -> object:
+    if value not in choices:
+        raise invalid(name, f"one of {choices}", value)
     return value
 
 
@@ -104,6 +104,8 @@ def _check_keep(name: str, value: timedelta | float) -> timedelta:
 def _check_attributes(name: str, attributes: object) -> object:
     if not isinstance(attributes, Mapping):
         raise invalid(name, "a dict", attributes)
+    if not attributes:
+        return attributes
     _check_attribute(attributes, _Totals())
     try:
         text = json.dumps(dict(attributes), allow_nan=False, ensure_ascii=False)
@@ -149,10 +151,10 @@ class Options:
         _check_attributes, Storage.COLUMN, Way.USING | Way.SCHEDULE | Way.COPIES, default_factory=dict
     )
     on_conflict: OnConflict = _option(
-        partial(_check_choice, OnConflict), Storage.NOWHERE, Way.USING, default="return_existing"
+        partial(_check_choice, get_args(OnConflict)), Storage.NOWHERE, Way.USING, default="return_existing"
     )
     on_duplicate: OnDuplicate = _option(
-        partial(_check_choice, OnDuplicate),
+        partial(_check_choice, get_args(OnDuplicate)),
         Storage.DERIVED,
         Way.ENQUEUE | Way.CHILD | Way.TASK | Way.COPIES,
         default="reject",
@@ -170,8 +172,12 @@ class Options:
     inherits_deadline: bool = True
 
     def __post_init__(self) -> None:
+        self._clean(DECLARATIONS)
+
+    def _clean(self, names: Container[str]) -> None:
+        """Validate and normalize these options, and check that all options go together."""
         for name, default, check in _CHECKS:
-            if (value := getattr(self, name)) is not default:
+            if name in names and (value := getattr(self, name)) is not default:
                 object.__setattr__(self, name, check(name, value))
         for one, other in (("delay", "run_at"), ("expires_in", "expires_at")):
             if getattr(self, one) is not None and getattr(self, other) is not None:
@@ -202,7 +208,11 @@ class Options:
                 raise InvalidOption(f"unknown option {name!r}{suggestion(name, NAMES)}")
         if "timeout" in given:
             given["inherits_deadline"] = given["timeout"] is not None
-        return replace(self, **given)
+        options = object.__new__(type(self))  # replace() would validate the other options again.
+        for name in self.__dataclass_fields__:
+            object.__setattr__(options, name, given[name] if name in given else getattr(self, name))
+        options._clean(given)
+        return options
 
 
 DECLARATIONS: dict[str, Declaration] = {

@@ -85,6 +85,19 @@ def capture() -> dict[str, Any]:
     default = timezone.get_default_timezone()
     if zone is not default and _dump_zone(zone) != _dump_zone(default):
         headers[TIMEZONE_HEADER] = _dump_zone(zone)
+    return headers | _capture_hooks()
+
+
+def capture_without_locale() -> dict[str, Any]:
+    """Capture the current context, except for the language and the time zone."""
+    inherited = _inherited.get()
+    if inherited is None:
+        return _capture_hooks()
+    return {key: value for key, value in inherited.items() if key not in (LANGUAGE_HEADER, TIMEZONE_HEADER)}
+
+
+def _capture_hooks() -> dict[str, Any]:
+    headers = {}
     for path in settings().context:
         value = _load_hook(path).capture()
         if value is not None:

@@ -60,7 +60,7 @@ from django_durable.tasks.declaration import (
 )
 from django_durable.tasks.results import create_local_result, describe_error, mark_started, update_result
 from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication_ids
-from django_durable.workflows.runtime.driver import perform, twin
+from django_durable.workflows.runtime.driver import is_plain_call, perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
 # This maps database functions to their Python equivalents. None stands for the default run ids.
@@ -172,12 +172,12 @@ class DurableBackend(BaseBackend):
         from django_durable.workflows.calls.enqueues import unrecorded_in_task_transaction
 
         call = self.prepare_call(task, args, kwargs)
-        if (
-            self.option(task, "unique") is True
-        ):  # Refuse arguments that can't be stored before they are hashed.
-            check_storable(call)
+        if self.option(task, "unique") is True:
+            check_storable(call)  # Refuse arguments that can't be stored before they are hashed.
         ids, hashes = self._identify_call(task, call.args, call.kwargs)
         options = self._build_options(task, call.args, call.kwargs, ids)
+        if is_plain_call():
+            return storage.enqueue_directly(self, task, call, options, ids, hashes)
         with unrecorded_in_task_transaction():
             return perform("enqueue()", lambda: storage.begin_enqueue(self, task, call, options, ids, hashes))
 

@@ -207,6 +207,7 @@ class DurableTask(TaskFields[P, R]):
     """
 
     do_not_call_in_templates = True
+    _is_checked = False  # whether check_options() has accepted the task
 
     def __post_init__(self) -> None:
         AnyTask.__post_init__(self)
@@ -367,6 +368,8 @@ def list_row_keys(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> tup
 
 def check_options(task: AnyTask) -> None:
     """Raise InvalidOption or InvalidIdentifier if a backend-specific option is invalid."""
+    if getattr(task, "_is_checked", False):  # Each enqueue validates its task, but the options can't change.
+        return
     check_values({name: getattr(task, name, None) for name in OWN_OPTIONS})
     get_handler(task)
     get_about(task)
@@ -376,6 +379,8 @@ def check_options(task: AnyTask) -> None:
             check_template(name, template, get_signature(task.func).parameters, f"task {task.module_path}")
         elif template not in (None, True, False) or (template is not None and name != "unique"):
             raise InvalidOption(f"{name} must be a string, got {type(template).__name__}")
+    if isinstance(task, DurableTask):
+        task._is_checked = True
 
 
 def takes_task_result(backoff: object) -> TypeGuard[TaskBackOff]:

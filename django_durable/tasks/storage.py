@@ -82,39 +82,61 @@ def begin_enqueue(
 
     `ids` and `hashes` are the deduplication ids and call hashes that an equal call may have.
     """
-    name, args, kwargs = get_run_name(task), call.args, call.kwargs
-    headers = build_headers(task)
-    if not call.is_json:
-        headers[FORMAT_HEADER] = max(TYPES_FORMAT, headers.get(FORMAT_HEADER, 0))
-    extra: dict[str, Any] = {"headers": headers, "makes_queue": True}
-
-    def identify() -> Options:
-        """Take the id and the hash of an equal call that is unfinished, so that the insert meets it."""
-        deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
-        if call_hash is not None:
-            headers[CALL_HEADER] = call_hash
-        return options.changed(deduplication_id=deduplication_id) if ids else options
-
-    def enqueue_directly() -> TaskResult[..., Any]:
-        run = enqueue_unrecorded(name, identify(), (tuple(args), kwargs), **extra)
-        return _announce(backend, task, call, run)
-
     context = current()
     if context is None or find_task(context.run.name) is not None:
-        return at_once(enqueue_directly)
+        return at_once(lambda: enqueue_directly(backend, task, call, options, ids, hashes))
+    name = get_run_name(task)
+    headers = _build_call_headers(task, call)
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:
-        child = enqueue_from_body(context, number, name, inherit_rows(context, identify()), calls[0], **extra)
+        identified = inherit_rows(context, _identify(task, options, headers, ids, hashes))
+        child = enqueue_from_body(context, number, name, identified, calls[0], headers, makes_queue=True)
         return [_announce(backend, task, call, child).id]
 
     def get_result(run_id: str) -> TaskResult[..., Any]:
         try:
             return backend.get_result(run_id)
         except TaskResultDoesNotExist:  # The run was deleted, but a replay must still get past this call.
-            return create_result(task, args, kwargs, id=run_id, backend=backend.alias)
+            return create_result(task, call.args, call.kwargs, id=run_id, backend=backend.alias)
 
-    start = record_enqueue(context, Enqueue(ENQUEUE_TASK, name, [(tuple(args), kwargs)], insert))
+    start = record_enqueue(context, Enqueue(ENQUEUE_TASK, name, [(tuple(call.args), call.kwargs)], insert))
     return converted(start, get_result)
+
+
+def enqueue_directly(
+    backend: BaseTaskBackend,
+    task: AnyTask,
+    call: TaskCall,
+    options: Options,
+    ids: list[str],
+    hashes: list[str],
+) -> TaskResult[..., Any]:
+    """Enqueue a task without recording a step."""
+    headers = _build_call_headers(task, call)
+    options = _identify(task, options, headers, ids, hashes)
+    arguments = (tuple(call.args), call.kwargs)
+    run = enqueue_unrecorded(get_run_name(task), options, arguments, headers, makes_queue=True)
+    return _announce(backend, task, call, run)
+
+
+def _build_call_headers(task: AnyTask, call: TaskCall) -> dict[str, Any]:
+    headers = build_headers(task)
+    if not call.is_json:
+        headers[FORMAT_HEADER] = max(TYPES_FORMAT, headers.get(FORMAT_HEADER, 0))
+    return headers
+
+
+def _identify(
+    task: AnyTask, options: Options, headers: dict[str, Any], ids: list[str], hashes: list[str]
+) -> Options:
+    """Take the id and the hash of an equal call that is unfinished, so that the insert conflicts with it.
+
+    Add the hash to `headers`, and return the options with the id.
+    """
+    deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
+    if call_hash is not None:
+        headers[CALL_HEADER] = call_hash
+    return options.changed(deduplication_id=deduplication_id) if ids else options
 
 
 def _announce(

@@ -57,6 +57,10 @@ class LazyQueueStatus:
 class Channel(virtual.Channel):  # type: ignore[misc]
     """Enqueues tasks in the caller's transaction. kombu's base class keeps the exchanges and bindings."""
 
+    def __init__(self, *args: Any, **kwargs: Any) -> None:
+        super().__init__(*args, **kwargs)
+        self._declared: set[Any] = set()  # the app's queues whose bindings this channel has made
+
     @allow_on_event_loop
     def basic_publish(self, message: dict[str, Any], exchange: str, routing_key: str, **_: Any) -> None:
         if "task" in message["headers"]:
@@ -74,7 +78,9 @@ class Channel(virtual.Channel):  # type: ignore[misc]
         if not exchange:
             return [routing_key]
         for queue in list(get_app().amqp.queues.values()):  # With a broker, the workers declare them.
-            queue(self).declare()
+            if queue not in self._declared:
+                queue(self).declare()
+                self._declared.add(queue)
         kind = self.typeof(exchange)
         if kind.type == "fanout":
             raise NotImplementedError(NO_BROADCASTS.format(exchange))

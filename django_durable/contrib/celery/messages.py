@@ -61,13 +61,18 @@ class Message:
         """The headers, with kombu's markers turned back into dates, decimals and UUIDs."""
         return dict(typed_json.loads(json.dumps(self.envelope["headers"])))
 
+    def get_header(self, name: str) -> Any:
+        """Return one header, or None. Unless it may contain a marker, nothing has to be decoded."""
+        value = self.envelope["headers"].get(name)
+        return self.headers[name] if isinstance(value, dict | list) else value
+
     @property
     def id(self) -> str:
-        return str(self.headers["id"])
+        return str(self.get_header("id"))
 
     @property
     def name(self) -> str:
-        return str(self.headers["task"])
+        return str(self.get_header("task"))
 
     @property
     def queue(self) -> str:
@@ -79,7 +84,7 @@ class Message:
 
     def get_time(self, header: str) -> datetime | None:
         """Return the header "eta" or "expires"."""
-        given = self.headers.get(header)
+        given = self.get_header(header)
         return maybe_make_aware(maybe_iso8601(given), get_app().timezone) if given else None
 
     def is_retry_of(self, other: Message) -> bool:

@@ -86,7 +86,7 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
     it has already enqueued.
     """
     sent_by = {} if sender is None else {"sent_by": sender}
-    attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.headers.get("shadow")) else {})
+    attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.get_header("shadow")) else {})
     run_at, expires_at = _convert_times(message)
 
     def insert_as(run_id: str, **options: Any) -> str:
