@@ -5,7 +5,7 @@ from __future__ import annotations
 from functools import partial
 from typing import Any
 
-from django.apps import AppConfig
+from django.apps import AppConfig, apps
 from django.core.checks import CheckMessage, register
 from django.core.exceptions import ImproperlyConfigured
 from django.core.management.base import CommandError
@@ -59,7 +59,7 @@ def _repair(using: str) -> None:
 
 
 def _find_declaration(name: str) -> Any:
-    """Import what is declared on first use: the erasure, or a django.tasks task by its dotted path."""
+    """Import what is declared on first use: a built-in workflow, or a django.tasks task by its path."""
     from django_durable.runs.personal import ERASE_WORKFLOW
     from django_durable.runs.tasks import uses_tasks
 
@@ -67,6 +67,10 @@ def _find_declaration(name: str) -> Any:
         from django_durable.erasure import erase_runs
 
         return erase_runs.declaration
+    if name == "django_durable.change_runs" and apps.is_installed("django.contrib.admin"):
+        from django_durable.admin.runs.bulk import change_runs
+
+        return change_runs.declaration
     if not uses_tasks():
         return None
     from django_durable.tasks.execution import find_task

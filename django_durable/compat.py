@@ -19,7 +19,6 @@ from concurrent.futures import Executor
 from contextlib import AbstractContextManager, contextmanager
 from contextvars import Context, Token
 from itertools import dropwhile, islice, pairwise
-from multiprocessing import spawn
 from pathlib import Path
 from traceback import walk_tb
 from types import CellType, FrameType, MethodType
@@ -43,6 +42,8 @@ def get_interpreter_flags() -> list[str]:
 
 def imitate_parent(description: dict[str, Any]) -> None:
     """Take over the path, arguments and main module of another process, as `multiprocessing` does."""
+    from multiprocessing import spawn
+
     spawn.prepare(description)
 
 

@@ -39,7 +39,6 @@ from django_durable.instrumentation import Span, subscribe
 from django_durable.payloads import errors as recorded_errors
 from django_durable.payloads.classes import type_name
 from django_durable.payloads.redaction import redacted_failure, redacts
-from django_durable.workflows.processes.process_logs import apply_filters
 from django_durable.workflows.runtime.context import enclosing_workflow, step_here
 
 LEVELS = {0: logging.WARNING, 1: logging.INFO}
@@ -118,6 +117,8 @@ def _is_console(handler: logging.Handler) -> bool:
 
 def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
     """Filter out the records that Django's own console handler already prints when DEBUG is on."""
+    from django_durable.workflows.processes.process_logs import apply_filters
+
     if record.name.partition(".")[0] != "django":
         return True
     handlers = logging.getLogger("django").handlers

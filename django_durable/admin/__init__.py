@@ -1,9 +1,13 @@
-"""The admin pages. Runs and workers are read-only, while queues, limits and schedules can be edited."""
+"""The admin pages. Runs and workers are read-only, while queues, limits and schedules can be edited.
+
+Every process of a project imports this package when it starts, but few of them serve these pages. So the
+modules below import the code that builds a page or changes runs only in the functions that need it.
+"""
 
 from __future__ import annotations
 
 from django_durable.admin.limits import LimitAdmin
-from django_durable.admin.overview import OverviewAdmin
+from django_durable.admin.menu import OverviewAdmin
 from django_durable.admin.queues import QueueAdmin
 from django_durable.admin.runs.admin import RunAdmin
 from django_durable.admin.runs.panel import RunsPanel

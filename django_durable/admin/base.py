@@ -47,7 +47,6 @@ from django_durable.admin.display import (
 )
 from django_durable.database import routing, statements
 from django_durable.models import WorkflowStatus
-from django_durable.workflows.calls.base import find_database
 
 LAST_SHOWN = "durable_database"  # the session key for the database that was last shown
 
@@ -101,6 +100,8 @@ def _redirect_or_refuse(request: HttpRequest, run_id: str | None) -> Any:
 
     A GET or HEAD request is redirected to the most likely database. Any other request is rejected.
     """
+    from django_durable.workflows.calls.base import find_database
+
     if request.method not in ("GET", "HEAD"):
         return HttpResponseBadRequest(
             _("This form does not name a database, so nothing was changed. Reload the page and try again.")

@@ -7,7 +7,7 @@ from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta
 from functools import cache, lru_cache, wraps
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.parse import quote as percent_encode
 from urllib.parse import quote_plus
 
@@ -31,11 +31,12 @@ from django_durable.database import routing
 from django_durable.database.statements import aware
 from django_durable.diagnostics.reasons import Cause, Reason, format_time, has_timed_out
 from django_durable.diagnostics.stats import Tally
-from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.exceptions import InvalidOption
 from django_durable.models import WorkflowStatus
 from django_durable.models.workflow import UNDO_WORKFLOW
-from django_durable.runs.refusals import RunFacts
+
+if TYPE_CHECKING:
+    from django_durable.runs.refusals import RunFacts
 
 UNITS = ((86_400, "d"), (3_600, "h"), (60, "min"), (1, "s"))
 NOTHING = "-"  # the admin's placeholder for an empty value
@@ -421,6 +422,8 @@ class ReasonsOnPage:
 
 def explain(runs: Sequence[Any], using: str) -> None:
     """Set `reasons` on each of the runs, loading the data that they share only once."""
+    from django_durable.diagnostics.waiting import reasons_in_brief
+
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)
     for run in runs:
         run.reasons = found.get(run.pk, ())

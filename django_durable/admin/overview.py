@@ -9,13 +9,8 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from typing import Any, NamedTuple
 
-from django.apps.registry import Apps
-from django.contrib import admin
-from django.db import models
 from django.db.models.functions import Left
-from django.http import HttpRequest, HttpResponse
-from django.shortcuts import redirect
-from django.urls import path, reverse
+from django.http import HttpRequest
 from django.utils.formats import date_format
 from django.utils.functional import cached_property
 from django.utils.html import format_html
@@ -24,7 +19,7 @@ from django.utils.timezone import get_current_timezone, localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy
 
-from django_durable.admin.base import ReadOnlyAdmin, may
+from django_durable.admin.base import may
 from django_durable.admin.display import (
     MAX_COUNTED,
     TONES,
@@ -64,37 +59,6 @@ PERIODS = {
 HOUR = 3600
 SMALL_BARS = 30  # the number of bars in the chart of a queue
 SMALL_HEIGHT = 24
-
-
-class OverviewLink(models.Model):
-    """Puts the overview into the admin's menu, which lists only models.
-
-    It has its own registry, so it gets no table, migration or permissions.
-    """
-
-    id = models.IntegerField(primary_key=True)
-
-    class Meta:
-        apps = Apps()
-        app_label = "durable"
-        verbose_name = verbose_name_plural = gettext_lazy("overview")
-
-    def __str__(self) -> str:
-        return _("overview")
-
-
-@admin.register(OverviewLink)
-class OverviewAdmin(ReadOnlyAdmin):
-    def has_view_permission(self, request: HttpRequest, obj: Any = None) -> bool:
-        return may(request, "view_workflowstatus")
-
-    @property
-    def urls(self) -> list[Any]:
-        view = self.admin_site.admin_view(self.changelist_view)
-        return [path("", view, name="durable_overviewlink_changelist")]
-
-    def changelist_view(self, request: HttpRequest, extra_context: Any = None) -> HttpResponse:
-        return redirect(reverse("admin:app_list", args=["durable"], current_app=self.admin_site.name))
 
 
 class ProblemRow(NamedTuple):

@@ -17,7 +17,6 @@ from django.utils.translation import gettext as _
 from django.utils.translation import gettext_lazy, gettext_noop, ngettext
 from django.views.decorators.http import require_POST
 
-from django_durable import control
 from django_durable.admin.base import DurableAdmin, log, may, require
 from django_durable.admin.display import (
     MAX_COUNTED,
@@ -29,12 +28,10 @@ from django_durable.admin.display import (
     chip,
     format_age,
 )
-from django_durable.admin.pauses import pauses_view
 from django_durable.core.states import Status
 from django_durable.database import routing
 from django_durable.diagnostics.reasons import AbleWorkers, format_rate
 from django_durable.diagnostics.stats import QueueAtWork, Tally, queues_at_work
-from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
 from django_durable.models import DEFAULT_QUEUE, Queue, WorkflowStatus
 from django_durable.planner.limits import COUNTS, PERIODS
 
@@ -52,13 +49,13 @@ DECLARED = gettext_lazy(
 
 
 SWITCHES = {
-    "pause": (control.pause, gettext_noop("paused"), gettext_lazy("Pause selected queues")),
-    "unpause": (control.unpause, gettext_noop("resumed"), gettext_lazy("Resume selected queues")),
+    "pause": (gettext_noop("paused"), gettext_lazy("Pause selected queues")),
+    "unpause": (gettext_noop("resumed"), gettext_lazy("Resume selected queues")),
 }
 
 
 def _action(name: str) -> Any:
-    @admin.action(description=SWITCHES[name][2], permissions=["pause"])
+    @admin.action(description=SWITCHES[name][1], permissions=["pause"])
     def act(model_admin: Any, request: HttpRequest, queues: QuerySet[Queue]) -> None:
         model_admin.switch(request, name, queues.filter(paused_at__isnull=name == "pause"))
 
@@ -88,9 +85,14 @@ class QueueAdmin(DurableAdmin):
         prefix = f"{self.opts.app_label}_{self.opts.model_name}"
         view = self.admin_site.admin_view(require_POST(self._switch_one))
         own = [path(f"<path:key>/{name}/", view, {"name": name}, f"{prefix}_{name}") for name in SWITCHES]
-        pauses = self.admin_site.admin_view(pauses_view)
-        own.append(path("pauses/", pauses, {"site": self.admin_site}, f"{prefix}_pauses"))
+        pauses = self.admin_site.admin_view(self._pauses_view)
+        own.append(path("pauses/", pauses, name=f"{prefix}_pauses"))
         return own + super().get_urls()
+
+    def _pauses_view(self, request: HttpRequest) -> HttpResponse:
+        from django_durable.admin.pauses import pauses_view
+
+        return pauses_view(request, self.admin_site)
 
     def _switch_one(self, request: HttpRequest, key: str, name: str) -> HttpResponse:
         queue = self.get_object(request, unquote(key))
@@ -102,7 +104,10 @@ class QueueAdmin(DurableAdmin):
 
     def switch(self, request: HttpRequest, name: str, queues: QuerySet[Queue]) -> None:
         """Pause or unpause the queues, show a message and add to each queue's history."""
-        verb, done, _description = SWITCHES[name]
+        from django_durable import control
+
+        verb = control.pause if name == "pause" else control.unpause
+        done, _description = SWITCHES[name]
         switched = list(queues)
         count = verb([queue.name for queue in switched])
         log(request, switched, done)
@@ -145,6 +150,8 @@ class QueueAdmin(DurableAdmin):
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
         """Explain, above the form, why the queue's first run does not start."""
+        from django_durable.diagnostics.waiting import count_stranded_runs, why_queue_waits
+
         queue = kwargs.get("obj")
         if queue is not None and may(request, "view_workflowstatus"):
             self.complete_rows(request, [queue])

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import json
-from collections.abc import Callable
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING, Any
 
@@ -36,8 +35,6 @@ from django_durable.exceptions import DurableError
 from django_durable.models import WorkflowStatus
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
-from django_durable.schedules.firing import schedulable_names
-from django_durable.schedules.management import is_in_code
 
 if TYPE_CHECKING:
     Form = forms.ModelForm[Schedule]
@@ -70,6 +67,8 @@ class ScheduleForm(Form):
         }
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
+        from django_durable.schedules.firing import schedulable_names
+
         super().__init__(*args, **kwargs)
         workflow: Any = self.fields.get("workflow")
         if workflow is not None:
@@ -119,25 +118,27 @@ class ScheduleForm(Form):
         )
 
 
-def _action(description: Any, done: str, act: Callable[[str], Any]) -> Any:
+def _action(description: Any, done: str, name: str) -> Any:
+    """Build an admin action that calls the function `name` of `schedules` for each row."""
+
     @admin.action(description=description, permissions=["change_any"])
     def action(model_admin: Any, request: HttpRequest, rows: QuerySet[Schedule]) -> None:
         for row in rows:
             try:
-                act(row.name)
+                getattr(schedules, name)(row.name)
             except DurableError as refusal:
                 model_admin.message_user(request, str(refusal), messages.ERROR)
             else:
                 log(request, [row], done)
                 model_admin.message_user(request, f"{row.name}: {_(done)}.", messages.SUCCESS)
 
-    action.__name__ = act.__name__
+    action.__name__ = name
     return action
 
 
-pause = _action(gettext_lazy("Pause selected schedules"), gettext_noop("paused"), schedules.pause)
-resume = _action(gettext_lazy("Resume selected schedules"), gettext_noop("resumed"), schedules.resume)
-run_now = _action(gettext_lazy("Run selected schedules now"), gettext_noop("started"), schedules.run_now)
+pause = _action(gettext_lazy("Pause selected schedules"), gettext_noop("paused"), "pause")
+resume = _action(gettext_lazy("Resume selected schedules"), gettext_noop("resumed"), "resume")
+run_now = _action(gettext_lazy("Run selected schedules now"), gettext_noop("started"), "run_now")
 
 
 @admin.register(Schedule)
@@ -234,6 +235,8 @@ class ScheduleAdmin(DurableAdmin):
 
     @admin.display(description=gettext_lazy("state"))
     def state(self, row: Schedule) -> SafeString:
+        from django_durable.schedules.management import is_in_code
+
         if row.problem:
             return format_html("{} {}", chip(_("Cannot run"), "bad"), row.problem)
         if not is_in_code(row):

@@ -8,7 +8,7 @@ from __future__ import annotations
 import json
 from collections.abc import Callable, Sequence
 from itertools import islice
-from typing import Any, Concatenate, ParamSpec, TypeVar
+from typing import TYPE_CHECKING, Any, Concatenate, ParamSpec, TypeVar
 
 from django.contrib import admin, messages
 from django.db import transaction
@@ -28,7 +28,6 @@ from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models import StreamEntry, WorkflowStatus
 from django_durable.payloads.model_references import SELECTION, Selection
 from django_durable.runs.ids import uuid7
-from django_durable.workflows.calls.handle import Handle
 from django_durable.workflows.runtime.context import check_outside_workflow
 from django_durable.workflows.steps.rows import (
     BATCH_HEADERS,
@@ -37,6 +36,9 @@ from django_durable.workflows.steps.rows import (
     get_class_name,
     select_keys,
 )
+
+if TYPE_CHECKING:
+    from django_durable.workflows.calls.handle import Handle
 
 P = ParamSpec("P")
 R = TypeVar("R")

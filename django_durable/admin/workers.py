@@ -19,7 +19,6 @@ from django_durable.admin.runs.changelist import MAX_CHOICES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp
-from django_durable.diagnostics.waiting import has_missed_heartbeats
 from django_durable.models import Executor, LostWorker, Queue, WorkflowStatus
 from django_durable.models.base import counted
 
@@ -100,6 +99,8 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("state"))
     def state(self, executor: Any) -> SafeString:
+        from django_durable.diagnostics.waiting import has_missed_heartbeats
+
         if executor.lease_expires_at <= executor.clock:
             return chip(gettext("Lost"), "bad")
         if has_missed_heartbeats(executor, executor.clock):

@@ -15,10 +15,8 @@ from django_durable import sql
 from django_durable.core.states import FINAL, RETRYING, TIMED_OUT, UNDO_FAILED, WITHOUT_CODE, Status
 from django_durable.database import statements
 from django_durable.diagnostics.reasons import AbleWorkers, Reason
-from django_durable.diagnostics.waiting import reasons_in_brief
 from django_durable.models import WorkflowStatus
 from django_durable.models.history import APPROVAL_EVENT, APPROVAL_TOPIC
-from django_durable.models.pause import list_paused_names, read_pauses
 from django_durable.models.workflow import UNDO_WORKFLOW
 
 MAX_QUEUES = 1000
@@ -119,6 +117,8 @@ def queues_at_work(
     using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
     """Return the load of the named queues, or of up to `queues` queues; counts are capped at `most`."""
+    from django_durable.models.pause import list_paused_names, read_pauses
+
     paused = list_paused_names(read_pauses(using)) or None
     params = {"queues": queues, "most": most, "names": names, "paused": paused}
     return [QueueAtWork(*row) for row in statements.fetch("select_queues_at_work", params, using)]
@@ -164,6 +164,8 @@ def select_last_outcome(column: str) -> Subquery:
 
 def explain_queues(queues: Sequence[QueueAtWork], workers: AbleWorkers) -> dict[str, tuple[Reason, ...]]:
     """Return why the first run of each queue is waiting, by queue name. Idle queues are left out."""
+    from django_durable.diagnostics.waiting import reasons_in_brief
+
     firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MAX_EXPLAINED]
     reasons = reasons_in_brief([first for _name, first in firsts], workers.using, workers)
     return {name: reasons.get(first, ()) for name, first in firsts}

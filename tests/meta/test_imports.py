@@ -69,6 +69,11 @@ print(*sys.modules)
     for name in (
         "worker",
         "maintenance",
+        "control",
+        "admin.overview",
+        "admin.runs.detail",
+        "claims.limited",
+        "runs.commands",
         "workflows.body",
         "workflows.steps.attempts",
         "workflows.processes.process",

@@ -2,8 +2,8 @@
 
 from __future__ import annotations
 
-from functools import partial
-from typing import Any, cast
+from collections.abc import Callable
+from typing import TYPE_CHECKING, Any
 
 from django.contrib import admin
 from django.contrib.admin.utils import unquote
@@ -16,36 +16,29 @@ from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import log, may
 from django_durable.admin.display import Links
-from django_durable.admin.runs.actions import (
-    COMMANDS,
-    CommandInput,
-    CommandResult,
-    ReasonForm,
-    RunCommand,
-    RunCommands,
-    apply_command,
-    report_result,
-)
-from django_durable.admin.runs.bulk import ConfirmPage, render_question
 from django_durable.admin.runs.changelist import RunListAdmin
-from django_durable.admin.runs.detail import RunPage
 from django_durable.admin.runs.panel import MAX_SHOWN, link_to_row
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp
 from django_durable.diagnostics.payloads import LONGEST_RECORD, Payload
-from django_durable.inspection.history import REPORTED_PROGRESS
 from django_durable.models import WorkflowStatus
-from django_durable.runs.commands import preview
-from django_durable.runs.headers import read_row_keys
+
+if TYPE_CHECKING:
+    from django_durable.admin.runs.actions import CommandInput, CommandResult, RunCommand, RunCommands
 
 HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "failed_attempts")
 
 
-def _build_action(command: RunCommand) -> Any:
+def _build_action(name: str, label: Any) -> Any:
     """Build an admin action for a command. It asks first if it causes undos or all rows are selected."""
 
-    @admin.action(description=_("%(command)s selected runs") % {"command": command.label})
+    @admin.action(description=_("%(command)s selected runs") % {"command": label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:
+        from django_durable.admin.runs.actions import COMMANDS, CommandInput, ReasonForm
+        from django_durable.admin.runs.bulk import render_question
+        from django_durable.runs.commands import preview
+
+        command = COMMANDS[name]
         if request.POST.get("select_across") == "1":
             return redirect(model_admin.question_url(request, command, request.POST.get("shown_search")))
         ids = list(runs.order_by("created_at", "pk").values_list("pk", flat=True))
@@ -57,15 +50,21 @@ def _build_action(command: RunCommand) -> Any:
         model_admin.apply_command(request, command, ids, given)
         return None
 
-    act.__name__ = command.name
+    act.__name__ = name
     return act
 
 
 @admin.register(WorkflowStatus)
 class RunAdmin(RunListAdmin):
-    actions = [_build_action(COMMANDS[name]) for name in ("cancel", "resume", "retry")]
+    actions = [
+        _build_action("cancel", _("Cancel")),
+        _build_action("resume", _("Resume")),
+        _build_action("retry", _("Retry")),
+    ]
 
     def get_actions(self, request: HttpRequest, action_location: Any = None) -> Any:
+        from django_durable.admin.runs.actions import COMMANDS
+
         # Django 6.1 passes the location, and earlier versions do not accept it.
         location = {} if action_location is None else {"action_location": action_location}
         return {
@@ -76,16 +75,11 @@ class RunAdmin(RunListAdmin):
 
     def get_urls(self) -> list[Any]:
         """Add the command URLs before Django's, which would match any path as a primary key."""
-        of_run, posted = partial(RunCommands, self), cast("Any", require_POST)
-        pages = [
-            ("ask", "ask/<str:key>/", lambda request, key: ConfirmPage(self, request, unquote(key)).answer()),
-            (
-                "do",
-                "<path:key>/do/<str:name>/",
-                lambda request, key, name: of_run(request, key).do(unquote(name)),
-            ),
-            ("send", "<path:key>/send/", posted(lambda request, key: of_run(request, key).send())),
-            ("again", "<path:key>/again/", lambda request, key: of_run(request, key).again()),
+        pages: list[tuple[str, str, Callable[..., HttpResponse]]] = [
+            ("ask", "ask/<str:key>/", self._ask_view),
+            ("do", "<path:key>/do/<str:name>/", self._do_view),
+            ("send", "<path:key>/send/", require_POST(self._send_view)),
+            ("again", "<path:key>/again/", self._again_view),
         ]
         prefix = f"{self.opts.app_label}_{self.opts.model_name}"
         own = [
@@ -94,11 +88,32 @@ class RunAdmin(RunListAdmin):
         ]
         return own + super().get_urls()
 
+    def _ask_view(self, request: HttpRequest, key: str) -> HttpResponse:
+        from django_durable.admin.runs.bulk import ConfirmPage
+
+        return ConfirmPage(self, request, unquote(key)).answer()
+
+    def _do_view(self, request: HttpRequest, key: str, name: str) -> HttpResponse:
+        return self._get_commands(request, key).do(unquote(name))
+
+    def _send_view(self, request: HttpRequest, key: str) -> HttpResponse:
+        return self._get_commands(request, key).send()
+
+    def _again_view(self, request: HttpRequest, key: str) -> HttpResponse:
+        return self._get_commands(request, key).again()
+
+    def _get_commands(self, request: HttpRequest, key: str) -> RunCommands:
+        from django_durable.admin.runs.actions import RunCommands
+
+        return RunCommands(self, request, key)
+
     def get_queryset(self, request: HttpRequest) -> QuerySet[Any]:
         runs: QuerySet[Any] = super().get_queryset(request).defer(*HEAVY).annotate(clock=ClockTimestamp())
         return runs
 
     def get_object(self, request: HttpRequest, object_id: str, from_field: str | None = None) -> Any:
+        from django_durable.inspection.history import REPORTED_PROGRESS
+
         if not statements.is_storable(object_id):
             return None
         columns = {
@@ -121,6 +136,9 @@ class RunAdmin(RunListAdmin):
     def render_change_form(
         self, request: HttpRequest, context: dict[str, Any], *args: Any, **kwargs: Any
     ) -> HttpResponse:
+        from django_durable.admin.runs.detail import RunPage
+        from django_durable.runs.headers import read_row_keys
+
         run = kwargs["obj"]
         page = RunPage(run, request, Links(self.admin_site.name), self.using)
         rows = [link_to_row(self.admin_site, request, key) for key in read_row_keys(run.headers)[:MAX_SHOWN]]
@@ -131,6 +149,8 @@ class RunAdmin(RunListAdmin):
         self, request: HttpRequest, command: RunCommand, ids: list[str], given: CommandInput
     ) -> CommandResult:
         """Apply a command to runs, show the result as messages and add it to the admin's log."""
+        from django_durable.admin.runs.actions import apply_command, report_result
+
         result = apply_command(command, ids, given, self.using)
         runs = WorkflowStatus.objects.using(self.using).only("id", "name").filter(pk__in=result.ids)
         log(request, runs, str(command.done))

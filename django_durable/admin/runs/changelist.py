@@ -45,7 +45,6 @@ from django_durable.admin.display import (
     undo_chip,
     with_query,
 )
-from django_durable.admin.runs.actions import COMMANDS, RunCommand, find_next_command
 from django_durable.admin.runs.filters import (
     FILTERS,
     RANGE_FILTERS,
@@ -80,7 +79,6 @@ from django_durable.diagnostics.reasons import (
 )
 from django_durable.diagnostics.stats import Tally, count_statuses, list_failure_causes
 from django_durable.exceptions.messages import legible
-from django_durable.inspection.history import REPORTED_PROGRESS, describe_call, read_percent
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
@@ -88,6 +86,9 @@ from django_durable.models.subqueries import CurrentExecution, FirstStep
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
 from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
+
+if TYPE_CHECKING:
+    from django_durable.admin.runs.actions import RunCommand
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
@@ -108,7 +109,6 @@ ROW_EXCERPTS: dict[str, Any] = {
     "first_step": FirstStep("pk", column="name"),
     "execution": CurrentExecution("pk", "executor"),
     "last_event": F("activity__-1__event"),
-    "progress": REPORTED_PROGRESS,
 }
 MAX_LINKED = 2  # of the rows that a run is about
 INTERNAL = ("celery.", "django_durable.", "durable.")  # how the names of built-in workflows begin
@@ -189,11 +189,18 @@ class BoundedList(RowLinks):
         return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
+        from django_durable.inspection.history import REPORTED_PROGRESS
+
         paginator: Any = self.paginator
         ids = paginator.ids[: self.result_count]
         if self.multi_page and not (self.show_all and self.can_show_all):
             ids = Paginator(ids, self.list_per_page).page(self.page_num).object_list
-        rows = self.root_queryset.order_by().defer(None).only(*ROW_FIELDS).annotate(**ROW_EXCERPTS)
+        rows = (
+            self.root_queryset.order_by()
+            .defer(None)
+            .only(*ROW_FIELDS)
+            .annotate(**ROW_EXCERPTS, progress=REPORTED_PROGRESS)
+        )
         runs = rows.in_bulk(ids)
         return [runs[pk] for pk in ids if pk in runs]
 
@@ -359,6 +366,8 @@ class ListRows:
     """Loads the extra data for all rows of a page at once."""
 
     def __init__(self, request: HttpRequest, site: AdminSite, using: str) -> None:
+        from django_durable.admin.runs.actions import COMMANDS
+
         self.request, self.links, self.using = request, Links(site.name), using
         self.row_pages = RowPages(site, request)
         self.query = request.GET.urlencode()
@@ -408,6 +417,8 @@ class ListRows:
 
     def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
         """Render the state of the run's undo, the run that it follows, and its progress."""
+        from django_durable.inspection.history import read_percent
+
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
         if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
@@ -459,6 +470,8 @@ class ListRows:
 
     def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
         """Name the worker and the step. `running` dates from the last heartbeat, so it may have ended."""
+        from django_durable.inspection.history import describe_call
+
         if running and (last is None or running[0] > last[0]):
             return gettext("Step %(step)s on %(worker)s") % {
                 "step": describe_call(running[1])[0],
@@ -485,6 +498,8 @@ class ListRows:
 
     def _render_button(self, run: Any, facts: RunFacts) -> SafeString | str:
         """Render the most likely next action. A command's view redirects back to this list."""
+        from django_durable.admin.runs.actions import find_next_command
+
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
         command = find_next_command(facts, self.commands) or self.commands.get("cancel")
@@ -562,6 +577,8 @@ class RunListAdmin(ReadOnlyAdmin):
 
         A name such as `?status=failed` redirects to the value that the filters, tabs and commands use.
         """
+        from django_durable.admin.runs.actions import COMMANDS
+
         given = request.GET.get("status", "")
         if (status := find_status(given, ADMIN_STATUSES) or given) != given:
             query = request.GET.copy()
