@@ -80,7 +80,8 @@ class QueueHints:
 
     def record_served(self, groups: Iterable[str]) -> None:
         """Record the groups of the claimed runs, in order. Serving a group again starts a new round."""
-        self.served = served = self.served.copy()  # The last claim's planner still refers to the old set.
+        served = self.served.copy()  # The last claim's planner still refers to the old set.
+        self.served = served
         for group in groups:
             if group in served or len(served) >= MAX_SERVED:
                 served.clear()
@@ -98,7 +99,10 @@ class Request:
     waits: bool = False  # whether it first waits for its peers
 
     def tries_again(self, result: ClaimResult) -> bool:
-        """Return whether to try again now. A claim with a batch, or ahead, leaves that to the next one."""
+        """Return whether to repeat at once a claim that took nothing although runs are left.
+
+        A claim that carries a batch of writes, or claims ahead, is never repeated.
+        """
         return result.has_more and not (result.runs or self.batch or self.is_ahead)
 
 
@@ -155,10 +159,12 @@ class Claimer:
         wake_cursors.choose(queues, *lag)
         found = self._record_work(queues, rows, horizon)
         if arrival_poll:
-            cursors.record_empty(newly_empty := [queue for queue in from_front if queue not in found])
+            newly_empty = [queue for queue in from_front if queue not in found]
+            cursors.record_empty(newly_empty)
             were_empty.update(newly_empty)
         cursors.apply_poll(arrivals)
-        found.update(filter(cursors.may_have_runs, with_cursors), filterfalse(cursors.is_empty, were_empty))
+        found.update(filter(cursors.may_have_runs, with_cursors))
+        found.update(filterfalse(cursors.is_empty, were_empty))
         # A queue that has never had work for this worker is not worth a full pass.
         cursors.choose((queue for queue in queues if self.hints[queue].limits is not None), *lag)
         return found
@@ -234,7 +240,8 @@ class Claimer:
             except BaseException:
                 self.numbers.forget()  # The counts may have seen outcomes that were rolled back.
                 raise
-            facts["claimed"] = hints.last_size = len(result.runs)
+            hints.last_size = len(result.runs)
+            facts["claimed"] = hints.last_size
             facts["peer_at_work"] = result.peer_at_work
         self._warn_of_long_locks(queue, result)
         return result
@@ -281,20 +288,25 @@ class Claimer:
         return result
 
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
-        """Return the reader for a claim, and the rows of a poll for new arrivals if the claim sends one.
+        """Choose whether the claim reads from the front of the queue or from cursors.
 
-        That saves a round trip for an unplanned claim with a batch. It leaves the arrivals to the next claim.
+        Return the reader and the results of a poll for new arrivals, if any. An unplanned claim with a batch
+        sends that poll along to save a round trip, and leaves the arrivals to the next claim.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
             return FrontReader(claim), []
         # A plan would halve the rate of a queue that has several priorities, for as long as a pause lasts.
         build_reader = partial(CursorReader, claim, rank_by_rank=bool(self.identity.paused))
-        if with_batch and (cursors := self.cursors.get_simple(claim.queue)) is not None:
-            return build_reader(cursors), claim.add_all(self.cursors.build_poll())
+        if with_batch:
+            cursors = self.cursors.get_simple(claim.queue)
+            if cursors is not None:
+                arrivals = claim.add_all(self.cursors.build_poll())
+                return build_reader(cursors), arrivals
         has_limited_keys = self.hints[claim.queue].has_limited_keys
         cursors = self.cursors.load(claim.queue, limits, has_limited_keys=has_limited_keys)
-        return FrontReader(claim) if cursors is None else build_reader(cursors), []
+        reader = FrontReader(claim) if cursors is None else build_reader(cursors)
+        return reader, []
 
     def _needs_plan(self, reader: Reader, request: Request) -> bool:
         hints = self.hints[reader.claim.queue]
@@ -309,7 +321,9 @@ class Claimer:
         self.numbers.forget_if_unreliable()
         by_itself = self._commits_by_itself()
         with nullcontext() if by_itself else transaction(self.using, durable=True):
-            result = None if self._needs_plan(reader, request) else self._take_first(reader, request)
+            result = None
+            if not self._needs_plan(reader, request):
+                result = self._take_first(reader, request)
             if result is None or request.tries_again(result):
                 with statements.own_transaction(self.using) if by_itself else nullcontext():
                     result = self._take_planned(reader, request)
@@ -326,7 +340,7 @@ class Claimer:
     def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs and then the first queued ones, in one round trip."""
         claim = reader.claim
-        hints = self.hints[reader.claim.queue]
+        hints = self.hints[claim.queue]
         if hints.has_woken is not False:
             self._add_woken(claim, request.slots, ahead=request.is_ahead)
         queued = reader.take_first(request.slots)
@@ -340,7 +354,7 @@ class Claimer:
     def _take_planned(self, reader: Reader, request: Request) -> ClaimResult:
         """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
         claim = reader.claim
-        hints = self.hints[reader.claim.queue]
+        hints = self.hints[claim.queue]
         slots = request.slots
         if hints.has_woken is not False:
             self._add_woken(claim, slots)
@@ -349,13 +363,20 @@ class Claimer:
         result = self._plan(reader, request, hints.limits or QueueLimits())
         result.runs[:0] = claim.woken
         if hints.has_woken and len(claim.woken) < slots:
-            hints.has_woken = result.leaves_woken = hints.limits is not None and hints.limits.has_worker_limit
+            # Slots were left over, so only a per-worker limit can still be holding back a woken run.
+            has_worker_limit = hints.limits is not None and hints.limits.has_worker_limit
+            hints.has_woken = has_worker_limit
+            result.leaves_woken = has_worker_limit
         return result
 
     def _plan(self, reader: Reader, request: Request, expected: QueueLimits) -> ClaimResult:
-        """Lock and count the queue as the `expected` limits require, read the first window, and plan."""
+        """Count the usage of the queue's limits, make a plan, and claim its runs.
+
+        The first round trip assumes that the queue still has the `expected` limits. It is repeated if the
+        actual limits need other locks or counts.
+        """
         claim = reader.claim
-        queue = reader.claim.queue
+        queue = claim.queue
         executor = self.identity.executor
         hints = self.hints[queue]
         oldest = self.numbers.oldest
@@ -372,7 +393,8 @@ class Claimer:
             return ClaimResult(
                 [], peer_at_work=expected.has_fleet_budget, met_peers=expected.has_fleet_budget
             )
-        hints.limits = limits = QueueLimits(*found[0])
+        limits = QueueLimits(*found[0])
+        hints.limits = limits
         if limits.paused or (hints.has_woken is not False and len(claim.woken) == request.slots):
             return ClaimResult([])
         if limits.opening != expected.opening or oldest is not self.numbers.oldest:
@@ -406,13 +428,16 @@ class Claimer:
         return result
 
     def _commits_by_itself(self) -> bool:
-        """Return whether a round trip is its own transaction, with no signal receiver taking part."""
+        """Return whether a claim can commit within its round trip, without an atomic() block around it."""
         connection = connections[self.using]
         is_open = connection.in_atomic_block or not connection.get_autocommit()
         return not is_open and statements.sends_together(self.using) and not has_claim_receivers()
 
     def _announce(self, result: ClaimResult) -> None:
-        """Send `transition`. Undo the claim of rejected runs, and delay them so that others can start."""
+        """Send the `transition` signal for the claimed runs.
+
+        If a receiver rejects a run, undo its claim and delay it, so that other runs can start.
+        """
         rejected: list[Run] = announce_claims(result.runs, self.using)
         uncount_starts([run.fence for run in rejected], self.using)
         for run in rejected:
@@ -425,11 +450,13 @@ class Claimer:
         """Warn once about each limit that claims have kept finding locked."""
         hints = self.hints[queue]
         now = time.monotonic()
-        locked = [None] if result.peer_at_work and result.planner is None else result.held_keys
+        is_queue_locked = result.peer_at_work and result.planner is None
+        locked = [None] if is_queue_locked else result.held_keys
         hints.locked_since = {key: hints.locked_since.get(key, now) for key in locked}
         for key in [key for key, since in hints.locked_since.items() if now - since > LONG_LOCK]:
             hints.locked_since[key] = math.inf
-            kind, table = ("Queue", "durable_queue") if key is None else ("Limit key", "durable_limit")
+            kind = "Queue" if key is None else "Limit key"
+            table = "durable_queue" if key is None else "durable_limit"
             holder = describe_holders(find_holders(self.using, (table,)))
             message = (
                 "%s %r has been locked for %.0f s by a transaction%s. Its runs will start when that ends."

@@ -86,7 +86,10 @@ class Snapshot(NamedTuple):
 
 
 class CursorSwitch:
-    """Decides which queues are read from cursors. A kind of timer counts as a queue here."""
+    """Decides for each queue whether reads start at a cursor or at the front.
+
+    Timers use this class too, and pass their kind in place of a queue's name.
+    """
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -111,12 +114,12 @@ class CursorSwitch:
         self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
-        """Build the query whose row `choose` needs, unless there is nothing to choose."""
+        """Build the query that measures vacuum's lag for `choose`, if cursors are chosen automatically."""
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
         return [("select_vacuum_lag", {})] if is_auto else []
 
     def with_fallback(self, queues: Sequence[str], read: Callable[[], T]) -> T:
-        """Call `read`. If the server rejects it, forbid cursors for these queues, if any, and repeat it."""
+        """Call `read`. If the server rejects its SQL, turn off these queues' cursors and call it again."""
         try:
             return read()
         except Error as error:
@@ -160,7 +163,7 @@ class CursorSwitch:
 
 
 class TimerCursors(CursorSwitch):
-    """Bounds the reads of indexes that are ordered by a due time.
+    """Limits the range that is read from an index of due times, in order to skip its dead entries.
 
     A read starts shortly before the previous one took place, or before the first row that was due then. So a
     row that is locked stays in view. A row that appears behind the cursor, because its transaction was slow
@@ -183,8 +186,12 @@ class TimerCursors(CursorSwitch):
             self._cursors.pop(queue, None)
 
     def begin_read(self, queues: Iterable[str]) -> float | None:
-        """Start a full pass if one is due. Return the seconds to the horizon, or None without cursors."""
-        self._read_at = now = time.monotonic()
+        """Prepare a read, and drop the cursors if a full pass is due.
+
+        Return how many seconds into the future to read, or None if none of the queues uses cursors.
+        """
+        now = time.monotonic()
+        self._read_at = now
         if not any(map(self.is_used_for, queues)):
             return None
         if now >= self._full_pass_at:
@@ -198,9 +205,10 @@ class TimerCursors(CursorSwitch):
         return None if cursor is None or not self.is_used_for(queue) else time.monotonic() - cursor
 
     def advance(self, queue: str, due_in: float | None) -> None:
-        """Record in how many seconds the first row of the read is due, if it found one."""
+        """Move the cursor after a read. `due_in` is the seconds until its first row is due, if any."""
         if self.is_used_for(queue):
-            self._cursors[queue] = self._read_at + min(due_in or 0.0, 0.0) - COMMIT_MARGIN
+            overdue_by = max(-(due_in or 0.0), 0.0)
+            self._cursors[queue] = self._read_at - overdue_by - COMMIT_MARGIN
 
 
 class Cursors(CursorSwitch):
@@ -233,11 +241,11 @@ class Cursors(CursorSwitch):
         self._last_listing[queue] = groups
 
     def record_empty(self, queues: Iterable[str]) -> None:
-        """Record that a read from the front found nothing. Call this before applying the poll after it."""
+        """Record that these queues were found empty. Call this before `apply_poll`, which may undo it."""
         self._empty_until |= {queue: time.monotonic() + self._interval() for queue in queues}
 
     def is_empty(self, queue: str) -> bool:
-        """Return whether nothing has arrived in a queue without cursors since it was found empty."""
+        """Return whether the queue was recently found empty, and no run has arrived since."""
         return time.monotonic() < self._empty_until.get(queue, 0.0)
 
     def may_have_runs(self, queue: str) -> bool:
@@ -297,16 +305,17 @@ class Cursors(CursorSwitch):
         return known
 
     def get_simple(self, queue: str) -> QueueCursors | None:
-        """Return the queue's cursors if they are not per group and need no full pass, else None."""
+        """Return the queue's cursors, or None if they are missing, kept per group or due for a rebuild."""
         self._forget_other_connection()
         known = self._cursors.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known
 
     def get_rivals(self, queue: str) -> Rivals:
-        """Return the queue's rivals. Their cursors are valid only as long as the queue's own."""
+        """Return the tracker of other queues' runs that compete for this queue's limit keys."""
         if queue not in self._rivals:
             self._rivals[queue] = Rivals(queue)
         elif queue not in self._cursors or not self.is_used_for(queue):
+            # The rivals' cursors are kept up to date only while the queue has its own.
             self._rivals[queue].forget_cursors()
         return self._rivals[queue]
 
@@ -324,7 +333,8 @@ class Cursors(CursorSwitch):
 
     def _poll_unless_fresh(self, queue: str) -> None:
         self._forget_other_connection()
-        if time.monotonic() - self._polled_at.pop(queue, -POLL_MAX_AGE) >= POLL_MAX_AGE:
+        polled_at = self._polled_at.pop(queue, -POLL_MAX_AGE)
+        if time.monotonic() - polled_at >= POLL_MAX_AGE:
             self.apply_poll(self._fetch_poll())
             self.expire_poll(queue)
 

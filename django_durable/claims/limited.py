@@ -98,19 +98,25 @@ class LimitedClaim:
     def _take_plan(self, commits: bool) -> list[Run]:
         """Claim all planned runs or none in one round trip. Plan again if some are unavailable."""
         counter = self.counter
-        while plan := self.preview().plan:
-            if counter.leave_to_rivals(plan):
+        while True:
+            plan = self.preview().plan
+            if not plan:
+                break
+            has_reserved = counter.leave_to_rivals(plan)
+            if has_reserved:
                 self.planner.recount(counter.capacity)
                 continue
             keys = [row.limit_key for row in plan if row.limit_key is not None]
             wanted = Counter(key for key in keys if key in counter.usage.keys)
             runs, elsewhere = self._try_plan(plan, wanted, commits)
-            if runs or (elsewhere and self.yields and not self.keys_held):
+            gives_way = bool(elsewhere) and self.yields and not self.keys_held
+            if runs or gives_way:
                 return runs
             if commits:
                 self.has_missed = True
                 break
-            if not counter.recount_keys(wanted, elsewhere):
+            still_fits = counter.recount_keys(wanted, elsewhere)
+            if not still_fits:
                 self.planner.recount(counter.capacity)
             elif self.planner.to_lock:
                 self._lock_rows()
@@ -121,7 +127,10 @@ class LimitedClaim:
     def _try_plan(
         self, plan: Sequence[Candidate], wanted: Mapping[str, int], commits: bool
     ) -> tuple[list[Run], set[str]]:
-        """Lock the limits of the `wanted` keys and take the plan. Also return the keys that peers hold."""
+        """Lock the limits of the `wanted` keys, and try to claim the planned runs.
+
+        Return the claimed runs, and the keys that other claims have locked.
+        """
         claim = self.reader.claim
         counter = self.counter
         locked = claim.add("lock_limits", keys=SEPARATOR.join(wanted)) if wanted else []
@@ -135,12 +144,15 @@ class LimitedClaim:
 
     def _read_until_final(self) -> None:
         while not self.planner.is_final:
-            if self.counter.learn_full():
+            has_new_counts = self.counter.learn_full()
+            if has_new_counts:
                 self.planner.recount(self.counter.capacity)
             elif self.planner.next_groups:
                 self._read_groups()
-            elif not self._walk():
-                self._read_window()
+            else:
+                knows_all_groups = self._walk()
+                if not knows_all_groups:
+                    self._read_window()
 
     def _read_window(self) -> None:
         window = self.reader.next_window(self.planner)
@@ -165,7 +177,8 @@ class LimitedClaim:
 
     def _count(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> None:
         """Count new keys and partitions; call this before the planner gets their rows."""
-        if self.counter.read(keys, partitions):
+        found_limits = self.counter.read(keys, partitions)
+        if found_limits:
             self.planner.recount(self.counter.capacity)
 
     def _lock_rows(self) -> None:

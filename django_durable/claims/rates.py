@@ -39,14 +39,17 @@ from django_durable.planner.ordering import StoppedBy
 MAX_CHECKED = 100
 MAX_LATENCY = 5.0  # seconds that a query may take to reach the server; beyond that, the next poll takes over
 MAX_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a request's cost is bounded.
-FAR_BACK_DELAY = 2.0  # the least seconds until such a waiter asks again, unless it is moved up
+FAR_BACK_DELAY = 2.0  # the minimum delay in seconds for those waiters, unless they are moved up
 TIE_BREAK = 0.00001
 LEAST_GAIN = 0.05  # A waiter is moved up only if it gains this many seconds.
 READ_LIMIT = ("lock_limit_for_step", "select_limits_of_keys")
 
 
 class StartRequest(NamedTuple):
-    """An attempt's request for `cost` starts of a limit key. `call` identifies it while it waits."""
+    """A step's request to count `cost` starts against the rate of a limit key.
+
+    `call` identifies the step's call among the key's waiters.
+    """
 
     key: str
     cost: int
@@ -56,7 +59,11 @@ class StartRequest(NamedTuple):
 
 
 class Answer(NamedTuple):
-    """When to ask again, or None if the start was granted. Times are Unix timestamps of the database."""
+    """The reply to a `StartRequest`.
+
+    `due` is None if the step may start. Otherwise it is when to ask again, as a Unix timestamp on the
+    database's clock.
+    """
 
     due: float | None
     limit: KeyLimit
@@ -78,12 +85,13 @@ class OldestWaiters:
         return self._ids.get((key, using), 0) if time.monotonic() < self._expires else 0
 
     def dump(self, keys: Iterable[str], using: str) -> str:
-        """Return the known bounds of these keys as JSON."""
+        """Return a JSON object with the lowest possible waiter id of each key, where it is known."""
         return json.dumps({key: self.get(key, using) for key in keys if (key, using) in self._ids})
 
     def record(self, key: str, oldest: int, using: str) -> None:
         if time.monotonic() >= self._expires:
-            self._ids, self._expires = {}, time.monotonic() + settings().full_discovery_interval
+            self._ids = {}
+            self._expires = time.monotonic() + settings().full_discovery_interval
         self._ids[key, using] = oldest
 
 
@@ -93,9 +101,10 @@ oldest_waiters = OldestWaiters()
 def seconds_to_next_start(
     queue: str, limits: QueueLimits, stopped: StoppedBy, began: float, using: str
 ) -> float | None:
-    """Return the seconds until a rate limit that stopped a claim allows a start; None if none stopped it.
+    """Return the seconds until a rate limit allows another start, or None if no rate stopped the claim.
 
-    The claim `began` at that monotonic time. The result is 0 or less if capacity has become free since then.
+    `began` is the monotonic time at which the claim began. The result is 0 or less if capacity has become
+    free since then.
     """
     rates = rates_by_bucket(queue, limits, stopped.partitions[:MAX_CHECKED], of_queue=stopped.queue)
     keys = stopped.limit_keys[:MAX_CHECKED]
@@ -115,7 +124,7 @@ def seconds_to_next_start(
 
 
 def take_start(request: StartRequest, using: str) -> Answer:
-    """Count a step's start against its key, or else make the step a waiter.
+    """Count a step's start against its key's rate limit, or queue the step if it has to wait.
 
     Raise InvalidLimit if the rate could never allow its cost.
     """
@@ -129,8 +138,10 @@ def _take_start(request: StartRequest, using: str) -> Answer:
     is_final = not is_in_transaction(using)  # The caller's rollback could bring waiters back.
     with bounded_transaction(using):
         _, (row,), last, first, waiters = statements.fetch_all([(name, params) for name in reads], using)
-        if is_final and last and (drawn := last[0][0]) is not None:
-            oldest_waiters.record(request.key, first[0][0] if first else drawn + 1, using)
+        last_drawn = last[0][0] if last else None
+        if is_final and last_drawn is not None:
+            oldest_id = first[0][0] if first else last_drawn + 1
+            oldest_waiters.record(request.key, oldest_id, using)
         limit = KeyLimit(*row)
         if limit.rate is not None and request.cost > limit.rate.limit:
             reason = f"step {request.step!r} costs {request.cost}, but the rate is only {limit.rate}"
@@ -160,7 +171,7 @@ def _take_start(request: StartRequest, using: str) -> Answer:
 
 
 def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
-    """Wake the suspended run of these waiters, unless the key's rate and hold are still as they were `seen`.
+    """Wake the run that made these waiting calls if the key's rate or hold differs from any in `seen`.
 
     The lock makes this wait for a change that has not committed yet.
     """
@@ -173,8 +184,11 @@ def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit]
 
 
 def _move_up(dues: Mapping[str, float], using: str) -> None:
+    if not dues:
+        return
     params = {"calls": text_array(dues), "dues": list(dues.values())}
-    if dues and statements.fetch("update_waiters_earlier", params, using):
+    moved = statements.fetch("update_waiters_earlier", params, using)
+    if moved:
         notify_workers(using)
 
 

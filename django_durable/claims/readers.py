@@ -23,7 +23,7 @@ from django_durable.database.statements import Rows
 from django_durable.models.claim import Claim
 from django_durable.planner.capacity import END, HEAD, Candidate, Position, get_limit_key, get_partition
 from django_durable.planner.cursors import WHOLE_QUEUE, GroupCursor, QueueCursors
-from django_durable.planner.plan import Planner, Seek, window_size
+from django_durable.planner.plan import FIRST_WINDOW, Planner, Seek, window_size
 
 WINDOWS_BEFORE_DIRECTORY = 1
 STRETCH = 4000
@@ -75,7 +75,9 @@ class FrontReader:
 
     def prefetch(self, slots: int) -> None:
         """Add the first window to the claim's next round trip."""
-        self._first = self.claim.add_first_window(window_size(slots)), window_size(slots)
+        size = window_size(slots)
+        rows = self.claim.add_first_window(size)
+        self._first = (rows, size)
 
     def next_window(self, planner: Planner) -> Window:
         """Read the rows after the planner's cursor, except those that the planner excludes."""
@@ -114,7 +116,8 @@ class FrontReader:
         if self._walked_to is None and self._budget < len(full):
             # Only a complete list is useful, and it probably includes the full groups.
             return None
-        count, self._budget = self._budget, 0
+        count = self._budget
+        self._budget = 0
         found = self.claim.list_groups(self._walked_to, count, full)
         steps = 0
         if found:
@@ -142,8 +145,8 @@ class CursorReader:
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim the first runs without a plan. Return None if the claim needs one.
 
-        The statement reads a single rank. So several ranks need a plan, unless the reader goes `rank_by_rank`
-        and leaves the others to the next claims.
+        The statement reads runs of only one priority, so a queue with several needs a plan. With
+        `rank_by_rank`, it takes the highest priority instead, and leaves the rest to later claims.
         """
         if not self.cursors:
             return []
@@ -158,10 +161,10 @@ class CursorReader:
     def prefetch(self, slots: int) -> None:
         """Add the first window to the claim's next round trip, unless all groups are compared first."""
         if not self._compares_all_groups:
-            cursors, reached = self.cursors.next_cursors(
-                HEAD, *_size_window(window_size(slots), 0), lambda _: False
-            )
-            self._first = cursors, reached, self._add_window(cursors, [])
+            most, size = _size_window(window_size(slots), 0)
+            cursors, reached = self.cursors.next_cursors(HEAD, most, size, lambda _: False)
+            rows = self._add_window(cursors, [])
+            self._first = (cursors, reached, rows)
 
     def next_window(self, planner: Planner) -> Window:
         reached, rows = self._next_rows(planner)
@@ -242,9 +245,10 @@ def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return how many cursors and how many rows the next window reads. A plan takes few rows per group."""
-    first = window >> windows >> 2
-    return first * GROWTH**windows, max(first, window // DEPTH)
+    """Return how many cursors the next window uses, and how many rows it reads from the first."""
+    slots = (window >> windows) // FIRST_WINDOW  # the inverse of window_size()
+    # A plan takes few rows per group, so the number of cursors grows faster than the number of rows.
+    return slots * GROWTH**windows, max(slots, window // DEPTH)
 
 
 def _shows_all(group: str, keys: list[str]) -> bool:

@@ -36,21 +36,21 @@ class Rival(NamedTuple):
 
 @dataclass(slots=True)
 class Allowance:
-    """The seconds for which rivals may still keep a key idle, in the period that ends at `ends_at`."""
+    """How much longer a key's capacity may be reserved for another queue. It is renewed at `ends_at`."""
 
     seconds: float
     ends_at: float
 
 
 class Charge(NamedTuple):
-    """The seconds for which capacity was left to some rivals."""
+    """How long a key's capacity was reserved for these runs of other queues."""
 
     rivals: list[Rival]
     seconds: float
 
 
 class Rivals:
-    """What one claimer knows about the rivals of one queue."""
+    """Tracks the runs in other queues that wait for the same limit keys as this queue."""
 
     def __init__(self, queue: str) -> None:
         self.queue = queue
@@ -65,7 +65,7 @@ class Rivals:
 
     @property
     def keys(self) -> Set[str]:
-        """The keys for which the current claim has found rivals."""
+        """The limit keys of the current claim that runs in other queues also wait for."""
         return self._found.keys()
 
     @property
@@ -73,7 +73,7 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Measure the time for which the last claim left capacity. `record_found` charges it."""
+        """Reset the state for a new claim, and note how long the last one kept capacity reserved."""
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
         seconds = min(now - self._claimed_at, PATIENCE / 5)
@@ -104,7 +104,10 @@ class Rivals:
         }
 
     def record_found(self, rows: Rows) -> None:
-        """Record the rows of select_rivals, and charge the rivals that have not used their capacity."""
+        """Record the rivals that select_rivals found.
+
+        If a rival still waits although capacity was reserved for it, deduct that time from its allowance.
+        """
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)
         for queue, rank, _, key, line in rows:
@@ -117,7 +120,10 @@ class Rivals:
                 self._get_allowance(key, queue, rank).seconds -= seconds
 
     def count_allowed(self, key: str, ranks: Sequence[int], free: int) -> int:
-        """Return how many of a key's planned runs, which have these ranks, may use its free capacity."""
+        """Return how many planned runs of a key may start, after reserving capacity for its rivals.
+
+        `ranks` has the ranks of the planned runs in ascending order, and `free` is the key's capacity.
+        """
         rivals = [
             each for each in self._found[key] if self._get_allowance(key, each.queue, each.rank).seconds > 0
         ]
@@ -131,7 +137,7 @@ class Rivals:
         return len(ranks)
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Remember the first rival of each queue and rank that these runs have gone ahead of."""
+        """Remember which rivals the claimed runs overtook, so that those go first next time."""
         if len(self._passed_over) > MAX_KEYS:
             self._passed_over.clear()
         for key in self._found.keys() & {run.limit_key for run in runs}:

@@ -70,7 +70,10 @@ MAX_LIMITS = 2000
 
 
 class ClaimNumbers:
-    """Keeps one claimer's `OldestInFlight` current. Its polls are sent with a claim, before the counts."""
+    """Polls the sequence of claim numbers, to keep a claimer's `OldestInFlight` up to date.
+
+    The polls are sent in the round trip of a claim, before its counts.
+    """
 
     def __init__(self, using: str, sequence: str = "durable_claim_seq") -> None:
         self.using = using
@@ -84,21 +87,28 @@ class ClaimNumbers:
         self._is_usable = False  # whether the sequence always increases, and this role may read pg_locks
 
     def forget_if_unreliable(self) -> None:
-        """Forget the numbers on a new connection, and in atomic(), whose rollback may undo a run's end."""
+        """Forget the claim numbers if the connection is new or inside atomic().
+
+        A rollback of the atomic() block could put a finished run back in flight.
+        """
         connection = get_driver_connection(self.using)
         if connections[self.using].in_atomic_block or connection is not self._connection:
             self.forget()
             self._connection = connection
 
     def build_poll(self) -> list[Statement]:
-        """Build a poll if one is due. The module docstring's proof needs its statements in this order."""
+        """Return the statements that poll the sequence, or an empty list if no poll is due."""
         if time.monotonic() < self._due:
             return []
+        # The proof in the module's docstring depends on the order of the two statements.
         last: Statement = ("select_last_number", self._params)
         return [last, ("select_open_draws", self._params)] if self._is_usable else [last]
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Record a poll. If this replaces `oldest`, the counts that were sent with it must be repeated."""
+        """Record the results of the statements from `build_poll`.
+
+        If the sequence was set back, this replaces `oldest`, and the caller must count again.
+        """
         if not results:
             return
         ((last,),) = results[0] or [(None,)]
@@ -131,7 +141,9 @@ class OldestInFlight:
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
         """Record the last number drawn, and the claim transactions still open after it was read."""
         if self._in_progress.isdisjoint(in_progress):
-            self._over, self.last, self._in_progress = self.last, last, in_progress
+            self._over = self.last
+            self.last = last
+            self._in_progress = in_progress
         if not in_progress:
             self._over = last
 
@@ -145,11 +157,15 @@ class OldestInFlight:
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
-        """Record the lowest number found by a count that began at `get(bucket)` after the last poll."""
+        """Record where the next count of this bucket can start.
+
+        `first` is the lowest claim number that a count found, if any. That count must have started at
+        `get(bucket)`, and after the last poll.
+        """
         if bucket not in self._oldest and len(self._oldest) >= MAX_BUCKETS:
             self._oldest.clear()
-        behind = self._over + 1
-        self._oldest[bucket] = behind if first is None else min(first, behind)
+        first_uncertain = self._over + 1
+        self._oldest[bucket] = first_uncertain if first is None else min(first, first_uncertain)
 
 
 def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
@@ -172,7 +188,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
 
 
 def _likely_first(keys: list[str]) -> list[str]:
-    """Return the first MAX_LIMITS keys by name. The counts of the others start at claim number zero."""
+    """Return at most MAX_LIMITS of the keys, preferring those that sort first."""
     return keys if len(keys) <= MAX_LIMITS else sorted(keys)[:MAX_LIMITS]
 
 
@@ -229,7 +245,7 @@ class UsageCounter:
         self.oldest = oldest
         self.rivals = rivals
         self.usage = Usage()
-        self._free: dict[str, int] = {}  # of each key, before any is left to rivals
+        self._free: dict[str, int] = {}  # each key's capacity, before any is left to other queues
         self._met: set[str] = set()
         self._knows_full_keys = False
         self._knows_full_partitions = False
@@ -242,7 +258,7 @@ class UsageCounter:
 
     @property
     def has_rates(self) -> bool:
-        """Whether any of the limits seen so far may be a rate limit. `FULL_KEY` doesn't tell."""
+        """Whether any limit seen so far may be a rate limit. A key known only to be full may have one."""
         of_keys = any(key.counts_starts or key is FULL_KEY for key in self.usage.keys.values())
         return of_keys or bool(self.limits.rate_limit or self.limits.partition_rate_limit)
 
@@ -253,22 +269,33 @@ class UsageCounter:
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
         """Count the keys and partitions not seen before; return whether any has a limit."""
         new = {key for key in keys if key is not None} - self._met if self.limits.any_keys else set()
-        # The keys of a first window are counted as they are, because the shortcuts cost round trips.
+        # The shortcuts below cost round trips, so they aren't used for the keys of a first window.
         are_many = len(new) > max(MANY_KEYS, window_size(self.slots))
         self._met |= new
-        learned = are_many and self._learn_full_keys()
+        found_full_keys = False
+        if are_many:
+            found_full_keys = self._learn_full_keys()
         new -= self.usage.keys.keys()
-        return self._count(self._limited(new) if are_many else new, set(partitions)) or learned
+        if are_many:
+            new = self._limited(new)
+        found_limits = self._count(new, set(partitions))
+        return found_limits or found_full_keys
 
     def leave_to_rivals(self, plan: Sequence[Candidate]) -> bool:
-        """Lower the capacity of the keys whose rivals go before planned runs. Return whether any do."""
+        """Reserve capacity of limit keys for runs in other queues that should start first.
+
+        Return whether any was reserved, in which case the plan must be made again.
+        """
         if self.rivals is None:
             return False
         keys = self.usage.keys
         has_changed = False
         for key in self.rivals.keys & keys.keys():
             ranks = sorted(row.rank for row in plan if row.limit_key == key)
-            if ranks and (allowed := self.rivals.count_allowed(key, ranks, self._free[key])) < len(ranks):
+            if not ranks:
+                continue
+            allowed = self.rivals.count_allowed(key, ranks, self._free[key])
+            if allowed < len(ranks):
                 keys[key] = keys[key]._replace(free=allowed)
                 has_changed = True
         return has_changed
@@ -282,9 +309,9 @@ class UsageCounter:
         }
 
     def recount_keys(self, wanted: Mapping[str, int], elsewhere: AbstractSet[str]) -> bool:
-        """Recount the locked keys, and return whether the check of `build_check` would pass.
+        """Count the keys again under their locks, and return whether the `wanted` runs still fit.
 
-        The keys in `elsewhere`, whose limits peers have locked, are treated as full.
+        The keys in `elsewhere` are locked by other claims, and are treated as full.
         """
         keys = self.usage.keys
         before = {key: keys.pop(key) for key in wanted}
@@ -296,9 +323,15 @@ class UsageCounter:
         )
 
     def learn_full(self) -> bool:
-        """Fetch all full keys or partitions if many were seen; return whether the usage changed."""
-        learned = not self._knows_full_keys and self._met_many_full_keys and self._learn_full_keys()
-        return self._learn_full_partitions() or learned
+        """Fetch the list of full keys or partitions, once the claim has met many that are full.
+
+        Return whether the usage changed.
+        """
+        found_keys = False
+        if not self._knows_full_keys and self._met_many_full_keys:
+            found_keys = self._learn_full_keys()
+        found_partitions = self._learn_full_partitions()
+        return found_keys or found_partitions
 
     @property
     def _met_many_full_keys(self) -> bool:
@@ -392,7 +425,7 @@ class UsageCounter:
         return bool(new or rows["select_capacity_of_limits"])
 
     def _key_params(self, keys: Iterable[str]) -> dict[str, str]:
-        """Return the keys and the number at which each count starts, as joined SQL parameters."""
+        """Return the SQL parameters for counting the usage of these limit keys."""
         from_each = [str(self.oldest.get(limit_bucket(key))) for key in keys]
         return {
             "keys": SEPARATOR.join(keys),
@@ -414,7 +447,7 @@ class UsageCounter:
 
     @property
     def _must_count_partitions(self) -> bool:
-        """Whether a partition that the claim has not seen may have runs in flight that it doesn't know of."""
+        """Whether a query is needed to learn how many runs a newly seen partition has in flight."""
         if self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         limits = self.limits.of_partition

@@ -112,7 +112,7 @@ class LeftOut(NamedTuple):
 class ReadProgress:
     """Tracks the cursor of one claim and the buckets that its reads exclude.
 
-    `full` holds the buckets that are full from the start. `left_out` holds those that the current plan rules
+    `full` has the buckets that were full when the claim began, and `left_out` those that the plan rules
     out.
     """
 
@@ -123,6 +123,7 @@ class ReadProgress:
         self.full = LeftOut({}, {}, {})
         self.left_out = LeftOut({}, {}, {})
         self.passes = 1
+        # Where each group's unread rows start. None until the directory is complete.
         self.unread: dict[str, Position] | None = None
         self._positions: dict[str, Position] = {}
 
@@ -138,7 +139,8 @@ class ReadProgress:
     def has_ended(self) -> bool:
         """Whether every row has been read, including the rows of excluded buckets."""
         starts = [[self.cursor], *(out.values() for out in (*self.full, *self.left_out))]
-        starts += [self.unread.values()] if self.unread is not None else []
+        if self.unread is not None:
+            starts.append(self.unread.values())
         return all(position == END for positions in starts for position in positions)
 
     def advance(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
@@ -165,7 +167,10 @@ class ReadProgress:
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, full: FullAtStart) -> None:
-        """Update the full buckets. One that regained capacity stays excluded until the plan needs it."""
+        """Exclude the buckets that are full according to a new count.
+
+        A bucket that is no longer full stays excluded until its rows could change the plan.
+        """
         self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
             self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
@@ -210,10 +215,10 @@ class ReadProgress:
             left_out[name] = full.pop(name)
 
     def _pull_back_windows(self, kind: int, position: Position) -> None:
-        """Move the cursor back to the position, and treat buckets of other kinds as excluded from there.
+        """Move the cursor back to `position`, after an exclusion of this `kind` was lifted.
 
-        A row in two excluded buckets may have been covered only by the position of the lifted one. Two
-        buckets of one kind share no row.
+        Exclusions of other kinds move back too, because a row can be in two excluded buckets and may have
+        been skipped only for the lifted one. Two buckets of one kind share no row.
         """
         self.cursor = min(self.cursor, position)
         for out in (self.left_out.by_kind, self.full.by_kind):
@@ -228,7 +233,7 @@ class ReadProgress:
             self._pull_back_full(position)
 
     def _pull_back_full(self, position: Position) -> None:
-        """Treat full keys as excluded from this position on, where the first read of a group starts."""
+        """Record that the rows of full limit keys may be unread from this position on."""
         _pull_back(self.full.keys, position)
 
 
@@ -242,7 +247,7 @@ def _pull_back(positions: dict[Any, Position], to: Position) -> None:
 
 
 class Contender(NamedTuple):
-    """A group whose next unread row could still win; the most promising sorts first."""
+    """A group whose next unread row could still change the plan. The likeliest group sorts first."""
 
     rank: int
     load: int
@@ -266,19 +271,19 @@ class BusyGroups(NamedTuple):
 
 
 def any_may_win(ranking: Ranking, behind: Position) -> bool:
-    """Return whether a row after this position, in a group not seen yet, could change the plan."""
+    """Return whether the plan could change if a row of an unknown group follows `behind`."""
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closed
 
 
 def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
-    """Return whether a row after this position with this limit key, in any group, could change the plan."""
+    """Return whether the plan could change if a row with this limit key follows `behind`."""
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.key_closing(key)
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
-    """Return whether a row of this partition after this position could change the plan.
+    """Return whether the plan could change if a row of this partition follows `behind`.
 
-    A named partition is one group, whereas the null partition holds many.
+    A named partition is one group, whereas the rows without a partition form many groups.
     """
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
@@ -286,7 +291,7 @@ def partition_may_win(ranking: Ranking, partition: str | None, behind: Position)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
-    """Return whether a row of this group after this position could change the plan."""
+    """Return whether the plan could change if a row of this group follows `behind`."""
     pick = ranking.pick_at(ranking.load(group, behind), behind)
     if behind == END or pick >= ranking.ledger.closed:
         return False
@@ -322,7 +327,7 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
     last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
     closing = ranking.ledger.group_closing
     loads = ranking.loads
-    own = ranking.groups
+    picked_groups = ranking.groups
     found = []
     for group, behind in unread.items():
         rank, line = behind
@@ -330,7 +335,7 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
         if (rank, load, line) > last:
             # Counting the group's own picks would only add to its load and move it further back.
             continue
-        if group in own:
+        if group in picked_groups:
             load = ranking.load(group, behind)
         closes = closing(group)
         if closes and ranking.pick_at(load, behind) < closes:
@@ -339,9 +344,12 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
 
 
 def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
+    """Return the groups that are too busy for any of their unread rows to enter a full plan."""
     if not (ranking.is_full and ranking.picks):
         return []
     rank, load, line = ranking.picks[-1]
-    if cursor[0] < rank:
+    cursor_rank, cursor_line = cursor
+    if cursor_rank < rank:
         return []
-    return loaded.from_load(load + (cursor[1] < line))
+    may_win_tie = cursor_line < line
+    return loaded.from_load(load + 1 if may_win_tie else load)

@@ -64,7 +64,7 @@ class FullAtStart(NamedTuple):
 
     keys: Mapping[str, int]
     partitions: Mapping[str | None, int]
-    unnamed: bool
+    unnamed: bool  # whether the partitions that have not been counted are full too
 
     @classmethod
     def from_capacity(cls, capacity: FreeCapacity) -> FullAtStart:
@@ -86,9 +86,9 @@ class FullAtStart(NamedTuple):
 class CapacityLeft:
     """Tracks the capacity left under each limit while a ranking picks rows.
 
-    `closed` and the `closed_…` mappings hold the pick at which a limit became full: 0 if it was full from the
-    start, and absent or NEVER if it is not full yet. The `filled_…` lists name the limits that this ranking
-    filled.
+    A limit *closes* when it becomes full. `closed` (for the slots and the queue), `closed_keys` and
+    `closed_partitions` say how many rows had been picked by then: 0 if it was full from the start, and NEVER
+    or no entry if it is still open. The `filled_…` lists name the limits that this ranking filled.
     """
 
     __slots__ = (
@@ -124,12 +124,13 @@ class CapacityLeft:
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Return the first pick at which any limit on a row of this partition and key was full."""
+        """Return after how many picks a row with this partition and key no longer fits, or NEVER."""
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def group_closing(self, group: str) -> int:
-        """Return the first pick at which a limit on the whole group was full. This runs for every group."""
+        """Return after how many picks no row of this group fits, or NEVER."""
+        # This is called for every group, so the common case has a shortcut.
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
             return closes if closes < self.closed else self.closed
@@ -164,15 +165,17 @@ class CapacityLeft:
             self.closed = self.pick
 
     def _spend_key(self, key: str) -> None:
-        self._keys[key] = left = self._keys[key] - 1
+        left = self._keys[key] - 1
+        self._keys[key] = left
         if left <= 0:
             self.closed_keys[key] = self.pick
             self.filled_keys.append(key)
 
     def _spend_partition(self, partition: str | None, held: bool) -> None:
-        left = self._left.get(partition)
+        left = self._left.get(partition)  # [on all workers, on this worker]
         if left is None:
-            left = self._left[partition] = [_number(n) for n in self._capacity.of_partition(partition)]
+            left = [_number(n) for n in self._capacity.of_partition(partition)]
+            self._left[partition] = left
         left[0] -= 1
         if not held:
             left[1] -= 1

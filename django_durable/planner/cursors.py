@@ -88,7 +88,7 @@ class QueueCursors:
             self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
     def positions(self) -> dict[str, Position]:
-        """Return, for each group that may have rows, a position with no unread row before it."""
+        """Return the position of each group's first cursor. All its queued rows come after it."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
@@ -103,10 +103,11 @@ class QueueCursors:
     def next_cursors(
         self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
     ) -> tuple[list[GroupCursor], Position]:
-        """Return the cursors for reading the rows after a position, and the position up to which they reach.
+        """Choose the cursors from which to read the next window, which starts after `after`.
 
-        The result has all cursors before `after` and the first `most` beyond it. The first cursor reads
-        `size` rows. Later ones read progressively fewer, because their rows are further back in the queue.
+        Return them with the position of the first cursor that was not chosen, or END. All cursors before
+        `after` are chosen, and the first `most` beyond it. The first cursor reads `size` rows. Later ones
+        read progressively fewer, because their rows are further back in the queue.
         """
         cursors: list[GroupCursor] = []
         rank, line = after
@@ -124,14 +125,17 @@ class QueueCursors:
         return cursors, END
 
     def advance(self, cursor: GroupCursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
-        """Advance a cursor, given the rows that a committed claim saw after it and the ids it took."""
+        """Advance a cursor past the rows that a committed claim took.
+
+        `seen` has the rows that the claim read from this cursor, and `taken` the ids that it claimed.
+        """
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:
             # A new arrival has moved the cursor back, or an earlier read of this claim has advanced it.
             return
-        left = next((row for row in seen if row.id not in taken), None)
-        if left is not None:
-            self._set(cursor.group, cursor.rank, left.line - 1)
+        unclaimed = next((row for row in seen if row.id not in taken), None)
+        if unclaimed is not None:
+            self._set(cursor.group, cursor.rank, unclaimed.line - 1)
         elif len(seen) == cursor.limit:
             self._set(cursor.group, cursor.rank, seen[-1].line)
         else:

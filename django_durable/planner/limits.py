@@ -247,18 +247,22 @@ class Rate(NamedTuple):
 
 
 def schedule_starts(costs: Sequence[int], rate: Rate, expiries: Sequence[float], first: float) -> list[float]:
-    """Return the earliest time from `first` on at which each call may start, if they start in this order.
+    """Return the earliest time at which each call may start under a rate limit.
 
-    No cost may exceed the rate's limit. `expiries` are the times at which the starts that are in the way
-    leave the window, in ascending order.
+    The calls start in the order of `costs`, and not before the time `first`. No cost may exceed the rate's
+    limit. `expiries` are the ascending times at which earlier starts leave the sliding window, for those
+    starts that the calls must wait for.
     """
-    # Each entry is one unit of the rate, as the time from which it is free.
-    free = deque([first] * (min(sum(costs), rate.limit) - len(expiries)) + list(expiries))
+    # For each start that the rate allows, the time at which it becomes available.
+    available_now = min(sum(costs), rate.limit) - len(expiries)
+    available_at = deque([first] * available_now + list(expiries))
     times = []
+    start = first
     for cost in costs:
-        first = max(first, *(free.popleft() for _ in range(cost)))
-        free.extend([first + rate.period.total_seconds()] * cost)
-        times.append(first)
+        for _ in range(cost):
+            start = max(start, available_at.popleft())
+        available_at.extend([start + rate.period.total_seconds()] * cost)
+        times.append(start)
     return times
 
 

@@ -49,6 +49,8 @@ _by_position = attrgetter("rank", "line")
 
 
 class RankedLine:
+    """The rows that a claim has read, sorted by priority and group for a `Ranking` to pick from."""
+
     __slots__ = (
         "_heads",
         "_opened",
@@ -66,7 +68,7 @@ class RankedLine:
     def __init__(
         self, capacity: FreeCapacity, busy: Mapping[str, int], is_fair: bool, served: Iterable[str] = ()
     ) -> None:
-        """Create an empty line.
+        """Start with no rows.
 
         `busy` counts the runs in flight by group. `served` lists the groups that this round has served.
         """
@@ -74,18 +76,20 @@ class RankedLine:
         self._served = served
         # None marks a removed row, so that the row is ignored if it is read again.
         self.rows: dict[str, Candidate | None] = {}
-        self.capacity, self.busy, self.full = capacity, busy, FullAtStart.from_capacity(capacity)
+        self.capacity = capacity
+        self.busy = busy
+        self.full = FullAtStart.from_capacity(capacity)
         self._arrange()
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
         """Replace the counts, and rebuild the subqueues only if the change may affect a known row."""
         before = self.full
         after = FullAtStart.from_capacity(capacity)
-        stands = busy is self.busy and not self._is_touched(before, after)
+        affects_rows = busy is not self.busy or self._is_touched(before, after)
         self.capacity = capacity
         self.busy = busy
         self.full = after
-        if not stands:
+        if affects_rows:
             self._arrange()
 
     def add(self, rows: Iterable[Candidate]) -> None:
@@ -153,7 +157,8 @@ class RankedLine:
             group = get_group(partition, key) if self.is_fair else ""
             subqueue = subqueues.get((rank, group))
             if subqueue is None:
-                subqueues[rank, group] = subqueue = [row]
+                subqueue = [row]
+                subqueues[rank, group] = subqueue
                 self._opened[rank].append((group, subqueue))
             elif line > subqueue[-1].line:
                 subqueue.append(row)
@@ -162,13 +167,13 @@ class RankedLine:
                 self._stale.add(rank)
 
     def _displace(self, row: Candidate) -> None:
-        stand = row.rank, row.group if self.is_fair else ""
-        subqueue = self._subqueues.get(stand, [])
+        group = row.group if self.is_fair else ""
+        subqueue = self._subqueues.get((row.rank, group), [])
         if row in subqueue:
             subqueue.remove(row)
             self._stale.add(row.rank)
         if not subqueue:
-            self._subqueues.pop(stand, None)
+            self._subqueues.pop((row.rank, group), None)
 
 
 # A pick is (rank, load before the pick, line). Picks are strictly increasing, as `bounds` proves.
@@ -176,7 +181,7 @@ Pick = tuple[int, int, int]
 
 
 class Ranking:
-    """Picks from the rows read so far, and computes what one more row would change."""
+    """The order in which the rows read so far would start, up to the point where no more fit."""
 
     __slots__ = ("_line", "_own", "held", "ledger", "picks", "rows")
 
@@ -204,8 +209,9 @@ class Ranking:
         """The picked rows, by group; empty in default order, which ignores groups."""
         if self._own is None:
             self._own = {}
-            for row in self.rows if self._line.is_fair else ():
-                self._own.setdefault(row.group, []).append(row)
+            if self._line.is_fair:
+                for row in self.rows:
+                    self._own.setdefault(row.group, []).append(row)
         return self._own
 
     @property
@@ -214,7 +220,10 @@ class Ranking:
         return self._line.loads
 
     def load(self, group: str, position: Position) -> int:
-        """Return a group's load at this position: its initial load plus its earlier picks at this rank."""
+        """Return how busy a group is when the ranking reaches this position.
+
+        That is its load before the claim, plus the load of its earlier picks of the same priority.
+        """
         rank, line = position
         load = self.loads.get(group, 0)
         for row in self.groups.get(group, ()):
@@ -223,7 +232,10 @@ class Ranking:
         return load
 
     def pick_at(self, load: int, position: Position) -> int:
-        """Return the first pick that could go to a row at this position if its group had this load."""
+        """Return the index in `picks` at which an unread row would be inserted.
+
+        The row is at `position` in the queue, and its group has the given `load`.
+        """
         return bisect_right(self.picks, (position[0], load, position[1]))
 
     def _pick_rows(self, rank: int, heads: list[Head]) -> None:
@@ -233,7 +245,7 @@ class Ranking:
             ready = self._first_with_capacity(subqueue, at)
             if ready == at:
                 self._pick(subqueue[at], (rank, load, line))
-                load = load + run_load
+                load += run_load
                 ready = at + 1
             _advance(heads, load, subqueue, ready)
 
@@ -263,7 +275,7 @@ def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
 class StoppedBy(NamedTuple):
     """The limits that stopped a plan.
 
-    If the plan took every run with capacity to spare, only `queue_ended` is set. `partitions` and
+    If the plan took every queued run and reached no limit, only `queue_ended` is set. `partitions` and
     `limit_keys` list the full partitions and keys that known rows are waiting for, in queue order.
     """
 
@@ -290,7 +302,9 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
         return []
     listed = ", ".join("none" if name is None else repr(name) for name in names[:NAMED])
     more = len(names) - NAMED
-    return [f"{kind}{'s' if len(names) > 1 else ''} {listed}" + (f" and {more} more" if more > 0 else "")]
+    noun = f"{kind}s" if len(names) > 1 else kind
+    rest = f" and {more} more" if more > 0 else ""
+    return [f"{noun} {listed}{rest}"]
 
 
 def stopped_by(

@@ -11,7 +11,9 @@
             planner.read(rows, ended)
         while planner.is_final and planner.to_lock:                 # if it is no longer final, read on
             got, held, gone = lock(planner.to_lock)
-            planner.taken(got), planner.held(held), planner.gone(gone)
+            planner.taken(got)
+            planner.held(held)
+            planner.gone(gone)
     mark(planner.plan)
 
 The plan is exactly what a ranking of the whole queue would take (the proof is in `bounds`), given the free
@@ -37,7 +39,7 @@ FIRST_WINDOW = 4
 
 
 def window_size(slots: int, windows: int = 0) -> int:
-    """Return the number of rows to read after `windows` earlier windows; it doubles each time."""
+    """Return how many rows a claim reads next. The size doubles with each window already read."""
     return max(slots, 1) * FIRST_WINDOW << windows
 
 
@@ -50,6 +52,8 @@ class Seek(NamedTuple):
 
 
 class Planner:
+    """Decides which runs one claim takes. The module's docstring shows how to call it."""
+
     __slots__ = (
         "_contenders",
         "_held",
@@ -101,7 +105,7 @@ class Planner:
         self._take_in(rows)
 
     def read_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Add the rows read for a `Seek`; `ended` means that there were fewer than its limit."""
+        """Add rows that were read from one group. `ended` means that the group has no more."""
         if self._is_answer():
             self._reading.advance_group(group, rows, ended)
         self._take_in(rows)
@@ -121,7 +125,8 @@ class Planner:
         line = self._line
         line.recount(capacity or line.capacity, line.busy if busy is None else busy)
         self._reading.recount(line.full)
-        self._loaded = None if busy is not None else self._loaded
+        if busy is not None:
+            self._loaded = None
         self._ranking = None
 
     def taken(self, ids: Iterable[str]) -> None:
@@ -129,7 +134,10 @@ class Planner:
         self._taken.update(ids)
 
     def held(self, ids: Iterable[str]) -> None:
-        """Record that another transaction has locked the rows. They are picked but not planned."""
+        """Record that another transaction has locked the rows.
+
+        They still count toward shared limits, but this claim won't take them.
+        """
         self._held.update(ids)
         self._ranking = None
 
@@ -160,7 +168,7 @@ class Planner:
     def cursor(self) -> Position:
         """The position after which the next window starts.
 
-        It moves back when rows that were excluded pick out to be needed.
+        It moves back when rows that were excluded turn out to be needed.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -179,13 +187,13 @@ class Planner:
 
     @property
     def exclusions(self) -> Exclusions:
-        """The keys, partitions and groups to exclude from the next window; for a `Seek`, only keys."""
+        """The keys, partitions and groups whose rows the next read should skip."""
         self._ranked()
         return self._reading.exclusions
 
     @property
     def full_groups(self) -> list[str]:
-        """The groups that have no capacity from the start; a directory may omit them."""
+        """The groups that were full before any row was picked. `directory()` need not list them."""
         full = self._line.full
         named = [PARTITION + name for name in full.partitions if name is not None]
         return [LIMIT_KEY + key for key in full.keys] + named
@@ -211,7 +219,7 @@ class Planner:
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
-        """Return whether the rows were requested in this pass; older ones must not move the cursor."""
+        """Return whether the last read was requested in the current pass, and so may move the cursor."""
         return self._requested_in_pass == self._reading.passes
 
     def _take_in(self, rows: Sequence[Candidate]) -> None:
@@ -227,10 +235,13 @@ class Planner:
         return self._ranking
 
     def _check(self, ranking: Ranking) -> bool:
+        """Return whether the plan is final, and update the exclusions for the next read."""
         if self._reading.unread is not None:
             return self._check_by_groups(ranking, self._reading.unread)
-        if not bounds.any_may_win(ranking, self._reading.cursor) and not self._lift_failing(ranking):
-            return True
+        if not bounds.any_may_win(ranking, self._reading.cursor):
+            must_reread = self._lift_failing(ranking)
+            if not must_reread:
+                return True
         if self._reading.passes < MAX_PASSES:
             self._reading.leave_out(
                 bounds.safe_exclusions(ranking, self._reading.cursor, self._most_loaded())
@@ -243,6 +254,7 @@ class Planner:
         return not self._contenders
 
     def _lift_failing(self, ranking: Ranking) -> bool:
+        """Stop excluding the buckets that could change the plan. Return whether there were any."""
         left_out = self._reading.left_out
         failing = bounds.failing(ranking, left_out)
         if not any(failing):
@@ -263,11 +275,12 @@ class Planner:
         This is twice the group's share of the slots, but no more rows than could still be picked.
         """
         slots = max(self._line.capacity.slots, 1)
-        share = min(slots, -(-2 * slots // groups))
+        share = min(slots, -(-2 * slots // groups))  # rounded up
         ranking = self._ranked()
-        rank, load, _ = ranking.picks[-1] if ranking.is_full else (None, 0, 0)
-        return (
-            min(share, (load - found.load) // RUN_LOAD + 1)
-            if self._line.is_fair and rank == found.rank
-            else share
-        )
+        if not (self._line.is_fair and ranking.is_full):
+            return share
+        last_rank, last_load, _ = ranking.picks[-1]
+        if last_rank != found.rank:
+            return share
+        possible_picks = (last_load - found.load) // RUN_LOAD + 1
+        return min(share, possible_picks)
