@@ -9,7 +9,7 @@ from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from operator import itemgetter
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from uuid import UUID
 
 from django.db import models
@@ -17,10 +17,12 @@ from django.db import models
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.statements import Rows, Statement, text_array, uuid_array
-from django_durable.planner.bounds import Exclusions
 from django_durable.planner.capacity import HEAD, Candidate, Position, get_limit_key, get_partition
-from django_durable.planner.cursors import GroupCursor
 from django_durable.planner.limits import SEPARATOR
+
+if TYPE_CHECKING:
+    from django_durable.planner.bounds import Exclusions
+    from django_durable.planner.cursors import GroupCursor
 
 # The parameters for a plan without limited keys.
 NO_KEYS = {"keys": "", "oldest": "", "oldest_waiters": "{}", "wanted": "{}", "counts_starts": "{}"}

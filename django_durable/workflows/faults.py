@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import signal
 import threading
-from concurrent.futures.process import BrokenProcessPool
+from concurrent.futures import BrokenExecutor
 from enum import Enum, auto
 from subprocess import CalledProcessError
 from typing import NamedTuple
@@ -164,8 +164,8 @@ def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) ->
     A program that handles TERM may exit with any code. One that dies of it may be quicker than the worker.
     """
     for each in walk_causes(error):
-        if isinstance(each, BrokenProcessPool | CalledProcessError):
-            has_died = isinstance(each, BrokenProcessPool) or each.returncode in TERMINATED
+        if isinstance(each, BrokenExecutor | CalledProcessError):
+            has_died = isinstance(each, BrokenExecutor) or each.returncode in TERMINATED
             return stopping.wait(SIGNAL_DELAY if has_died else 0)
     return False
 

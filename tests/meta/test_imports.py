@@ -8,6 +8,8 @@ import sys
 
 import pytest
 
+from django_durable.admin.runs import bulk
+
 
 @pytest.mark.parametrize("module", ["django_durable", "django_durable.testing.plugin"])
 def test_the_package_and_its_pytest_plugin_can_be_imported_without_settings(module):
@@ -79,3 +81,19 @@ print(*sys.modules)
         "workflows.processes.process",
     ):
         assert f"django_durable.{name}" not in imported
+
+
+@pytest.mark.slow
+def test_a_process_that_has_served_no_admin_page_finds_the_workflow_for_bulk_changes():
+    program = f"""
+import django
+from django.conf import settings
+from django_durable.registry import workflows
+
+admin = ["django.contrib.admin", "django.contrib.auth", "django.contrib.contenttypes"]
+settings.configure(INSTALLED_APPS=[*admin, "django_durable"])
+django.setup()
+print(workflows.knows({bulk.NAME!r}))
+"""
+    done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
+    assert done.stdout == "True\n", done.stderr

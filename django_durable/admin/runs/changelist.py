@@ -85,10 +85,10 @@ from django_durable.models.history import APPROVAL_TOPIC
 from django_durable.models.subqueries import CurrentExecution, FirstStep
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
-from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
 
 if TYPE_CHECKING:
     from django_durable.admin.runs.actions import RunCommand
+    from django_durable.runs.refusals import RunFacts
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
@@ -378,6 +378,8 @@ class ListRows:
 
     def complete(self, runs: Sequence[Any]) -> None:
         """Set `reasons`, `state`, `summary`, `context`, `time` and `button` on each run."""
+        from django_durable.runs.refusals import read_facts
+
         explain(runs, self.using)
         facts = {each.id: each for each in read_facts([run.pk for run in runs], self.using)}
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
@@ -445,6 +447,8 @@ class ListRows:
 
     def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
         """Render the first reason why the run is waiting, or why it did not succeed."""
+        from django_durable.runs.refusals import STAND_IN
+
         if run.reasons:
             reason = run.reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
