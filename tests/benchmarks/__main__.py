@@ -19,6 +19,7 @@ BENCHMARKS = (
     "growth",
     "isolation",
     "load",
+    "ordinary",
     "paused",
     "pinned",
     "schedules",
@@ -59,13 +60,17 @@ def main() -> None:
         sizes["runs"] = given.runs
     if given.scripted:
         sizes["scripted"] = True
+    if given.benchmark == "ordinary":
+        sizes = {"rounds": given.rounds, "scale": given.scale}
     benchmark.run(given.quick, tuple(given.only), **sizes).write(given.json)
 
 
 def arguments() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="python -m tests.benchmarks", description=__doc__)
     parser.add_argument("benchmark", choices=BENCHMARKS)
-    parser.add_argument("only", nargs="*", help="names of data sets or loads; all of them if none is given")
+    parser.add_argument(
+        "only", nargs="*", help="names of data sets, loads or sides; all of them if none is given"
+    )
     parser.add_argument("--quick", action="store_true", help="small sizes, few rounds: minutes, not an hour")
     parser.add_argument(
         "--rows",
@@ -83,9 +88,11 @@ def arguments() -> argparse.Namespace:
         help="shapes only: compare with a commit, dbos or pgqueuer; can be repeated",
     )
     parser.add_argument(
-        "--scale", type=float, default=1.0, help="shapes only: multiply the sizes of the loads"
+        "--scale", type=float, default=1.0, help="ordinary and shapes only: multiply the sizes of the loads"
     )
-    parser.add_argument("--rounds", type=int, default=3, help="shapes only: report the median of this many")
+    parser.add_argument(
+        "--rounds", type=int, default=3, help="ordinary and shapes only: report the median of this many"
+    )
     parser.add_argument("--json", metavar="FILE")
     parser.add_argument("--postgres", choices=("embedded", "system"), default="embedded")
     given = parser.parse_intermixed_args()

@@ -35,6 +35,7 @@ from django_durable.worker.supervisor import GRACE
 from example_project.database import database
 from tests.benchmarks.__main__ import arguments as benchmark_arguments
 from tests.benchmarks.data_sets import DATA_SETS
+from tests.benchmarks.ordinary.sides import SIDES
 from tests.benchmarks.shapes import LOADS
 from tests.docs.blocks import NOT_RUN, blocks, commands, commands_to_run
 from tests.docs.project_files import PROGRAMS, PYTHONPATH, write_file
@@ -268,7 +269,7 @@ def test_the_benchmarks_accept_their_command_lines(monkeypatch):
     for words in map(words_of, commands_to_run("docs/benchmarks.md")):
         assert words[:3] == ["python", "-m", "tests.benchmarks"]
         monkeypatch.setattr(sys, "argv", words[2:])
-        assert set(benchmark_arguments().only) <= {*LOADS, *(data_set.name for data_set in DATA_SETS)}
+        assert set(benchmark_arguments().only) <= {*LOADS, *SIDES, *(data_set.name for data_set in DATA_SETS)}
 
 
 def test_the_simulation_accepts_its_command_lines(monkeypatch):

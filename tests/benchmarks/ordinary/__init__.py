@@ -1,0 +1,111 @@
+"""An ordinary job, which loads a row and saves it, on this package, on other queues and in a plain loop.
+
+In each round, each side gets a new database and one worker process. The jobs are enqueued one by one before
+the worker starts. Time runs from the first job to the last, by the database's clock. The loop calls the same
+function without a queue, and its "enqueue" is an ORM insert.
+
+Rates are medians. A ratio is the median of the side's rate divided by the loop's in the same round.
+"""
+
+from __future__ import annotations
+
+import json
+import os
+import subprocess
+import sys
+import time
+from collections.abc import Iterator, Sequence
+from contextlib import contextmanager
+from importlib.metadata import PackageNotFoundError, version
+from statistics import median
+from typing import Any
+
+import django
+import psycopg
+from django.db import connection
+
+from tests.benchmarks.ordinary.sides import SIDES
+from tests.benchmarks.report import Report
+
+DATABASE = "ordinary"
+PATIENCE = 60  # seconds in which a worker has to finish another job
+COUNT_SAVED = "SELECT count(saved_at) FROM shop_order"
+SUMMARIZE = "SELECT bool_and(saves = 1), max(saved_at) - min(saved_at) FROM shop_order"
+
+
+def run(quick: bool, only: Sequence[str], rounds: int, scale: float) -> Report:
+    if django.VERSION < (6, 0):
+        raise SystemExit("This benchmark needs Django 6.0 or later, and therefore Python 3.12 or later.")
+    if unknown := set(only) - set(SIDES):
+        raise SystemExit(f"There is no side {min(unknown)!r}. Choose from {', '.join(SIDES)}.")
+    versions = {name: _get_version(name) for name in ["loop", *(only or SIDES)]}
+    jobs = max(round((100 if quick else 2000) * scale), 2)
+    report = Report("ordinary")
+    results = [{name: _measure(name, jobs) for name in versions} for _ in range(1 if quick else rounds)]
+    for measure in ("jobs", "enqueues"):
+        for name in versions:
+            report.add(
+                measure,
+                round(median(result[name][measure] for result in results)),
+                "per second",
+                side=name,
+                version=versions[name],
+                worker=SIDES[name].worker,
+                ratio=round(median(result[name][measure] / result["loop"][measure] for result in results), 2),
+            )
+    return report
+
+
+def _get_version(name: str) -> str:
+    try:
+        return version(SIDES[name].distribution)
+    except PackageNotFoundError:
+        raise SystemExit(f"The side {name!r} needs the extra `peers`: pip install -e '.[peers]'") from None
+
+
+def _measure(name: str, jobs: int) -> dict[str, float]:
+    """Run one round of one side, and return its jobs and its enqueues per second."""
+    server = {key: connection.settings_dict[key] for key in ("ENGINE", "HOST", "PORT", "USER")}
+    environment = os.environ | {
+        "BENCH_DATABASE": json.dumps(server | {"NAME": DATABASE}),
+        "BENCH_SIDE": name,
+        "DJANGO_SETTINGS_MODULE": "tests.benchmarks.ordinary.settings",
+    }
+    manage = [sys.executable, "-m", "django"]
+    with _new_database() as database:
+        enqueues = float(subprocess.check_output([*manage, "enqueue_orders", str(jobs)], env=environment))
+        database.execute("VACUUM ANALYZE")
+        command = [*manage, *SIDES[name].worker.split()]
+        with subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL) as worker:
+            try:
+                _wait_for_jobs(database, worker, jobs)
+            finally:
+                worker.terminate()
+        each_ran_once, duration = database.execute(SUMMARIZE).fetchone()
+    if not each_ran_once:
+        raise SystemExit(f"The side {name!r} did not run each job exactly once.")
+    return {"jobs": (jobs - 1) / duration.total_seconds(), "enqueues": enqueues}
+
+
+@contextmanager
+def _new_database() -> Iterator[psycopg.Connection[Any]]:
+    parameters = connection.get_connection_params() | {"dbname": DATABASE}
+    with connection.cursor() as cursor:
+        cursor.execute(f"CREATE DATABASE {DATABASE}")
+        try:
+            with psycopg.connect(**parameters, autocommit=True) as database:
+                yield database
+        finally:
+            cursor.execute(f"DROP DATABASE {DATABASE} WITH (FORCE)")
+
+
+def _wait_for_jobs(database: psycopg.Connection[Any], worker: subprocess.Popen[bytes], jobs: int) -> None:
+    """Wait until all jobs have run, or until the worker has exited or stalled."""
+    saved = 0
+    progressed_at = time.monotonic()
+    while saved < jobs and worker.poll() is None and time.monotonic() - progressed_at < PATIENCE:
+        time.sleep(0.5)
+        (count,) = database.execute(COUNT_SAVED).fetchone()
+        if count > saved:
+            saved = count
+            progressed_at = time.monotonic()

@@ -1,0 +1,24 @@
+"""Creates the tables and the orders, enqueues a job for each order, and prints the enqueues per second."""
+
+from __future__ import annotations
+
+import time
+
+from django.core.management import BaseCommand, CommandParser, call_command
+
+from tests.benchmarks.ordinary.shop.models import Order
+from tests.benchmarks.ordinary.shop.tasks import enqueue
+
+
+class Command(BaseCommand):
+    def add_arguments(self, parser: CommandParser) -> None:
+        parser.add_argument("count", type=int)
+
+    def handle(self, count: int, **options: object) -> str:
+        call_command("migrate", run_syncdb=True, verbosity=0)
+        first, *orders = Order.objects.bulk_create(Order() for _ in range(count))
+        enqueue(order_id=first.pk)  # The first call imports modules.
+        started_at = time.perf_counter()
+        for order in orders:
+            enqueue(order_id=order.pk)
+        return str(len(orders) / (time.perf_counter() - started_at))
