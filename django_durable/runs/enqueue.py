@@ -51,6 +51,7 @@ from django_durable.runs.headers import (
     build_option_headers,
     build_serializer_headers,
     capture,
+    merge_headers,
 )
 from django_durable.runs.ids import build_child_id, find_free_ids, uuid7, uuid7s
 from django_durable.signals import workflow_enqueued
@@ -357,9 +358,8 @@ def build_children(
     shared = run_params(name, options, parent)
     if not is_many:
         return [{**shared, "id": build_child_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
-    own = _build_columns(name, options, calls)
-    common = json.loads(shared["headers"])
-    headers = [_json(common | json.loads(each)) for each in own.pop("own_headers", ())]
+    own = _build_columns(name, options, calls, shared["headers"])
+    headers = own.pop("own_headers", ())
     return [
         {
             **shared,
@@ -371,7 +371,9 @@ def build_children(
     ]
 
 
-def _build_columns(name: str, options: Options, calls: Sequence[Call]) -> dict[str, Sequence[Any]]:
+def _build_columns(
+    name: str, options: Options, calls: Sequence[Call], headers: str
+) -> dict[str, Sequence[Any]]:
     """Return the columns that differ between the runs of `enqueue_many`, apart from their ids."""
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
@@ -381,7 +383,8 @@ def _build_columns(name: str, options: Options, calls: Sequence[Call]) -> dict[s
         columns["limit_keys"] = [each.limit_key for each in own]
         columns["partition_keys"] = [each.partition_key for each in own]
         if known.about:
-            columns["own_headers"] = [_json(build_about_headers(each)) for each in own]
+            common = json.loads(headers)
+            columns["own_headers"] = [_json(merge_headers(common, build_about_headers(each))) for each in own]
     return columns
 
 
@@ -393,7 +396,7 @@ def insert_many(
     _warn_about_other_transaction(using)
     _warn_about_early_expiry(name, options)
     params = run_params(name, options, parent)
-    columns = {"ids": ids, **_build_columns(name, options, calls)}
+    columns = {"ids": ids, **_build_columns(name, options, calls, params["headers"])}
     batches = list(batch_slices(list(map(len, columns["inputs"]))))
     with transaction.atomic(using=using, savepoint=False) if len(batches) > 1 else nullcontext():
         for batch in batches:
@@ -495,9 +498,14 @@ def run_params(
         "parent_step": parent[1],
         "attributes": attributes_text(options),
         "headers": _json(
-            {**capture(), **build_turn_headers(options), **build_option_headers(options), **headers}
-            | build_about_headers(options)
-            | build_serializer_headers()
+            merge_headers(
+                capture(),
+                build_turn_headers(options),
+                build_option_headers(options),
+                headers,
+                build_about_headers(options),
+                build_serializer_headers(),
+            )
         ),
     }
 

@@ -45,6 +45,7 @@ from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, wo
 FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
 ABOUT_FORMAT = 4  # Older workers would not pass the rows on to children.
 SEALED_ERRORS_FORMAT = 4  # Older workers would store errors in plain form, and misread sealed ones.
+TENANT_FORMAT = 6  # Older workers lack the hook, and would execute the run in the public schema.
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
 TENANT_HOOK = "django_durable.tenants.TenantContext"
 UNCHANGED = nullcontext()
@@ -148,6 +149,17 @@ def build_serializer_headers() -> dict[str, Any]:
     return {FORMAT_HEADER: SEALED_ERRORS_FORMAT} if covers_errors() else {}
 
 
+def merge_headers(*parts: Mapping[str, Any]) -> dict[str, Any]:
+    """Merge the headers of a new run. It requires the highest format that any of the parts does."""
+    headers = {key: value for part in parts for key, value in part.items()}
+    formats = [part[FORMAT_HEADER] for part in parts if part.get(FORMAT_HEADER)]
+    if TENANT_HOOK in headers:
+        formats.append(TENANT_FORMAT)
+    if formats:
+        headers[FORMAT_HEADER] = max(formats)
+    return headers
+
+
 def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
     """Return the keys of the rows that a run with these headers is about."""
     if ABOUT_HEADER not in headers:
@@ -228,10 +240,13 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
         if not has_defaults or TIMEZONE_HEADER in given:
             # None selects the default zone. The override also undoes any zone that the body activates.
             stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
+        paths = settings().context
         if tenants.is_installed():
             stack.enter_context(tenants.override({}))  # A run is in the public schema until a hook moves it.
+            if TENANT_HOOK in given and TENANT_HOOK not in paths:  # A deploy is switching to this hook.
+                paths = (TENANT_HOOK, *paths)
             given = _rename_old_tenant_hook(given)
-        hooks = [path for path in settings().context if path in given] if given else []
+        hooks = [path for path in paths if path in given] if given else []
         if hooks:
             expire_set_up()
         for path in hooks:

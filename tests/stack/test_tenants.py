@@ -385,6 +385,34 @@ with schema_context("red"):
     assert run(shop, f"drain(); report(retrieve({run_id!r}).result(timeout=0))") == "red"
 
 
+def test_a_run_keeps_its_schema_on_a_worker_that_still_has_the_copy_of_the_hook(shop):
+    source = """
+with schema_context("red"):
+    report(sync_child.enqueue().id)
+"""
+    run_id = run(shop, source)
+
+    source = f"drain(); report(retrieve({run_id!r}).result(timeout=0))"
+    assert run(shop, source, HOOK="shop.context.Tenant") == "red"
+
+
+def test_releases_without_the_hook_may_not_claim_a_run_of_a_tenant(shop):
+    source = """
+from django.db import transaction
+
+@workflow(about="note")
+def read_note(note):
+    pass
+
+with schema_context("red"), transaction.atomic():
+    note = Note.objects.first()
+    runs = [sync_child.enqueue(), read_note.enqueue(note), *read_note.enqueue_many([((note,), {})])]
+    report([each.record.headers.get("min_format") for each in runs])
+    transaction.set_rollback(True)
+"""
+    assert run(shop, source) == [6, 6, 6]
+
+
 def test_a_workflow_can_switch_between_tenants(shop):
     source = f"""
 from shop.workflows import report_on_all
