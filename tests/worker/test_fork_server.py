@@ -231,6 +231,35 @@ def test_each_kind_of_handler_gets_each_line_once_even_if_the_process_is_killed(
     assert output.count("shown by Django") == 3
 
 
+def test_handlers_that_are_subclassed_or_changed_in_a_process_get_each_line_once(project, enqueue):
+    project.write(
+        "app/workflows.py",
+        """
+        class ProcessErrors(logging.FileHandler):
+            def filter(self, record):
+                is_wanted = record.levelno == logging.ERROR and record.process == os.getpid()
+                return super().filter(record) and is_wanted
+
+        logger = logging.getLogger("shop")
+        cleared = logging.FileHandler("cleared.log")
+        replaced = logging.FileHandler("replaced.log")
+        logger.handlers = [ProcessErrors("errors.log"), cleared, replaced]
+
+        def work():
+            cleared.filters.clear()
+            logger.removeHandler(replaced)
+            logger.addHandler(logging.FileHandler("replaced.log"))
+            logger.warning("late")
+            logger.error("lost")
+        """,
+    )
+    enqueue()
+    project.manage("run_queues", "--burst")
+    assert (project.folder / "errors.log").read_text().split() == ["lost"]
+    assert (project.folder / "cleared.log").read_text().split() == ["late", "lost"]
+    assert (project.folder / "replaced.log").read_text().split() == ["late", "lost"]
+
+
 def test_a_filter_that_each_process_adds_when_it_starts_runs_where_the_code_does(project, enqueue):
     project.write(
         "app/workflows.py",

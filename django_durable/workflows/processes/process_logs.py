@@ -61,7 +61,9 @@ def _walk_loggers(name: str) -> Iterator[logging.Logger]:
 def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
     """Return a logger's handlers, by keys that are equal in processes that have configured them alike."""
     handlers: dict[str, logging.Handler] = {}
-    for handler in owner.handlers.copy():
+    for attached in owner.handlers.copy():
+        diversion = _get_diversion(attached)
+        handler = attached if diversion is None else diversion.handler
         formatter = handler.formatter
         if isinstance(formatter, PreparedFormatter):
             formatter = formatter.original
@@ -69,7 +71,7 @@ def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
         key = f"{owner.name} {handler.name or handler!r} {handler.level} {classes}"
         while key in handlers:
             key += "+"
-        handlers[key] = handler
+        handlers[key] = attached
     return handlers
 
 
@@ -94,6 +96,8 @@ class LogSender:
     """The task process's end of the log socket."""
 
     def __init__(self, worker: socket.socket) -> None:
+        # The keys of each logger's diverted handlers, even if the project's code has removed them since.
+        self.diverted: dict[str, set[str]] = {}
         self._worker = worker
         self._has_sent = False
         self._create_lock()
@@ -108,6 +112,10 @@ class LogSender:
             for handler in owner.handlers.copy():
                 if type(handler).handle is not logging.Handler.handle:
                     owner.removeHandler(handler)  # It may ignore filters, so the worker's copy does it all.
+                elif type(handler).filter is not logging.Handler.filter:
+                    stand_in = logging.Handler(handler.level)  # Its filter() could bypass a diversion.
+                    stand_in.addFilter(Diversion(self, handler))
+                    owner.handlers[owner.handlers.index(handler)] = stand_in
                 elif _get_diversion(handler) is None:
                     handler.filters.insert(0, Diversion(self, handler))
             if owner is logging.root or not owner.propagate:
@@ -120,6 +128,7 @@ class LogSender:
             for key, handler in _identify_handlers(owner).items():
                 if diversion := _get_diversion(handler):
                     diversion.keys[key] = owner.name
+                    self.diverted.setdefault(owner.name, set()).add(key)
 
     def send(self, record: logging.LogRecord, **delivery: object) -> None:
         line = _dump({"record": _encode(record), **delivery})
@@ -169,8 +178,10 @@ class Diversion:
 
 def apply_filters(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord | None:
     """Return the record as the handler's own filters leave it, or None if they reject it."""
-    filterer = logging.Filterer()
-    filterer.filters = _get_own_filters(handler)
+    filterer: logging.Filterer = handler
+    if _get_diversion(handler) is not None:
+        filterer = logging.Filterer()
+        filterer.filters = _get_own_filters(handler)
     result: object = filterer.filter(record)
     if isinstance(result, logging.LogRecord):  # Since Python 3.12, a filter can replace the record.
         return result
@@ -188,10 +199,10 @@ class ForwardingHandler(logging.Handler):
     def emit(self, record: logging.LogRecord) -> None:
         if self._owner.propagate and self._owner is not logging.root:
             return  # The record will reach another of these handlers.
-        handlers = [handler for owner in _walk_loggers(record.name) for handler in owner.handlers]
-        diversions = filter(None, map(_get_diversion, handlers))
+        diverted = self._sender.diverted
+        keys = [key for owner in _walk_loggers(record.name) for key in diverted.get(owner.name, ())]
         try:
-            self._sender.send(record, diverted=[key for each in diversions for key in each.keys])
+            self._sender.send(record, diverted=keys)
         except Exception:
             self.handleError(record)
 
