@@ -23,6 +23,7 @@ from django_durable.database.errors import get_sqlstate, is_own_timeout, is_unav
 from django_durable.database.kept import (
     close_spare_connections,
     discard_unusable_transactions,
+    expire_set_up,
     reset_connections,
 )
 from django_durable.database.locks import retry_while_locked
@@ -97,6 +98,7 @@ __all__ = [
     "discard_if_lost",
     "discard_unusable_transactions",
     "encode_error",
+    "expire_set_up",
     "fetch",
     "get_run_context",
     "has_begun",

@@ -58,6 +58,7 @@ def make_attempt(message: Message, idempotency_key: str = "") -> Ending:
         attempt.successors = {options.get("task_id") for options in _walk_options(following)}
         if redelivery.refuses_repeats(attempt.task):
             integration.mark_as_begun()
+        integration.expire_set_up()  # A receiver of task_prerun may choose a tenant.
         with _counting_threads():
             state, value = _trace(attempt.task, request)
         if attempt.retry is not None and attempt.retry.priority != message.priority:
