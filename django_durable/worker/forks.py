@@ -31,7 +31,8 @@ def expects_isolated_code(options: WorkerOptions) -> bool:
 def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
     """Start the fork server of a worker that has its own process, and hasn't started its threads yet.
 
-    A fork is cheap, so it is made even if no code is known to be isolated: a call may bring a time limit.
+    A fork is cheap, so it is made even if no code is known to be isolated. A run may still be enqueued
+    with a time limit that needs a process.
     """
     server = pool.fork_server
     if server.is_started or not fork_server.is_supported():

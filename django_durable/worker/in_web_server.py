@@ -93,7 +93,8 @@ def with_worker(application: Application, **options: Any) -> Application:
 
     async def serve(scope: Any, receive: Any, send: Any) -> None:
         nonlocal has_started
-        is_first, has_started = not has_started, True
+        is_first = not has_started
+        has_started = True
         if scope["type"] == "lifespan":
             return await _follow_lifespan(worker, receive, send)
         if is_first:

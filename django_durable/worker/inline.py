@@ -68,7 +68,8 @@ def start(name: str, options: Options, call: Call) -> Handle:
             'start() runs the workflow immediately, so it takes no ordered=True, "follow" or "replace"; '
             "use enqueue()"
         )
-    given, using = enqueue.encoded(name, call), routing.for_enqueue(options.queue)
+    given = enqueue.encoded(name, call)
+    using = routing.for_enqueue(options.queue)
     _check_limits(options, using)
     run = Handle(guarded(lambda: enqueue.enqueue_one(name, options, given)).id, using)
     transaction.on_commit(lambda: _get_executor(using).submit(run.id), using=using)
@@ -122,7 +123,8 @@ class LocalExecutor(Job):
             if self._running and now >= self._renew_at:
                 self._renew_at = now + self._heartbeat.tick()
                 skipping_refused_runs(self._requeue_strays, self.using)
-            if overdue := [execution for execution, due in self._deadlines.items() if due <= now]:
+            overdue = [execution for execution, due in self._deadlines.items() if due <= now]
+            if overdue:
                 cancel_overdue(self.using)
                 for execution in overdue:
                     del self._deadlines[execution]
@@ -178,11 +180,14 @@ class LocalExecutor(Job):
                 row = Registration(
                     using=self.using, lease=own.lease, app_version=own.app_version, is_worker=False
                 )
-                self._heartbeat, self._renew_at = Heartbeat(row), time.monotonic() + own.heartbeat_interval
+                self._heartbeat = Heartbeat(row)
+                self._renew_at = time.monotonic() + own.heartbeat_interval
                 self._job_thread = JobThread(
                     "lease", self, using=self.using, longest_pause=own.heartbeat_interval / 2
                 )
-            executor = self._heartbeat.executor or self._heartbeat.renew_or_register()
+            executor = self._heartbeat.executor
+            if executor is None:
+                executor = self._heartbeat.renew_or_register()
             self._job_thread.start()
             self._running.append(workflow_id)
         try:
@@ -224,8 +229,8 @@ def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
     mine = {"ids": [workflow_id], "queue": run.queue, **WorkerIdentity.load(executor, using).new_claim()}
     with transaction.atomic(using=using) if has_claim_receivers() else nullcontext():
         claimed: list[Run] = WorkflowStatus.objects.db_manager(using).mark_claimed(mine)
-        # A signal receiver rejected the claim, so the run stays queued for a worker.
-        if announce_claims(claimed, using):
+        rejected = announce_claims(claimed, using)
+        if rejected:  # by a signal receiver, so the run stays queued for a worker
             transaction.set_rollback(True, using=using)
             return []
     return claimed

@@ -175,7 +175,7 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 
 def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> WorkerOptions:
-    """Build the options from parsed arguments, with defaults from the settings. Invalid settings raise."""
+    """Build the options from parsed arguments, with defaults from the settings."""
     queues = tuple(dict.fromkeys(given["queues"]))
     exclude = tuple(dict.fromkeys(given["exclude"]))
     if queues and set(queues) <= set(exclude):
@@ -220,7 +220,9 @@ def build_child_arguments(given: Mapping[str, Any], number: int, prefork: Prefor
         values[name] = None if given[name] is None else given[name] + number - 1
     if given["slots"] is None and prefork is not None and prefork.concurrency is not None:
         share, rest = divmod(prefork.concurrency, given["processes"])
-        values["slots"] = max(share + (number <= rest), 1)
+        if number <= rest:
+            share += 1
+        values["slots"] = max(share, 1)
     values["heartbeat_file"] = given["heartbeat_file"] and get_child_file(given["heartbeat_file"], number)
     values["worker_id"] = given["worker_id"] and f"{given['worker_id']}-{number}"
     return ["--child", *_format_arguments(values | {"processes": None, "preload": None})]
@@ -241,7 +243,8 @@ def _format_arguments(values: Mapping[str, Any]) -> list[str]:
     for name, given in values.items():
         value = in_seconds(given)
         if OPTIONS.get(name) is FLAG or name == "reload":
-            arguments += [_get_flag(name)] if value else []
+            if value:
+                arguments.append(_get_flag(name))
         elif isinstance(value, Iterable) and not isinstance(value, str):
             arguments += [f"{_get_flag(name)}={each}" for each in value]
         elif value not in (None, ""):

@@ -58,23 +58,27 @@ class StopRequests:
     def install(self) -> None:
         if threading.current_thread() is not threading.main_thread() or self._installed is not None:
             return
-        self._installed = undo = ExitStack()
+        undo = ExitStack()
+        self._installed = undo
         undo.enter_context(fork_signals.enabled())  # A fork must not report its signals to this process.
         for number in SIGNALS:
             is_under_nohup = number.name == "SIGHUP" and signal.getsignal(number) == signal.SIG_IGN
             if not is_under_nohup:
-                undo.callback(signal.signal, number, signal.signal(number, self._received) or signal.SIG_DFL)
+                previous_handler = signal.signal(number, self._received)
+                undo.callback(signal.signal, number, previous_handler or signal.SIG_DFL)
         arrivals, doorbell = socket.socketpair()
         thread = threading.Thread(target=self._count, args=[arrivals], name="durable-signals", daemon=True)
         thread.start()
         undo.callback(thread.join)
-        undo.enter_context(doorbell).setblocking(False)
+        undo.enter_context(doorbell)
+        doorbell.setblocking(False)
         # Closing isn't enough to end the thread, because a forked process may have a copy of the socket.
         undo.callback(doorbell.shutdown, socket.SHUT_WR)
-        undo.callback(signal.set_wakeup_fd, signal.set_wakeup_fd(doorbell.fileno()))
+        previous_fd = signal.set_wakeup_fd(doorbell.fileno())
+        undo.callback(signal.set_wakeup_fd, previous_fd)
 
     def _count(self, arrivals: socket.socket) -> None:
-        """Wake the main thread to run its handlers, whichever thread the OS has given a signal to.
+        """Wake the main thread whenever a signal arrives, so that it runs the signal's handler.
 
         Python calls a handler only once for signals that arrive while native code holds the GIL. The socket
         gets a byte for each of them, so this thread also finds a second signal that the handler has missed.
@@ -83,7 +87,8 @@ class StopRequests:
         with arrivals:
             arrivals.setblocking(True)  # The project may have set a default timeout.
             while number := arrivals.recv(1):
-                stops += number[0] in STOP_SIGNALS
+                if number[0] in STOP_SIGNALS:
+                    stops += 1
                 if stops > 1:
                     self.force()
                 self.wakeup.set()
@@ -105,7 +110,8 @@ class StopRequests:
         self.wakeup.set()
 
     def force(self) -> None:
-        self.wants_stop = self.wants_force = True
+        self.wants_stop = True
+        self.wants_force = True
         self.wakeup.set()
 
     @property

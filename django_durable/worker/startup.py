@@ -71,7 +71,10 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
     """Wait until all migrations are applied, a stop is requested, or `timeout` seconds have passed."""
     until = time.monotonic() + timeout
     is_logged = False
-    while (missing := find_unapplied_migrations(using)) and not requests.wants_stop:
+    while True:
+        missing = find_unapplied_migrations(using)
+        if not missing or requests.wants_stop:
+            return
         names = ", ".join(missing[:5])
         extra = {"event": "pending_migrations", "migrations": missing}
         if time.monotonic() >= until:
@@ -84,7 +87,10 @@ def wait_for_migrations(using: str, requests: StopRequests, timeout: float = MIG
 
 
 def prepare_database(using: str) -> None:
-    """Check the triggers and repair a restore. Raise ImproperlyConfigured if a person has to step in."""
+    """Check that the triggers exist, and repair the database if it was restored from a backup.
+
+    Raise ImproperlyConfigured if a problem can't be fixed automatically.
+    """
     require_triggers(using)
     try:
         for alias in list_worker_databases(using):
@@ -94,7 +100,7 @@ def prepare_database(using: str) -> None:
 
 
 def wait_until_prepared(using: str, requests: StopRequests) -> None:
-    """Wait until `prepare_database()` succeeds, for a worker that can't refuse to start by exiting."""
+    """Retry `prepare_database()` until it succeeds. A worker inside a web server can't exit instead."""
     is_logged = False
     while not requests.wants_stop:
         try:
@@ -122,7 +128,7 @@ def find_unapplied_migrations(using: str) -> list[str]:
 
 
 def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
-    """Return whether a RequireBackfill stops `migrate` until a worker has finished its run."""
+    """Return whether a pending RequireBackfill migration is waiting for a worker to finish its run."""
     if any(migration.app_label == Queue._meta.app_label for migration in plan):
         return False
     operations: list[Any] = [each for migration in plan for each in migration.operations]
@@ -139,7 +145,8 @@ def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
     limits = _find_connection_limits(options.using)
     if not limits:
         return options
-    (available, limit), needed = min(limits), count_connections(options)
+    available, limit = min(limits)
+    needed = count_connections(options)
     if available < MIN_CONNECTIONS:
         raise ImproperlyConfigured(
             TOO_FEW_CONNECTIONS.format(MIN_CONNECTIONS, options.using, max(available, 0), limit)
@@ -160,9 +167,10 @@ def count_connections(options: WorkerOptions) -> int:
     threads = options.slots
     processes = 0 if all(reuses for _, reuses in isolated_steps) else options.slots
     if any(each.is_async for each in workflows):
-        threads = threads + DATABASE_THREADS
-        processes = processes + ASYNC_PROCESSES
-    return 2 + options.maintains + options.listens + threads + (processes if isolated_steps else 0)
+        threads += DATABASE_THREADS
+        processes += ASYNC_PROCESSES
+    service_threads = 2 + options.maintains + options.listens  # The heartbeat and the poller always run.
+    return service_threads + threads + (processes if isolated_steps else 0)
 
 
 def _find_connection_limits(using: str) -> list[tuple[int, str]]:
@@ -183,7 +191,6 @@ def _find_connection_limits(using: str) -> list[tuple[int, str]]:
             limits.append((int(left) + 1, "the limit of the role, the database or the server"))
     if pool := connections[using].settings_dict["OPTIONS"].get("pool"):
         sizes = pool if isinstance(pool, dict) else {}
-        limits.append(
-            (sizes.get("max_size") or sizes.get("min_size", DEFAULT_POOL_SIZE), "max_size of the pool")
-        )
+        max_size = sizes.get("max_size") or sizes.get("min_size", DEFAULT_POOL_SIZE)
+        limits.append((max_size, "max_size of the pool"))
     return limits

@@ -36,7 +36,9 @@ HEALTHY = 10.0  # seconds after which a crash no longer delays the next start
 BACKOFF = Backoff(1.0, 30.0)  # after the second failed start in a row
 START_TRIES = 3  # failed starts in a row after which a child counts as broken
 FAILED = 1  # exit code of a process that ended with an error
-STOP, FORCE = b".", b"!"  # the requests that a parent writes to the standard input of its children
+# The requests that a parent writes to the standard input of its children.
+STOP = b"."
+FORCE = b"!"
 STARTED = b"."  # what a child writes back once it is about to claim runs
 CHILD_ARGUMENTS = "DURABLE_CHILD_ARGUMENTS"  # an environment variable with additions to the command line
 TERMINAL = "DURABLE_TERMINAL"  # an environment variable with the descriptor of the parent's terminal
@@ -103,13 +105,14 @@ class CodeChanges:
         """Return a file that changed since the last poll, or None."""
         if time.monotonic() < self._next_check_at:
             return None
-        before, self._seen = self._seen, self.snapshot()
+        before = self._seen
+        self._seen = self.snapshot()
         self._next_check_at = time.monotonic() + INTERVAL
         return next((path for path, at in self._seen.items() if before.get(path) != at), None)
 
 
 def watch_other_modules(requests: StopRequests) -> None:
-    """Stop this child process when a module changes that it has loaded from outside the project.
+    """Watch the modules that this child process imported from outside the project, and stop on a change.
 
     The parent watches the project's files, and replaces a child that stops. It doesn't know the modules that
     a run imports, or those that the code has begun to import since the parent started.
@@ -122,10 +125,9 @@ def watch_other_modules(requests: StopRequests) -> None:
             last_poll = time.time()
             time.sleep(INTERVAL)
             for path, modified in changes.snapshot().items():
+                first_seen = seen.setdefault(path, modified)
                 # A module may have been imported and then edited since the last poll.
-                has_changed = (
-                    seen.setdefault(path, modified) != modified or last_poll < modified < time.time()
-                )
+                has_changed = first_seen != modified or last_poll < modified < time.time()
                 if has_changed and not changes.is_in_project(path):
                     log_change(path)
                     requests.stop()
@@ -181,8 +183,13 @@ class ChildProcess:
                 os.write(self._pipe, request)
 
     def check_start(self) -> None:
-        """Note whether the process has started. Without a pipe that can tell, assume that it has."""
-        if self._is_starting and (os.name != "posix" or _read_started(self._pipe)):
+        """Check whether the process has reported a successful start."""
+        if not self._is_starting:
+            return
+        has_started = True  # Only on POSIX systems can a child report back.
+        if os.name == "posix":
+            has_started = _read_started(self._pipe)
+        if has_started:
             self._is_starting = False
             self.has_ever_started = True
             self.failed_starts = 0
@@ -294,7 +301,8 @@ class ProcessSupervisor:
                 _log_exit(pid, code, "not replacing it")
             elif not self.requests.wants_stop:
                 waits = self.changes is not None and code == FAILED and not child.has_old_code
-                child.starts_at = math.inf if waits else child.starts_at
+                if waits:
+                    child.starts_at = math.inf
                 _log_exit(pid, code, "waiting for a code change" if waits else "replacing it")
                 if child.failed_starts >= START_TRIES or (waits and child.failed_starts):
                     self._report_failed_starts(child, code)
@@ -387,14 +395,17 @@ def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]
     def watch() -> None:
         with suppress(OSError):
             while request := os.read(pipe, 1):
-                requests.force() if request == FORCE else requests.stop()
+                if request == FORCE:
+                    requests.force()
+                else:
+                    requests.stop()
         on_death()
 
     threading.Thread(target=watch, name="durable-parent-watch", daemon=True).start()
 
 
 def build_program(command_line: list[str] | None, arguments: list[str]) -> Program:
-    """Build the program of a child, which starts as this process did if that has a `command_line`."""
+    """Return how to start a child process: with this process's `command_line`, or else as run_queues."""
     if command_line is None:
         return Program(build_command("run_queues", arguments))
     # The project's own command may not pass on further arguments.
@@ -402,7 +413,10 @@ def build_program(command_line: list[str] | None, arguments: list[str]) -> Progr
 
 
 def take_child_arguments() -> list[str]:
-    """Return the arguments that a parent has added, and hide them from the programs that runs start."""
+    """Return the arguments that the supervisor passed in the environment.
+
+    The variable is removed, so that subprocesses don't inherit it.
+    """
     return list(json.loads(os.environ.pop(CHILD_ARGUMENTS, "[]")))
 
 

@@ -102,7 +102,8 @@ class WorkerThreads:
     def __init__(self, options: WorkerOptions, settings: Settings, wakeup: Wakeup) -> None:
         self.options = options
         self.settings = settings
-        self.using = using = options.using
+        using = options.using
+        self.using = using
         self.wakeup = wakeup
         self.listener = Listener(routing.for_listening(using), on_notification=self._notified)
         self.failover = LeaveFrozenServer(using, settings.lease)
@@ -187,7 +188,7 @@ class WorkerThreads:
 
     @property
     def has_housekeeping(self) -> bool:
-        """Whether maintenance has a pass to finish. Under cron, no other worker would continue it."""
+        """Whether maintenance is in the middle of a pass, which a worker in burst mode must finish."""
         return self.options.maintains and (self.pruning.is_busy or self.future_times.is_busy)
 
     def finish(self, deadline: float) -> bool:
@@ -195,14 +196,17 @@ class WorkerThreads:
 
         Return False if a thread is still running.
         """
-        if left := self.slots.owned:
+        unfinished = self.slots.owned
+        if unfinished:
             self.slots.release_all((time.monotonic() + deadline) / 2)  # Leave time for the writes.
         self.writer.give_up_at(deadline)
-        ended = [
-            thread.stop(0.0 if thread.name in self.watchdog.hung else max(0.0, deadline - time.monotonic()))
-            for thread in reversed(self.job_threads.values())
-        ]
-        return self.slots.join(deadline if not left else time.monotonic()) and all(ended)
+        have_stopped = []
+        for thread in reversed(self.job_threads.values()):
+            is_hung = thread.name in self.watchdog.hung
+            timeout = 0.0 if is_hung else max(0.0, deadline - time.monotonic())
+            have_stopped.append(thread.stop(timeout))
+        slots_have_stopped = self.slots.join(time.monotonic() if unfinished else deadline)
+        return slots_have_stopped and all(have_stopped)
 
     def _build_threads(self) -> Iterator[JobThread]:
         using = self.using
@@ -275,13 +279,14 @@ class WorkerThreads:
         self.maintenance_timer.wake()
 
     def _expect_timer(self, seconds: float = 0.0) -> None:
-        """Report a new timer to this worker's maintenance, and to other workers if they may have to act."""
+        """Wake maintenance for a timer due in `seconds`. Notify other workers if this one may miss it."""
         self.maintenance_timer.wake_by(time.monotonic() + seconds)
         if self._is_closing or self.slots.is_spent or not self.options.maintains:
             notify_workers(self.using)
 
     def _claimed(self, runs: list[Run]) -> None:
-        if timeouts := [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]:
+        timeouts = [run.deadline_us - run.started_us for run in runs if run.deadline_us is not None]
+        if timeouts:
             self._expect_timer(min(timeouts) / 1_000_000)
 
     def _run_ended(self, run: Run, outcome: Outcome | None) -> None:
@@ -328,8 +333,50 @@ def check_gevent() -> None:
 
 
 def _send_signal(signal: Signal) -> None:
-    if signal.send_robust(None, isolated=False):
+    responses = signal.send_robust(None, isolated=False)
+    if responses:
         close_unless_in_transaction()  # A receiver may have used the database.
+
+
+class Burst:
+    """Detects when a worker in burst mode has run out of work."""
+
+    def __init__(self, threads: WorkerThreads) -> None:
+        self.threads = threads
+        # The numbers of the requested polls, first of the timers and then of the queues.
+        self._timer_poll: int | None = None
+        self._queue_poll: int | None = None
+        self._claimed = 0  # the number of claimed runs when they were requested
+
+    def check(self) -> bool:
+        """Request the next poll if the worker is idle, and return whether the burst is over.
+
+        It is over when a poll of all queues that began after the worker became idle has found no work. The
+        timers are polled first, because maintenance queues the runs whose turn has come. A run may start,
+        enqueue others and end between two checks, so the number of claimed runs must not have changed.
+        """
+        threads = self.threads
+        timer = threads.maintenance_timer
+        # Keep these three reads in order, because each catches what the previous one missed.
+        last_poll = threads.poller.last_full_poll
+        claimed = threads.slots.active.totals.get("claimed", 0)
+        is_busy = not threads.is_drained or time.monotonic() < threads.short_sleeps_end_at
+        if is_busy or threads.has_housekeeping or claimed != self._claimed:
+            self._forget_polls()
+            self._claimed = claimed
+        elif self._queue_poll is None:
+            if self._timer_poll is None:
+                self._timer_poll = timer.request_poll() if threads.options.maintains else 0
+            if timer.last_idle_poll >= self._timer_poll:
+                self._queue_poll = threads.poller.poll_all()
+        elif last_poll.number >= self._queue_poll:
+            self._forget_polls()
+            return not last_poll.found
+        return False
+
+    def _forget_polls(self) -> None:
+        self._timer_poll = None
+        self._queue_poll = None
 
 
 class Worker:
@@ -350,9 +397,7 @@ class Worker:
         self.threads = WorkerThreads(options, settings(), requests.wakeup)
         self._recycling_reason = f"after {options.max_tasks} runs, as set by --max-tasks"
         self._reminded_at = -math.inf
-        self._awaited_timer: int | None = None
-        self._awaited_poll: int | None = None
-        self._taken = 0  # the number of claimed runs when that poll was requested
+        self._burst = Burst(self.threads)
 
     @fork_signals.enabled()
     def run(self) -> ExitStatus:
@@ -363,15 +408,19 @@ class Worker:
         _send_signal(process_started)
         self.threads.start()
         self._log_start()
-        while not self.requests.wants_stop and not self.should_exit():
+        while not self.requests.wants_stop:
+            is_done = self.should_exit()
+            if is_done:
+                break
             self.requests.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
             self._watch()
-        is_hung = not self._stop()
+        has_stopped = self._stop()
         process_pool.retire_idle()
         _send_signal(process_stopping)
         process_pool.prefork = None
         self._log_end(time.monotonic() - began)
-        return ExitStatus(STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code, is_hung)
+        code = STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code
+        return ExitStatus(code, is_hung=not has_stopped)
 
     def should_exit(self) -> bool:
         """Return whether the worker is stuck, has reached its run or memory limit, or finished its burst."""
@@ -391,21 +440,25 @@ class Worker:
         self._check_memory()
         if slots.is_spent:
             return self._is_ready_for_recycling()
-        return options.burst and self._burst_is_over()
+        if options.burst:
+            return self._burst.check()
+        return False
 
     def _check_memory(self) -> None:
-        """Stop claiming at the memory limit. Every worker takes at least one run, or none might ever end."""
+        """Stop claiming if the worker is over its memory limit, but not before it has claimed one run."""
         slots = self.threads.slots
         limit = self.options.max_memory
         if limit is None or slots.is_spent or not slots.active.totals.get("claimed"):
             return
-        if (used := get_resident_megabytes()) > limit:
+        used = get_resident_megabytes()
+        if used > limit:
             self._recycling_reason = f"at {used} MB, as --max-memory is {limit}"
             slots.accept_no_more()
 
     def _is_ready_for_recycling(self) -> bool:
-        """Return whether the runs of a worker that claims no more have ended, and log those that haven't."""
-        if not (runs := self.threads.slots.owned):
+        """Return whether all runs have ended, so that the worker can exit. Log those that haven't."""
+        runs = self.threads.slots.owned
+        if not runs:
             logger.info("Exiting %s", self._recycling_reason, extra=RECYCLED)
         elif time.monotonic() - self._reminded_at >= REMINDER_INTERVAL:
             level = logging.INFO if self._reminded_at == -math.inf else logging.WARNING
@@ -414,32 +467,6 @@ class Worker:
             logger.log(level, RECYCLING, self._recycling_reason, names, extra={"event": "recycling"})
         return not runs
 
-    def _burst_is_over(self) -> bool:
-        """Return whether the worker is idle, and a full poll that began after it became idle found no work.
-
-        A run may start, enqueue others and end between two checks, so the number of claims must not have
-        changed either. The order of the reads matters: first the poll, then the count, then the owned runs.
-        Each read catches what the previous one missed. Maintenance goes before the poll, because it queues
-        the runs whose turn has come.
-        """
-        last = self.threads.poller.last_full_poll
-        taken = self.threads.slots.active.totals.get("claimed", 0)
-        timer = self.threads.maintenance_timer
-        is_busy = not self.threads.is_drained or time.monotonic() < self.threads.short_sleeps_end_at
-        if is_busy or self.threads.has_housekeeping or taken != self._taken:
-            self._awaited_timer = None
-            self._awaited_poll = None
-            self._taken = taken
-        elif self._awaited_poll is None:
-            if self._awaited_timer is None:
-                self._awaited_timer = timer.request_poll() if self.options.maintains else 0
-            if timer.last_idle_poll >= self._awaited_timer:
-                self._awaited_poll = self.threads.poller.poll_all()
-        elif last.number >= self._awaited_poll:
-            self._awaited_timer = self._awaited_poll = None
-            return not last.found
-        return False
-
     def _count_unfinished(self) -> int:
         """Count the runs to wait for. A worker that exits because of stuck runs doesn't wait for those."""
         active = self.threads.slots.active.copy().keys()
@@ -447,7 +474,8 @@ class Worker:
 
     def _find_awaited_tasks(self) -> set[Execution]:
         """Return the executions to which the shutdown timeout doesn't apply."""
-        if (prefork := self.options.prefork) is None or not self.options.waits_for_tasks:
+        prefork = self.options.prefork
+        if prefork is None or not self.options.waits_for_tasks:
             return set()
         return {each for each in self.threads.slots.active.copy() if prefork.is_task(each.run.name)}
 
@@ -467,15 +495,15 @@ class Worker:
             if not self.threads.can_write or (self.is_stuck and not self._count_unfinished()):
                 break
             if time.monotonic() >= drained_by:
-                if not (awaited := self._find_awaited_tasks()):
+                awaited = self._find_awaited_tasks()
+                if not awaited:
                     break
                 for execution in self.threads.slots.active.copy().keys() - awaited:
                     self.threads.slots.interrupt(execution)
             self.requests.wait(QUICK_CHECK_INTERVAL)
             self._watch()
-        return self.threads.finish(
-            time.monotonic() + (GRACE_WHEN_FORCED if self.requests.wants_force else GRACE)
-        )
+        grace = GRACE_WHEN_FORCED if self.requests.wants_force else GRACE
+        return self.threads.finish(time.monotonic() + grace)
 
     def _watch(self) -> None:
         for job_thread in self.threads.job_threads.values():

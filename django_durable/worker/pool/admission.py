@@ -1,7 +1,7 @@
 """Limits the runs that a worker takes on, even if it has free slots.
 
 A crash takes down all the runs of a worker, and recovery returns them to their old positions. Left alone,
-they would be claimed together and crash together until all of them were parked. A worker therefore executes
+they would be claimed together and crash together until all were quarantined. A worker therefore executes
 only a few of these *suspects* at a time, and fewer after each crash. A suspect on its last attempt runs
 without any other suspect.
 """
@@ -31,9 +31,11 @@ class Throughput:
 
     def __init__(self) -> None:
         self.per_second = 0.0
-        self.last_end = self._sampled_at = -math.inf
+        self.last_end = -math.inf
+        self._sampled_at = -math.inf
         self._last_rate = 0.0
-        self._ended = self._sampled = 0
+        self._ended = 0
+        self._sampled = 0
 
     def record(self, ended: int, now: float) -> None:
         """Record that `ended` runs have finished in total."""
@@ -50,10 +52,10 @@ class Throughput:
 
 
 class Suspects:
-    """Decides which claimed runs may start. Use it only on the thread that claims.
+    """Limits how many runs that have repeatedly crashed their workers execute at the same time.
 
-    While the group of running suspects is full, the worker stops claiming: a crash would count against
-    every run that it had claimed at that moment, started or not.
+    While that limit is reached, the worker stops claiming, because a crash would count against every run that
+    it has claimed, started or not. Use this class only on the thread that claims.
     """
 
     def __init__(
@@ -88,7 +90,7 @@ class Suspects:
             if not _is_suspect(run):
                 admitted.append(run)
             elif count < min(limit, _group_size(run)):
-                count = count + 1
+                count += 1
                 limit = min(limit, _group_size(run))
                 self._patient_until = time.monotonic() + PATIENCE
                 admitted.append(run)
@@ -101,7 +103,10 @@ class Suspects:
         return admitted
 
     def _return_to_queues(self, runs: list[Run]) -> None:
-        """Return runs to their queues. If the group is slow, delay them so that other runs can pass."""
+        """Return suspects to their queues, with a delay if those already running are taking long.
+
+        The delay lets the worker claim the runs behind them.
+        """
         if time.monotonic() < self._patient_until:
             return self.writer.release(runs)
         later = Deferred(PATIENCE, forgiven=1, keeps_position=True)
@@ -110,7 +115,7 @@ class Suspects:
 
 
 def _is_suspect(run: Run) -> bool:
-    """Return whether the run has lost its worker repeatedly and will be executed rather than parked."""
+    """Return whether the run has lost its worker repeatedly, but not often enough to be quarantined."""
     return run.crashes >= SUSPECT_AFTER and _count_attempts_left(run) >= 0
 
 

@@ -88,7 +88,8 @@ class EventLoop:
         self.call(lambda: self.start_task(self._close(deadline, give_up)))
         self._thread.join(max(0.0, deadline - time.monotonic()) + GRACE)
         self._threads.close()
-        return self._threads.join(deadline + GRACE) and not self._thread.is_alive()
+        have_ended = self._threads.join(deadline + GRACE)
+        return have_ended and not self._thread.is_alive()
 
     async def _serve(self, work: Awaitable[Any]) -> Any:
         """Await `work`, and route the thread-sensitive calls of this task and its subtasks to the pool."""

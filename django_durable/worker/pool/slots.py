@@ -148,7 +148,7 @@ class Slots:
 
     @property
     def free_slots(self) -> int:
-        """The number of free sync slots. Each unwritten outcome beyond `sync_slots` takes one."""
+        """The number of free sync slots. It shrinks while over `sync_slots` outcomes wait to be written."""
         return self._count_free_slots(0)
 
     @property
@@ -185,13 +185,16 @@ class Slots:
     def list_long_steps(self) -> dict[str, list[tuple[object, ...]]]:
         """Return the number, name and age in seconds of the longest steps in progress, by their run's id.
 
-        The key STUCK_RUNS lists the runs whose code should have stopped, and OBSTACLES the worker's waits.
+        Two special keys are added: STUCK_RUNS lists the runs whose code should have stopped, and OBSTACLES
+        lists what the worker and its runs are waiting for.
         """
         now = time.monotonic()
         found: dict[str, list[tuple[object, ...]]] = defaultdict(list)
-        if stuck := self._list_stuck_runs(now):
+        stuck = self._list_stuck_runs(now)
+        if stuck:
             found[STUCK_RUNS] = stuck
-        if obstacles := self._list_obstacles(now):
+        obstacles = self._list_obstacles(now)
+        if obstacles:
             found[OBSTACLES] = obstacles
         steps = [
             (now - began, execution.run.id, number, name)
@@ -205,7 +208,7 @@ class Slots:
         return found
 
     def capacity(self, queue: str, written: int = 0) -> int:
-        """Return how many runs of this queue can start, whether a claim returns sync or async ones.
+        """Return how many runs to claim from this queue, so that they fit whether they are sync or async.
 
         `written` is the number of outcomes that will be committed with the claim.
         """
@@ -243,7 +246,10 @@ class Slots:
         for kind in set(kinds.values()):
             alike = [run for run in runs if kinds[run.name] == kind]
             count = max(free[kind], 0)
-            surplus += alike[count:] if count and self.submit(*alike[:count]) else alike
+            is_accepted = False
+            if count:
+                is_accepted = self.submit(*alike[:count])
+            surplus += alike[count:] if is_accepted else alike
         if surplus:
             self.writer.release(surplus)
 
@@ -266,7 +272,8 @@ class Slots:
                 self.event_loop.call(self._start_tasks)
                 return True
             self.active.add(executions, "sync")
-            if self._threads.add(*executions):
+            has_thread = self._threads.add(*executions)
+            if has_thread:
                 return True
         self._forget(executions)
         return False
@@ -282,22 +289,29 @@ class Slots:
 
     def release_unstarted(self) -> int:
         """Release the sync runs that are waiting for a thread, and return their number."""
-        self.writer.release(runs := self._forget(self._threads.take_back()))
+        unstarted = self._threads.take_back()
+        runs = self._forget(unstarted)
+        self.writer.release(runs)
         return len(runs)
 
     def release_unstarted_async(self) -> int:
-        """Do the same for async runs. The worker takes no more of those until its event loop responds."""
-        self.writer.release(runs := self._forget(self._take_unstarted_async(is_loop_blocked=True)))
+        """Release the async runs that the event loop hasn't started, and return their number.
+
+        The worker takes no more async runs until the loop responds.
+        """
+        unstarted = self._take_unstarted_async(is_loop_blocked=True)
+        runs = self._forget(unstarted)
+        self.writer.release(runs)
         return len(runs)
 
     def accept_no_more(self) -> None:
-        """Behave as if the runs claimed so far were `max_runs`."""
+        """Stop accepting runs, by lowering `max_runs` to the number claimed so far."""
         self.max_runs = self.active.totals["claimed"]
 
     def interrupt(self, execution: Execution) -> None:
         """Stop an execution while the worker lives on. Its run is released once its code has stopped.
 
-        A job on a thread that has made no durable call can't be stopped, and is left to finish.
+        A sync run that has made no durable call can't be stopped, and is left to finish.
         """
         context = execution.context
         if context is None or execution.is_stopped:
@@ -321,7 +335,7 @@ class Slots:
         self._forget(executions)
 
     def _release_interrupted(self, runs: list[Run]) -> None:
-        """Release runs whose code has been cut off. They keep a record of that for the health check."""
+        """Release interrupted runs, and record the interruption in their headers for the health check."""
         for run in runs:
             starts = [*json.loads(run.headers).get(INTERRUPTIONS_HEADER, ()), run.started_us]
             headers = json.dumps({INTERRUPTIONS_HEADER: starts[-MAX_INTERRUPTIONS:]})
@@ -331,10 +345,14 @@ class Slots:
     def join(self, deadline: float) -> bool:
         """Wait for all threads until the monotonic `deadline`. Return False if one is still busy."""
         have_ended = self._threads.join(deadline)
-        return self.event_loop.close(deadline, self._stop_all) and have_ended
+        is_loop_closed = self.event_loop.close(deadline, self._stop_all)
+        return is_loop_closed and have_ended
 
     def _list_stuck_runs(self, now: float) -> list[tuple[object, ...]]:
-        """Return the runs whose code should have stopped by an earlier call, with the seconds since."""
+        """Return the id of each run whose code should have stopped, and for how many seconds.
+
+        A run is listed only if the previous call found it too.
+        """
         self._stuck_since = {
             execution: self._stuck_since.get(execution, now)
             for execution in self.active.copy()
@@ -346,7 +364,7 @@ class Slots:
         return list(ages[:MAX_REPORTED])
 
     def _list_obstacles(self, now: float) -> list[tuple[object, ...]]:
-        """Return the longest waits, each as its obstacle, its run's id and its age in seconds."""
+        """Return an (obstacle, run id, seconds) tuple for each of the longest waits in this worker."""
         executions = self.active.copy()
         waits = [
             (since, obstacle, execution.run.id)
@@ -370,18 +388,22 @@ class Slots:
 
     def _count_blocked(self, *states: State) -> int:
         """Count the executions in these states that need no slot, because their writes wait for a lock."""
-        if not (blocked := self.writer.blocked):
+        blocked = self.writer.blocked
+        if not blocked:
             return 0
         found = sum(state in states and each.fence in blocked for each, state in self.active.copy().items())
         return min(found, MAX_BLOCKED)
 
     def _limit(self, free: int) -> int:
-        return (
-            free if self.max_runs is None else min(free, self.max_runs - self.active.totals.get("claimed", 0))
-        )
+        if self.max_runs is None:
+            return free
+        return min(free, self.max_runs - self.active.totals.get("claimed", 0))
 
     def _predict_kinds(self, queue: str) -> list[bool]:
-        """Return whether the queue's next runs may be async (True) or sync (False). A new queue has both."""
+        """Return the kinds of runs that the queue has had recently: True for async, and False for sync.
+
+        A queue that has had no runs yet is assumed to have both.
+        """
         seen = self._kinds.get(queue, {}).copy() or {True: 0.0, False: 0.0}
         latest = max(seen.values())
         return [kind for kind, seen_at in seen.items() if latest - seen_at <= CACHE_SECONDS]
@@ -409,13 +431,15 @@ class Slots:
 
     def _take_unstarted_async(self, *, is_loop_blocked: bool) -> list[Execution]:
         with self._lock:
-            executions, self._unstarted_async = self._unstarted_async, []
+            executions = self._unstarted_async
+            self._unstarted_async = []
             if executions or not is_loop_blocked:
                 self._is_loop_blocked = is_loop_blocked
         return executions
 
     def _start_tasks(self) -> None:
-        if not (executions := self._take_unstarted_async(is_loop_blocked=False)):
+        executions = self._take_unstarted_async(is_loop_blocked=False)
+        if not executions:
             self.on_slot_free()  # The loop may have been blocked.
         for execution in executions:
             self.event_loop.start_task(self._aexecute(execution))
@@ -449,7 +473,8 @@ class Slots:
         return [execution.run for execution in executions]
 
     def _remove(self, execution: Execution, label: str, outcome: Outcome | None = None) -> None:
-        if self.active.remove(execution, label):
+        was_active = self.active.remove(execution, label)
+        if was_active:
             self.on_end(execution.run, outcome)
             self.on_slot_free()  # The unwritten outcome may have been holding back claims.
 

@@ -76,7 +76,7 @@ class ThreadPool(Generic[T]):
 
     @property
     def absent(self) -> int:
-        """The number of threads that have stepped aside and have not got a place again."""
+        """The number of threads that gave up their place in the pool to wait, and aren't back yet."""
         return self.aside + len(self._returning)
 
     def add(self, *items: T) -> bool:
@@ -109,8 +109,14 @@ class ThreadPool(Generic[T]):
 
     @contextmanager
     def step_aside(self) -> Iterator[None]:
-        """Leave this thread's place to another during the block, if it can close its connections."""
-        if self.aside >= locks.MAX_BLOCKED or not close_spare_connections():
+        """Let another thread take this one's place in the pool while the block waits for a lock.
+
+        The thread keeps its place if it can't close its connections, or too many others are waiting.
+        """
+        can_leave = False
+        if self.aside < locks.MAX_BLOCKED:
+            can_leave = close_spare_connections()
+        if not can_leave:
             yield
             return
         self.leave_place()
@@ -130,7 +136,7 @@ class ThreadPool(Generic[T]):
         self._on_step_aside()
 
     def take_place(self, timeout: float | None = None) -> None:
-        """Wait until this thread has a place again. A thread that is between two items gives up its own.
+        """Rejoin the pool after `leave_place()`. If it is full, wait until another thread is idle and exits.
 
         After `timeout` seconds, continue anyway. The next thread that finishes an item then leaves the pool.
         """
@@ -143,7 +149,8 @@ class ThreadPool(Generic[T]):
                 if self._sleeping:
                     self._sleeping.pop(0).set()
             self.aside -= 1
-        if not granted.acquire(timeout=-1 if timeout is None else timeout):
+        is_granted = granted.acquire(timeout=-1 if timeout is None else timeout)
+        if not is_granted:
             with self._lock:
                 if granted in self._returning:
                     self._returning.remove(granted)
@@ -220,14 +227,19 @@ class ThreadPool(Generic[T]):
         self._fill_place()
 
     def _handle_items(self, woken: threading.Event) -> None:
-        """Return when the pool is closed, or when a returning thread needs this one's place."""
+        """Handle items until the pool is closed, or a returning thread needs this one's place."""
         while True:
             self._is_one_waking = False
-            while not (must_leave := self._is_crowded()) and (item := self._take()) is not None:
+            while True:
+                if self._is_crowded():
+                    return
+                item = self._take()
+                if item is None:
+                    break
                 if self._waiting:
                     self._wake_another()
                 self._handle(item)
-            if must_leave or not self._is_open:
+            if not self._is_open:
                 return
             self._sleep(woken)
 
@@ -238,7 +250,10 @@ class ThreadPool(Generic[T]):
                 return
             woken.clear()
             self._sleeping.append(woken)
-        while has_open_connections() and not woken.wait(IDLE_CHECK_INTERVAL):
+        while has_open_connections():
+            is_woken = woken.wait(IDLE_CHECK_INTERVAL)
+            if is_woken:
+                break
             close_idle_connections(expects_run=woken.is_set() or self._sleeping[-1:] == [woken])
         woken.wait()
 
@@ -261,14 +276,18 @@ class SerialExecutor(Executor):
             self._owner = context.run
         with self._lock:
             self._calls.append((future, partial(tenants.bind(function), *args, **kwargs)))
-            if len(self._calls) == 1 and not self._pool.add(self):
-                self._calls.clear()
-                raise RuntimeError("Could not start a thread for a blocking call.")
+            if len(self._calls) == 1:
+                has_thread = self._pool.add(self)
+                if not has_thread:
+                    self._calls.clear()
+                    raise RuntimeError("Could not start a thread for a blocking call.")
         return track_call(future)
 
     def run_next(self) -> None:
         try:
-            if self._calls[0][0].set_running_or_notify_cancel():
+            # A local variable for the future would form a reference cycle with its error's traceback.
+            may_run = self._calls[0][0].set_running_or_notify_cancel()
+            if may_run:
                 self._run(*self._calls[0])
         finally:
             with self._lock:

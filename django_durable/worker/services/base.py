@@ -112,7 +112,8 @@ class Job:
     """Work that a `JobThread` does periodically."""
 
     name = "job"
-    # These ask for a tick now, and by a monotonic time. The job's thread sets them.
+    # These request a tick: `wake` at once, and `wake_by` no later than a monotonic time. The job's thread
+    # sets them.
     wake: Callable[[], None] = staticmethod(lambda: None)
     wake_by: Callable[[float], None] = staticmethod(lambda instant: None)
 
@@ -130,8 +131,8 @@ class JobTimer:
     def __init__(self, job: Job) -> None:
         self.job = job
         self.failure_log = FailureLog(job.name)
-        self.planned_at = 0.0  # as the last tick asked
-        self.wanted_at = math.inf  # as others have asked since that tick began
+        self.planned_at = 0.0  # the time that the last tick asked for
+        self.wanted_at = math.inf  # the earliest wake-up requested since that tick began
 
     @property
     def due(self) -> float:
@@ -166,7 +167,9 @@ class JobThread:
         self._backoff = BACKOFF._replace(longest=min(longest_pause, BACKOFF.longest))
         self._timers = [JobTimer(job) for job in jobs]
         for job in jobs:
-            job.wake = job.wake_by = partial(self.wake, job)
+            wake = partial(self.wake, job)
+            job.wake = wake
+            job.wake_by = wake
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._shares_connection = shares_connection
@@ -189,7 +192,8 @@ class JobThread:
                         timer.planned_at = 0.0
                     self.rounds = 0
                     self.is_stopping = False
-                    thread = self._thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
+                    thread = threading.Thread(target=self._run, name=f"durable-{self.name}")
+                    self._thread = thread
                     thread.start()
                 if not self.is_stopping:
                     return
@@ -197,14 +201,16 @@ class JobThread:
 
     def stop(self, timeout: float | None = None) -> bool:
         """Stop after the current tick. Return False if that takes longer than `timeout` seconds."""
-        if (thread := self.ask_to_stop()) is not None:
+        thread = self.ask_to_stop()
+        if thread is not None:
             thread.join(timeout)
         return thread is None or not thread.is_alive()
 
     def ask_to_stop(self) -> threading.Thread | None:
-        """Return the thread that will stop. A concurrent `start` may replace it with a new one."""
+        """Ask the current thread to stop, and return it without waiting for it."""
         with self._lock:
-            self.is_stopping, thread = True, self._thread
+            self.is_stopping = True
+            thread = self._thread
         self.wake()
         return thread
 

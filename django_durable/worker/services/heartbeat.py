@@ -106,10 +106,14 @@ class Heartbeat(Job):
         """Renew the lease. Register a new executor if there is none, or if others have declared it lost."""
         began = time.monotonic()
         former = self._executor
-        if former is not None and self._renew(former):
-            executor = former
-        else:
-            self.trusted_until, executor = 0.0, uuid4()
+        executor = former
+        if former is not None:
+            is_renewed = self._renew(former)
+            if not is_renewed:
+                executor = None
+        if executor is None:
+            self.trusted_until = 0.0
+            executor = uuid4()
             self.registration.register(executor)
             self._executor = executor
             if former is not None:
@@ -128,9 +132,11 @@ class Heartbeat(Job):
     def renew_if_disconnected(self) -> None:
         """Renew the lease on the caller's connection if the heartbeat's own thread can't reach the database.
 
-        This keeps the worker's runs, but doesn't allow more claims, because that thread also watches them.
+        The worker keeps its runs, but claims no more, because the heartbeat's thread can't check whether
+        they have been cancelled.
         """
-        if self._met_outage and (executor := self._executor) is not None and self.can_write():
+        executor = self._executor
+        if self._met_outage and executor is not None and self.can_write():
             self._renew(executor)
 
     def touch_file(self) -> None:
@@ -146,8 +152,13 @@ class Heartbeat(Job):
 
     def finish(self) -> None:
         """Delete the executor. If it still owns runs, expire its lease so that others recover them now."""
-        executor, self._executor, self.trusted_until = self._executor, None, 0.0
-        if executor is not None and not forget(executor, self.registration.using):
+        executor = self._executor
+        self._executor = None
+        self.trusted_until = 0.0
+        if executor is None:
+            return
+        is_deleted = forget(executor, self.registration.using)
+        if not is_deleted:
             executors = Executor.objects.using(self.registration.using)
             executors.filter(pk=executor).update(lease_expires_at=ClockTimestamp())
 
@@ -164,7 +175,7 @@ class Heartbeat(Job):
 
 
 class BackupHeartbeat(Job):
-    """Keeps a busy worker's lease from another thread, when its runs have taken the last connections."""
+    """Renews the lease from the poller's thread while the heartbeat's thread can't get a connection."""
 
     name = "backup heartbeat"
 

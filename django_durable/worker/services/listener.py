@@ -92,10 +92,16 @@ class Listener(Job):
         if until_repeat <= 0:
             self._repeat_at = math.inf
             self.on_notification(notifications.ANYTHING)
-        elif self._received or self._wait(min(until_repeat, MAX_WAIT)):
+            return 0.0
+        has_notifications = bool(self._received)
+        if not has_notifications:
+            has_notifications = self._wait(min(until_repeat, MAX_WAIT))
+        if has_notifications:
             self._pass_on()
-        elif time.monotonic() - self._last_received > PROBE_AFTER and not self._probe(self._send):
-            raise OperationalError("Notifications have stopped arriving") from psycopg.OperationalError()
+        elif time.monotonic() - self._last_received > PROBE_AFTER:
+            has_arrived = self._probe(self._send)
+            if not has_arrived:
+                raise OperationalError("Notifications have stopped arriving") from psycopg.OperationalError()
         return 0.0
 
     def _connect(self) -> float:
@@ -147,7 +153,8 @@ class Listener(Job):
         for end in (self._interrupt_writer, self._interrupt_reader):
             if end is not None:
                 end.close()
-        self._interrupt_writer = self._interrupt_reader = None
+        self._interrupt_writer = None
+        self._interrupt_reader = None
 
     def _probe(self, send: Callable[[str], None]) -> bool:
         """Send a probe with `send`, and return whether it arrives."""
@@ -177,7 +184,8 @@ class Listener(Job):
     def _pass_on(self) -> None:
         """Report the notifications that have arrived."""
         self._last_received = time.monotonic()
-        received, self._received = self._received, []
+        received = self._received
+        self._received = []
         self._throttle.take(received.count(""))  # Each transaction that notifies sends one empty payload.
         subjects = notifications.parse_subjects(received)
         if subjects and not self.is_reliable:
@@ -217,7 +225,10 @@ def _read_payloads(pgconn: Any) -> Iterator[str]:
 
 
 class CapacityNotifier(Job):
-    """Collects the work and capacity that this worker leaves to others, and sends one notification for it."""
+    """Notifies other workers when this one frees capacity that it doesn't use itself.
+
+    Everything that was freed since the last tick is announced in one notification.
+    """
 
     name = "Notifying other workers"
 
@@ -245,14 +256,18 @@ class CapacityNotifier(Job):
             self._unfilled.subtract(run.queue for run in runs)
 
     def tick(self) -> float:
-        if (pause := self._paused_until - time.monotonic()) > 0:
+        pause = self._paused_until - time.monotonic()
+        if pause > 0:
             return pause
-        keys, self._keys = self._keys, set()
-        unfilled, self._unfilled = self._unfilled, Counter()
+        keys = self._keys
+        self._keys = set()
+        unfilled = self._unfilled
+        self._unfilled = Counter()
         params = {"keys": list(keys), "of_queue": any(count > 0 for count in unfilled.copy().values())}
         if not any(params.values()):
             return math.inf
-        if not statements.fetch("notify_of_capacity", params | {"notify": notifications.RUNS}, self.using):
+        sent = statements.fetch("notify_of_capacity", params | {"notify": notifications.RUNS}, self.using)
+        if not sent:
             self._paused_until = time.monotonic() + IDLE_NOTIFIER_PAUSE
         return math.inf
 

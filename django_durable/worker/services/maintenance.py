@@ -42,9 +42,10 @@ class DueTimes(NamedTuple):
 
 
 class TurnCursor:
-    """The number at which reads of the changes of turns start.
+    """Remembers where to start reading the table of turn changes, in order to skip its dead rows.
 
-    Changes are numbered instead of timed, so it trails the sequence as a timer's cursor trails the clock.
+    The changes are numbered by a sequence. The cursor stays COMMIT_MARGIN seconds behind that sequence, so
+    that it doesn't pass a change that is about to commit.
     """
 
     def __init__(self) -> None:
@@ -113,7 +114,8 @@ class MaintenanceTimer(Job):
         if first < -LONG_LOCK:
             report_lock("An overdue run or schedule", None, self.using)
         interval = LISTENING_INTERVAL if self.listener and self.listener.is_listening else REREAD_INTERVAL
-        return min(interval, self._horizon or math.inf, max(first, self._cooldown.ends_at - time.monotonic()))
+        until_due = max(first, self._cooldown.ends_at - time.monotonic())
+        return min(interval, self._horizon or math.inf, until_due)
 
     def next_due(self) -> DueTimes:
         allowed = list(filter(self._cursors.is_allowed_for, DueTimes._fields))
@@ -132,9 +134,11 @@ class MaintenanceTimer(Job):
             "first_change": 0 if lookbacks["turn"] is None else self._turns.first_change,
         }
         queries = [("select_next_due_times", params), *cursors.build_lag_check(kinds)]
-        [(*seconds, first_change, last_drawn)], *lag = statements.fetch_all(queries, self.using)
+        timer_rows, *lag_results = statements.fetch_all(queries, self.using)
+        *seconds, first_change, last_drawn = timer_rows[0]
         due = DueTimes._make([*seconds, None if first_change is None else 0.0])
-        cursors.choose(kinds, *(lag[0][0] if lag else (0, 0)))
+        vacuum_lag = lag_results[0][0] if lag_results else (0, 0)
+        cursors.choose(kinds, *vacuum_lag)
         for kind, due_in in zip(kinds, due, strict=True):
             cursors.advance(kind, due_in)
         self._turns.advance(first_change, last_drawn or 0, began)
@@ -159,7 +163,8 @@ class MaintenanceTimer(Job):
         return pass_turns(self.using, first_change=self._turns.first_change, oldest=oldest)
 
     def _end_overdue(self) -> int:
-        deadline, expiry = map(self._cursors.get_lookback, ("deadline", "expiry"))
+        deadline = self._cursors.get_lookback("deadline")
+        expiry = self._cursors.get_lookback("expiry")
         ended = cancel_overdue(self.using, deadline_lookback=deadline, expiry_lookback=expiry)
         if ended.timed_out:
             self.on_work()  # These runs no longer count toward limits.
@@ -201,7 +206,10 @@ class RecoverCrashedWorkers(Job):
 
 
 class CorrectFutureTimes(Job):
-    """Looks for the traces of a clock that was set back: at startup, and then about once per lease."""
+    """Corrects stored times that lie in the future because the database's clock was set back.
+
+    It runs at startup, and then about once per lease period.
+    """
 
     name = "future times"
 
@@ -209,7 +217,7 @@ class CorrectFutureTimes(Job):
         self.using = using
         self.interval = lease / HEARTBEATS_PER_LEASE
         self.on_work = on_work
-        self.is_busy = True  # until a pass has ended, if only with an error
+        self.is_busy = True  # until a pass has finished or failed
         self._pass: Iterator[int] | None = None
         self._idle_batches = 0
 
@@ -248,7 +256,8 @@ class MoveFollowUps(Job):
         self.on_work = on_work
 
     def tick(self) -> float:
-        if not move_follow_ups(self.using):
+        moved = move_follow_ups(self.using)
+        if not moved:
             return vary(self.interval)
         self.on_work()
         return 0.0
@@ -261,7 +270,7 @@ class Prune(Job):
 
     def __init__(self, pruner: Pruner) -> None:
         self.pruner = pruner
-        self.is_busy = True  # until a pass has ended, if only with an error
+        self.is_busy = True  # until a pass has finished or failed
 
     def tick(self) -> float:
         try:

@@ -14,6 +14,7 @@ import sysconfig
 import threading
 import time
 from collections.abc import Callable, Mapping
+from dataclasses import dataclass
 from pathlib import Path
 from types import FrameType
 from typing import Any
@@ -105,7 +106,8 @@ class CheckOwnership(Job):
     def tick(self) -> float:
         now = time.monotonic()
         states = self._slots.active.copy()
-        before, self._running = self._running, {each for each in states if each.started_at is not None}
+        before = self._running
+        self._running = {each for each in states if each.started_at is not None}
         checked = before & self._running
         owned = still_owned({execution.fence for execution in checked}, self.using)
         self._lost_at = {each: self._lost_at.get(each, now) for each in checked if each.fence not in owned}
@@ -147,8 +149,11 @@ class ReleaseUnstarted(Job):
         states = self._slots.active.copy()
         self._unstarted = {each for each in states if each.started_at is None and "ended" not in states[each]}
         overdue = {states[each] for each in before & self._unstarted}
-        released = self._slots.release_unstarted() if "sync" in overdue else 0
-        released += self._slots.release_unstarted_async() if "async" in overdue else 0
+        released = 0
+        if "sync" in overdue:
+            released += self._slots.release_unstarted()
+        if "async" in overdue:
+            released += self._slots.release_unstarted_async()
         if released:
             logger.warning(NOT_STARTED, released, SLOT_STUCK_AFTER, extra={"event": "not_started"})
         return SLOT_STUCK_AFTER
@@ -194,7 +199,7 @@ class ReportUnservedQueues(Job):
 
 
 class ReportBlockedSteps(Job):
-    """Names a transaction that long steps may be waiting for in a query, which keeps their slots."""
+    """Logs the transaction whose locks may be blocking the queries of long-running steps."""
 
     name = "blocked steps"
 
@@ -208,30 +213,35 @@ class ReportBlockedSteps(Job):
         return BLOCKED_STEPS_INTERVAL
 
 
+@dataclass(slots=True)
+class SampledCallback:
+    """The callback that the event loop was executing when its stack was last sampled."""
+
+    # A callback is identified by its frame, because the loop reuses the Handle of a socket.
+    frame: FrameType | None = None
+    calls: int = 0  # the number of durable calls that the body had made at the first sample
+    is_reported: bool = False
+
+
 class ReportBlockedLoop(Job):
-    """Samples the stack of the event loop, and reports a callback that appears in two consecutive samples."""
+    """Logs code that blocks the event loop, which it finds by sampling the loop's stack."""
 
     name = "blocked loop"
 
     def __init__(self, loop: EventLoop) -> None:
         self._loop = loop
-        # A callback is identified by its frame, because the loop reuses the Handle of a socket.
-        self._frame: FrameType | None = None
-        self._is_reported = False
-        self._calls = 0  # the number of durable calls that the body had made at the first sample
+        self._callback = SampledCallback()
 
     def tick(self) -> float:
         frames = list(compat.walk_stack(compat.get_thread_frames().get(self._loop.thread_id or 0)))
         callbacks = ((frame, compat.get_callback_context(frame)) for frame in frames)
         frame, variables = next((each for each in callbacks if each[1] is not None), (None, None))
         context = None if variables is None else variables.copy().run(enclosing_workflow)
-        if frame is None or frame is not self._frame:
-            self._frame = frame
-            self._is_reported = False
-            self._calls = 0 if context is None else context.calls
-        elif not self._is_reported:
-            self._is_reported = True
-            if context is not None and context.calls - self._calls > FEW_CALLS and context.history:
+        if frame is None or frame is not self._callback.frame:
+            self._callback = SampledCallback(frame, calls=0 if context is None else context.calls)
+        elif not self._callback.is_reported:
+            self._callback.is_reported = True
+            if context is not None and context.calls - self._callback.calls > FEW_CALLS and context.history:
                 warn_about_long_replay(context)
             else:
                 _report_blocked(context, frames)
@@ -286,7 +296,8 @@ class Watchdog:
         self.on_cut = on_cut
         self.on_heartbeat_waiting = on_heartbeat_waiting
         self.hung: frozenset[str] = frozenset()
-        self._checked_at = self._responsive_since = time.monotonic()
+        self._checked_at = time.monotonic()
+        self._responsive_since = self._checked_at
         self._queried_at: dict[str, float] = {}  # when each thread was last seen waiting for the database
 
     def check(self) -> None:
@@ -347,8 +358,10 @@ class LeaveFrozenServer(Job):
     def tick(self) -> float:
         ((started,),) = statements.fetch("select_server_start", {}, self.using)
         info = connections[self.using].connection.info
-        former, self._server = self._server, (started, info.hostaddr, info.port)
-        cut_at, self._cut_at = self._cut_at, None
+        former = self._server
+        self._server = (started, info.hostaddr, info.port)
+        cut_at = self._cut_at
+        self._cut_at = None
         if cut_at is not None and self._server != former:
             self._cut_older_than(cut_at)
             process_pool.report_failover(self.using, cut_at)

@@ -42,7 +42,7 @@ from django_durable.worker.services.timing import (
 )
 from django_durable.worker.services.writer import ResultWriter
 
-LEARN_WAKES = 1.0  # the most seconds between a suspension and the poll that learns when the run wakes
+LEARN_WAKES = 1.0  # the maximum seconds from a suspension to the poll that learns when the run wakes
 JITTER = 0.05  # fraction of an interval, so that workers don't all poll at the same moment
 
 
@@ -163,7 +163,7 @@ class Poller:
         if not wanting or wanting[0].next_poll_at <= time.monotonic():
             return None
         state = wanting[0]
-        queue = wanting[0].queue.name
+        queue = state.queue.name
         count_slots = partial(self._count_slots, state, len(wanting), ended[queue])
         if not claimer.can_claim_ahead(queue) or self.slots.has_only_async_runs(queue):
             ahead = 0
@@ -198,7 +198,7 @@ class Poller:
             self.wake()
 
     def expect_work(self, queue: str, ready: int = 0) -> None:
-        """Claim from a queue without a poll, because this worker is making runs of it ready.
+        """Mark a queue as having work, because this worker's own writes enqueue or wake runs in it.
 
         Call this on the poller's thread. Before a batch, it lets the claim that is sent with the batch take
         these runs. After the commit, `ready` is their number. The other workers are then notified, unless
@@ -231,7 +231,7 @@ class Poller:
                 self.wake()
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
-        """Poll when the run wakes, or shortly to learn when. One poll covers all runs of the queue."""
+        """Schedule a poll of the queue for when a suspended run wakes, or within LEARN_WAKES seconds."""
         state = self._queues.get(queue)
         instant = time.monotonic() + LEARN_WAKES
         if until is not None:
@@ -331,7 +331,8 @@ class Poller:
         kept = {name: state for name, state in self._queues.items() if name in served}
         self._queues = kept | {name: QueueState(queue) for name, queue in served.items() if name not in kept}
         for name, state in self._queues.items():
-            state.queue, state.interval = served[name], max(served[name].interval, shortest)
+            state.queue = served[name]
+            state.interval = max(state.queue.interval, shortest)
 
     def _prepare_claimer(self, executor: UUID) -> Claimer:
         """Return the claimer, updating its identity for the current lease, version and workflows to skip."""
@@ -354,7 +355,10 @@ class Poller:
         return claimer
 
     def _take_notifications(self, claimer: Claimer) -> None:
-        """Turn each notification into a claim if it names a queue and can be answered now, or into a poll."""
+        """Schedule a claim or a poll for each notification that has arrived.
+
+        A notification that names a queue leads straight to a claim, unless the cooldown delays it.
+        """
         while self._notified:
             queue = self._notified.pop()
             instant = self._cooldown.ends_at
@@ -367,7 +371,10 @@ class Poller:
                     state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if state.has_backlog else instant)
 
     def _plan_extra_poll(self) -> bool:
-        """Poll again after work was found, if more may come without a notification. Return whether it may."""
+        """Schedule an early poll of the idle queues if notifications are unreliable.
+
+        Return whether there are any such queues.
+        """
         if self.served_queues.listener.is_reliable:
             return False
         idle = [state for state in self._queues.values() if not (state.is_limited or state.has_backlog)]
@@ -390,7 +397,8 @@ class Poller:
             jitter = random.uniform(1 - JITTER, 1 + JITTER)
             for name in names:
                 states[name].record_poll(now, jitter, has_work=name in found)
-                if (seconds := claimer.hints[name].wakes_in) is not None:
+                seconds = claimer.hints[name].wakes_in
+                if seconds is not None:
                     earliest = now + MIN_INTERVAL if name in found else self._cooldown.ends_at
                     states[name].poll_by(max(now + seconds, earliest))
             self._plan_extra_poll()
@@ -412,7 +420,10 @@ class Poller:
         return found
 
     def _count_ended_runs(self, claimer: Claimer) -> Counter[str]:
-        """Count the unwritten outcomes by queue, if a limit may need the capacity that they free."""
+        """Count, by queue, the runs that have ended but whose outcomes aren't written yet.
+
+        Only planned claims need the counts, so they are empty if no busy queue needs a plan.
+        """
         busy = [name for name, state in self._queues.items() if state.has_backlog or state.is_limited]
         if not any(claimer.hints[name].needs_plan for name in busy):
             return Counter()
@@ -427,7 +438,7 @@ class Poller:
         return max(share, 0)
 
     def _claim_and_start(self, claim: NextClaim) -> bool:
-        """Return whether the queue had work, even if another worker has taken it."""
+        """Claim runs and start them. Return whether the queue had work, even if another worker took it."""
         try:
             committed = claim.send()
         except Exception as error:

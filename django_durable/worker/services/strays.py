@@ -61,7 +61,7 @@ class AdoptStrayRuns(Job):
             return max(self._pause, RECHECK_DELAY)
         self._searched_at = now
         known = self.slots.owned
-        self.writer.write()  # Runs that are being released are not known, but are no strays either.
+        self.writer.write()  # Finish pending releases first, or their runs would look like strays.
         runs = adopt_stray_runs(executor, known, self.writer.using)
         if runs:
             logger.warning(FOUND, len(runs), extra={"event": "strays_found", "runs": len(runs)})

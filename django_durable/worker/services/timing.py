@@ -39,8 +39,8 @@ logger = logging.getLogger("django_durable.worker")
 class Cooldown:
     """Keeps a worker from reacting again and again to work that others take first.
 
-    After looking for work in vain, a worker doesn't react to another event until `ends_at`. The pause doubles
-    while events keep coming in vain. The first event after a quiet period is always answered at once.
+    After a search that finds no work, a worker doesn't react to another event until `ends_at`. The pause
+    doubles with each such search. The first event after a quiet period is always answered at once.
     """
 
     def __init__(self) -> None:
@@ -57,7 +57,7 @@ class Cooldown:
 
 
 class ExtraPolls:
-    """Times the polls that look for more work, at doubling pauses, while notifications may be dropped.
+    """Schedules extra polls after a claim, at doubling intervals, in case notifications are dropped.
 
     The first pause is normally long enough for a batch to gather. But if runs come one at a time, their
     sender may be waiting for each result. The pauses then start again when the run ends, at half the time
@@ -77,8 +77,9 @@ class ExtraPolls:
         self._pause_after_end = pause if runs == 1 else None
 
     def record_end(self) -> bool:
-        """Record that a run has ended. Return whether the pauses start again."""
-        pause, self._pause_after_end = self._pause_after_end, None
+        """Record that a run has ended. Return whether that restarts the series of extra polls."""
+        pause = self._pause_after_end
+        self._pause_after_end = None
         if pause is not None:
             self._since = time.monotonic()
             self._first_pause = pause
@@ -217,7 +218,8 @@ class QueueState:
         return self.is_limited and (queue == self.queue.name or limit_key in keys)
 
     def record_poll(self, now: float, jitter: float, *, has_work: bool) -> None:
-        self.polled_at, self.next_poll_at = now, now + self.interval * jitter
+        self.polled_at = now
+        self.next_poll_at = now + self.interval * jitter
         self._expects_runs |= has_work and not self._had_work
         self._had_work = has_work
         if not has_work:
@@ -237,18 +239,16 @@ class QueueState:
         if result.leaves_capacity:
             self.poll_by(time.monotonic() + SOON)
         if self._expects_runs and not (result.runs or self.is_limited):
-            # The runs may only have been locked for a moment, and nobody would announce them again. Of the
-            # workers that answer a notification in vain, only one that took runs last time checks this.
+            # The runs may only have been locked for a moment, and no second notification would come. To save
+            # polls, a worker checks again only if it had reason to expect runs.
             self.poll_by(time.monotonic() + MAX_PAUSE)
         self._expects_runs = bool(result.runs)
 
     def record_failure(self, error: Exception) -> bool:
-        """Record that a claim failed with a database error. Return whether it only met other transactions."""
+        """Record that a claim failed. Return whether the cause was just contention for locks."""
         self.stop_claiming()
-        if (
-            classify_error(error) in (ErrorKind.TIME_LIMIT, ErrorKind.CONFLICT)
-            and get_sqlstate(error) != DEADLOCK
-        ):
+        is_contended = classify_error(error) in (ErrorKind.TIME_LIMIT, ErrorKind.CONFLICT)
+        if is_contended and get_sqlstate(error) != DEADLOCK:
             return True
         self._failure_log.failed(error)
         return False
@@ -260,7 +260,10 @@ class QueueState:
         self.stopped_by = None
 
     def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
-        """Wait for the next poll. If `limit` describes what holds the queue back, log it when it changes."""
+        """Stop claiming from the queue until the next poll.
+
+        `limit` describes what holds the queue back, if anything. It is logged when it changes.
+        """
         self.has_backlog = False
         self.stopped_by = stopped_by
         self.is_limited = bool(limit) or stopped_by is not None

@@ -110,7 +110,8 @@ class ResultWriter(Writer, Job):
     def due_in(self) -> float:
         """Seconds until there is something to write."""
         due = min((each.due for each in self._postponed.values() if each.receipts), default=math.inf)
-        due = min(due, self._outcomes_due) if self._held else due
+        if self._held:
+            due = min(due, self._outcomes_due)
         return 0.0 if self._queue else max(due - time.monotonic(), 0.0)
 
     def tick(self) -> float:
@@ -124,7 +125,8 @@ class ResultWriter(Writer, Job):
         """
         # Outcomes make a batch much slower, so keep them out of most batches that bodies are waiting for.
         holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
-        self._is_closed = self.is_waited_for = False
+        self._is_closed = False
+        self.is_waited_for = False
         self._flush(send, holds_outcomes=holds_outcomes)
 
     def give_up_at(self, instant: float) -> None:
@@ -190,13 +192,18 @@ class ResultWriter(Writer, Job):
             report_lock("Run", oldest.workflow_id, self.using)
 
     def _take(self, most: int) -> int:
-        """Move the next writes to the batch, and return their number. One is taken, however large it is."""
+        """Move up to `most` queued writes to the batch, as many as fit but at least one.
+
+        Return the number of writes in the batch.
+        """
         batch = self._batch
         characters = 0
         most = min(most, ROWS_PER_STATEMENT)
         while len(batch) < most and characters < CHARACTERS_PER_STATEMENT:
-            batch.append(self._queue[0])
-            characters += self._queue.popleft().write.size
+            receipt = self._queue[0]
+            batch.append(receipt)
+            self._queue.popleft()  # Remove it last, so that `backlog` never misses it.
+            characters += receipt.write.size
         return len(batch)
 
     def _send(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
@@ -219,12 +226,15 @@ class ResultWriter(Writer, Job):
                 raise
             if len(receipts) > 1 or send is not None:
                 return self._send_singly(receipts)
-            if self._count_failure(receipts[0], error):
+            retries_now = self._count_failure(receipts[0], error)
+            if retries_now:
                 return self._send(receipts)
         for receipt in receipts:
             if not receipt.is_done:
                 self._postpone(receipt)
-        for receipt in receipts if self._postponed else ():
+        if not self._postponed:
+            return
+        for receipt in receipts:
             if receipt.fence in self._postponed and not self._postponed[receipt.fence].receipts:
                 del self._postponed[receipt.fence]
                 self.blocked.discard(receipt.fence)
@@ -235,7 +245,10 @@ class ResultWriter(Writer, Job):
                 self._send([receipt])
 
     def _admit(self, receipt: Receipt) -> bool:
-        """Return whether a write may be sent, given what has become of its execution's earlier ones."""
+        """Return whether a write may be sent now.
+
+        If an earlier write of its execution was postponed or has failed, postpone or fail this one too.
+        """
         postponed = self._postponed.get(receipt.fence)
         if postponed is not None and postponed.receipts:
             self._postpone(receipt)
@@ -283,9 +296,8 @@ class ResultWriter(Writer, Job):
         extra = {"event": "unstorable", "workflow_id": run}
         logger.error("Could not store the outcome of run %r: %s", run, error, extra=extra)
         is_first = receipt.failures == MAX_FAILURES
-        receipt.write = Ending(
-            receipt.fence, Failed(serializer.encode_error(error)) if is_first else LAST_RESORT
-        )
+        replacement = Failed(serializer.encode_error(error)) if is_first else LAST_RESORT
+        receipt.write = Ending(receipt.fence, replacement)
         return True
 
     def _finish(self, receipt: Receipt, answer: Any = None, error: BaseException | None = None) -> None:
@@ -330,7 +342,7 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
 
 
 def _can_replace(outcome: Outcome | Released) -> bool:
-    """Return whether a simpler outcome can be written instead. If not, the run is left to recovery."""
+    """Return whether an outcome that can't be stored may be replaced by a failure or a deferral."""
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
 
