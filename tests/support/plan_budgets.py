@@ -223,7 +223,7 @@ LINE = {
 EXECUTION = {
     "update_outcomes": Wanted(ENDED, 900, sorts=True),
     "insert_steps": Wanted(CHECKPOINTS, 900, inserts=True),
-    "insert_steps_alone": Wanted(CHECKPOINTS, 900),
+    "insert_steps_alone": Wanted(CHECKPOINTS, 900, sorts=True),  # only its own batch
     "lock_writers": Wanted({"ids": IDS, "tokens": TOKENS, "ends": [True] * len(IDS), **WITNESSES}, 900),
     "select_taken_ids": Wanted({"ids": IDS, "parents": IDS, "steps": [1] * len(IDS)}, 400),
     "insert_children": Wanted({"runs": json.dumps([{**CHILD, "id": id} for id in COPIES])}, 900),

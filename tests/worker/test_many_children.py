@@ -2,11 +2,13 @@
 
 from __future__ import annotations
 
+import asyncio
 import threading
 
 import pytest
 
-from django_durable import Status, control, workflow, workflow_id
+from django_durable import Status, arecv, control, send, workflow, workflow_id
+from django_durable.testing import drain
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.workflows.calls import patience
 from tests.lifecycle.workers import LONGEST, until
@@ -95,3 +97,34 @@ def test_a_cancel_ends_a_parent_that_has_kept_its_slot(endless_patience, family)
     control.cancel(family.parent, cascade=False)
     until(lambda: family.parent.record.claim_seq is None)
     assert family.parent.status == Status.CANCELLED
+
+
+def test_results_that_are_recorded_together_are_replayed_in_the_same_order(transactional_db):
+    @workflow
+    def echo(number):
+        return number
+
+    children = [echo.enqueue(number) for number in range(SIZE)]
+    drain()
+    orders = []
+
+    @workflow
+    async def parent():
+        order = []
+        for size in (2, 3, 5, SIZE) * 3:  # The plan of the insert depends on its size and its repetitions.
+            tasks = [asyncio.create_task(child.aresult()) for child in children[:size]]
+            order += [await task for task in asyncio.as_completed(tasks)]
+        orders.append(order)
+        await arecv()
+
+    run = parent.enqueue()
+    worker = BackgroundWorker(poll_interval=0.05)
+    worker.start()
+    try:
+        until(lambda: run.status == Status.WAITING)
+        send(run, None)
+        run.result(timeout=LONGEST)
+    finally:
+        worker.stop()
+    first, replayed = orders
+    assert replayed == first
