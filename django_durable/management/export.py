@@ -32,7 +32,8 @@ PARTS: dict[str, type[models.Model]] = {
     "undos": Undo,
 }
 BAD_VALUE = (OverflowError, RecursionError, TypeError, ValueError)
-KEYS_OF_PARTS = {"id", "workflow_id"}
+# A digest can be compared only under the same SECRET_KEY and run id, and 0.5.0 would refuse the column.
+LOCAL_PART_COLUMNS = {"id", "workflow_id", "digest"}
 # These columns tie a run to its queue position, its worker and its wait. They would be meaningless where the
 # run is imported.
 LOCAL_COLUMNS = {
@@ -57,7 +58,7 @@ def run_document(run: WorkflowStatus) -> dict[str, Any]:
     using = run._state.db
     recorded = {
         name: [
-            _columns(row, KEYS_OF_PARTS)
+            _columns(row, LOCAL_PART_COLUMNS)
             for row in model._default_manager.using(using).filter(workflow=run).order_by("pk")
         ]
         for name, model in PARTS.items()
@@ -101,7 +102,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
             run.status = PARKED if document["undos"] else Status.CANCELLED
             run.completed_at = timezone.now()
         rows = [
-            _row(model, row, KEYS_OF_PARTS, workflow_id=run.pk)
+            _row(model, row, LOCAL_PART_COLUMNS, workflow_id=run.pk)
             for name, model in PARTS.items()
             for row in document[name]
         ]

@@ -291,6 +291,12 @@ def test_an_imported_run_may_pass_its_new_id_to_a_copied_step(finish, tmp_path):
     assert not finish(retrieve("copy"))
 
 
+def test_an_export_leaves_out_the_digests_which_older_releases_would_refuse():
+    run = begin(lambda: mail(1))
+    (record,) = json.loads(run_command("durable_runs", "export", run.id))["steps"]
+    assert "digest" not in record
+
+
 def test_durable_replay_lists_each_changed_call_and_succeeds(caplog):
     runs = [begin(lambda: [mail(1), echo.enqueue(1)]) for _ in range(2)]
     deploy(lambda: [mail(2), echo.enqueue(2)])
