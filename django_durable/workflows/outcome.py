@@ -48,7 +48,7 @@ from django_durable.workflows.faults import (
 )
 from django_durable.workflows.runtime.context import WorkflowContext, running_workflow
 from django_durable.workflows.runtime.driver import drive
-from django_durable.workflows.runtime.guards import LONG_HISTORY, warn_about_long_replay, warn_once
+from django_durable.workflows.runtime.guards import has_long_history, warn_about_long_replay, warn_once
 from django_durable.workflows.steps.limits import get_waiting_calls, recheck_limits
 from django_durable.workflows.steps.recovery import wait_to_repeat
 
@@ -141,7 +141,7 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
 def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outcome | None:
     """Suspend the run. Return None if its wait turns out to be over."""
     wait = suspended.wait
-    if len(context.history) > LONG_HISTORY:  # The run has replayed all that, and will have to do so again.
+    if has_long_history(context):  # The run has replayed it, and will have to do so again.
         warn_about_long_replay(context)
     mark_suspended(context)
     if wait.is_sleep and not get_waiting_calls(context):

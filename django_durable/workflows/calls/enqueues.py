@@ -103,6 +103,10 @@ class Enqueue(NamedTuple):
 def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
     """Enqueue once, taking one step number. Return the run's id, or a list of ids for `enqueue_many`."""
     number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name, waits=False)
+    if recorded is None:
+        context.awaited.has_new_starts = True
+    else:
+        context.awaited.replayed_starts += len(enqueue.calls)
     act = _enqueue_in_workflow if find_task(context.run.name) is None else _enqueue_in_task
     return at_once(partial(act, context, enqueue, number, recorded))
 

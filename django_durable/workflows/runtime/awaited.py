@@ -20,6 +20,8 @@ class AwaitedRuns:
         self.active: set[str] = set()  # the other runs of the reading
         self.result_steps: dict[int, int] = {}  # of each direct call of a child, by the step of its start
         self.recorded: set[int] = set()  # the steps of the results that branches have recorded
+        self.replayed_starts = 0  # how many runs the replayed enqueues had started
+        self.has_new_starts = False  # whether this execution has enqueued further runs
         self._positions: dict[str, int] = {}
         self._last_call = 0
 

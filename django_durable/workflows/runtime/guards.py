@@ -84,6 +84,7 @@ OTHER_ARGUMENTS = (
     "sort sets, and use patch() when you change the calls of a workflow."
 )
 LONG_HISTORY = 1000  # records
+RECORDS_PER_CHILD = 5  # its start, wait_first() and its timer, its result, and a step that uses the result
 LONG_REPLAY = (
     "Run %s %s replays %d records each time it wakes, which slows it down and delays other runs. "
     "Use continue_as_new() to keep its history short."
@@ -243,6 +244,18 @@ def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> N
         context.fit.changed_calls.append(call)
     else:
         warn_once(context.run, "other_arguments", OTHER_ARGUMENTS, number, call)
+
+
+def has_long_history(context: WorkflowContext) -> bool:
+    """Return whether the run should continue as new.
+
+    A fan-out is exempt while it only collects results, because its history stops growing with the last one.
+    """
+    length = len(context.history)
+    if length <= LONG_HISTORY:
+        return False
+    awaited = context.awaited
+    return awaited.has_new_starts or length > LONG_HISTORY + awaited.replayed_starts * RECORDS_PER_CHILD
 
 
 def warn_about_long_replay(context: WorkflowContext) -> None:

@@ -6,6 +6,8 @@ import pytest
 
 from django_durable import arecv, recv, send, step, workflow
 from django_durable.testing import drain
+from django_durable.workflows.runtime import guards
+from tests.workflows.calls.test_many_children import WAYS, start_parent
 
 pytestmark = [pytest.mark.django_db, pytest.mark.slow]
 
@@ -43,3 +45,19 @@ def test_only_a_long_history_that_is_replayed_repeatedly_gets_a_warning(caplog, 
         drain()
     assert run.status == "SUCCESS"
     assert sum(run.id in line and "continue_as_new()" in line for line in caplog.messages) == expected
+
+
+def one_after_another(children):
+    return [child() for child in children]
+
+
+@pytest.mark.parametrize("way", [*WAYS, one_after_another])
+def test_a_parent_gets_a_warning_only_if_it_keeps_starting_children(caplog, monkeypatch, way):
+    monkeypatch.setattr(guards, "LONG_HISTORY", 4)
+    child = workflow(name="child")(lambda: recv("go"))
+    parent, ids = start_parent(way, child, 6)
+    for each in ids:
+        send(each, None, "go")
+        drain()
+    assert parent.status == "SUCCESS"
+    assert ("continue_as_new()" in caplog.text) == (way is one_after_another)
