@@ -35,7 +35,8 @@ def now(using: str) -> float:
         with _lock:
             reading = _readings.get(using, NEVER)
             if reading.is_stale:
-                reading = _readings[using] = retry_on_outage(lambda: _take_reading(using), using)
+                reading = retry_on_outage(lambda: _take_reading(using), using)
+                _readings[using] = reading
     return reading.ahead + time.monotonic()
 
 

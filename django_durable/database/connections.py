@@ -12,9 +12,7 @@ from django.db import Error, connections
 from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
-from django_durable.database.losses import (
-    forget_losses,
-)
+from django_durable.database.losses import forget_losses
 
 
 def get_driver_connection(using: str) -> Any:
@@ -39,10 +37,12 @@ def try_connecting(using: str, timeout: float | None = None) -> None:
     if timeout is not None:
         params["connect_timeout"] = math.ceil(timeout)
     # A custom backend or connection class may fetch a token for each connection.
-    if (pool := compat.get_pool(connection)) is not None:
+    pool = compat.get_pool(connection)
+    if pool is not None:
         raw = pool.connection_class.connect(**params)
     else:
-        raw = type(connection).get_new_connection(connection, params)  # without a kept connection's wait
+        # Call the class's method, because a kept connection's own would wait for a free connection.
+        raw = type(connection).get_new_connection(connection, params)
     raw.close()
 
 
@@ -52,13 +52,13 @@ def replace_connection_object(using: str) -> None:
 
 
 def close_connection(using: str) -> None:
-    """Close a connection that isn't needed for now. Opening it again won't look like a loss."""
+    """Close a connection on purpose, so that the next reconnect isn't mistaken for an outage."""
     connections[using].close()
     forget_losses(using)
 
 
 def close_unless_in_transaction() -> None:
-    """Close this thread's connections, except those on which its caller has an atomic block."""
+    """Close this thread's connections, except those that are inside an atomic block."""
     for connection in connections.all(initialized_only=True):
         if not connection.in_atomic_block:
             close_connection(connection.alias)
@@ -115,5 +115,6 @@ def cancel_queries() -> None:
         except OperationalError:
             connection.close()
             continue
-        while (result := pgconn.get_result()) is not None and result.status not in copying:
-            pass
+        result = pgconn.get_result()
+        while result is not None and result.status not in copying:
+            result = pgconn.get_result()

@@ -132,7 +132,7 @@ def classify_error(error: BaseException) -> ErrorKind | None:
 
 
 def note_hang_up(error: Error, connection: BaseDatabaseWrapper) -> None:
-    """Tell `classify_error` if the connection has ended with the error, even if that wasn't called fatal."""
+    """If the connection broke with this error, make `classify_error` report it as a lost connection."""
     if error.__cause__ is not None and getattr(connection.connection, "broken", False):
         vars(error.__cause__)["has_ended_session"] = True
 
@@ -161,7 +161,7 @@ def is_login_rejected(error: BaseException | None) -> bool:
 
 
 def is_misconfigured(error: BaseException) -> bool:
-    """Return whether this is the driver's error for settings with which no host accepts a connection."""
+    """Return whether every host refused the connection because of wrong credentials or parameters."""
     refusals = _list_refusals(error)
     is_permanent = [REJECTED_LOGIN.search(each) or WRONG_PARAMETERS.search(each) for each in refusals]
     return bool(refusals) and all(is_permanent)

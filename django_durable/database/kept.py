@@ -77,7 +77,7 @@ class _KeptConnection:
         self.connection = connection
         self.has_queried = False  # in the current run
         self.idle_since = math.inf
-        self.needs_set_up = False  # whether the receivers are called at its next use
+        self.needs_set_up = False  # whether to send `connection_created` at its next use
         self.is_repeating_set_up = False
         self._open = _here.open
         self._session: Session | None = None
@@ -109,14 +109,16 @@ class _KeptConnection:
     @property
     def is_spare(self) -> bool:
         """Whether the run has no transaction, open cursor or session change on this connection."""
-        if (session := self.session) is None or session.is_changed or session.has_open_cursors:
+        session = self.session
+        if session is None or session.activity.is_changed or session.has_open_cursors:
             return False
         return self.connection.autocommit and not self._is_left_in_transaction()
 
     @property
     def has_unusable_transaction(self) -> bool:
-        """Whether its transaction has failed, or was begun in SQL, so that Django doesn't know about it."""
-        if self.session is None or (raw := self.connection.connection).closed:
+        """Whether the open transaction has failed, or was begun with raw SQL without Django's knowledge."""
+        raw = self.connection.connection
+        if self.session is None or raw.closed:
             return False
         status = raw.pgconn.transaction_status
         return bool(
@@ -154,7 +156,8 @@ class _KeptConnection:
             if self.has_queried:
                 connection.close_if_unusable_or_obsolete()
         self.needs_set_up = self.is_short_lived
-        self.has_queried, self.idle_since = False, time.monotonic()
+        self.has_queried = False
+        self.idle_since = time.monotonic()
         if connection.connection is None:
             self._open.discard(self)
 
@@ -169,7 +172,8 @@ class _KeptConnection:
         connection = self.connection
         if connection.in_atomic_block:
             return True
-        if self.session is None or (raw := connection.connection).closed:
+        raw = connection.connection
+        if self.session is None or raw.closed:
             return False
         level = connection.settings_dict["OPTIONS"].get("isolation_level")
         expected = (IDLE, level, None, connection.settings_dict["AUTOCOMMIT"])
@@ -189,11 +193,15 @@ class _KeptConnection:
 
     def _ensure_set_up(self, ensure_connection: Callable[[], None]) -> None:
         ensure_connection()
-        if not self.needs_set_up or (session := self.session) is None:
+        if not self.needs_set_up:
+            return
+        session = self.session
+        if session is None:
             return
         self.needs_set_up = False
-        # The receivers may have been called already, outside this run's context.
-        is_reusable = session.reset() if session.has_custom_set_up else True
+        is_reusable = True
+        if session.has_custom_set_up:  # The receivers were called already, outside this run's context.
+            is_reusable = session.reset()
         if is_reusable:
             self._repeat_set_up(session)
         else:
@@ -201,7 +209,7 @@ class _KeptConnection:
         ensure_connection()
 
     def _repeat_set_up(self, session: Session) -> None:
-        """Let Django and the receivers set up the kept connection, as they would a new one."""
+        """Initialize the kept connection like a new one, and send `connection_created` again."""
         connection = self.connection
         self.is_repeating_set_up = True
         session.begin_set_up()
@@ -255,19 +263,25 @@ class _KeptConnection:
         return raw
 
     def _return_to_pool(self, close: Callable[[], None]) -> None:
-        """Reset the session first, also if it is the code that closes the connection."""
-        if (session := self.session) is not None:
+        """Reset the session and return the connection to its pool. This wraps Django's `close()`."""
+        session = self.session
+        if session is not None:
             self.connection.validate_thread_sharing()
             session.stop_observing()
-            session.is_used |= session.has_custom_set_up  # The receivers may have selected this run's tenant.
-            if self._is_left_in_transaction() or not session.reset():
+            if session.has_custom_set_up:  # The receivers may have selected this run's tenant.
+                session.activity.is_used = True
+            is_reusable = False
+            if not self._is_left_in_transaction():
+                is_reusable = session.reset()
+            if not is_reusable:
                 self.connection.connection.close()
         close()
 
     def _watch_query(
         self, execute: Callable[..., Any], sql: Any, params: Any, many: bool, context: Any
     ) -> Any:
-        is_first_use, self.has_queried = not self.has_queried, True
+        is_first_use = not self.has_queried
+        self.has_queried = True
         session = self._session
         cursor = context["cursor"].cursor
         if session is None:
@@ -275,7 +289,8 @@ class _KeptConnection:
         elif hasattr(cursor, "name"):  # Server-side cursors don't come from the cursor factory.
             session.observe_cursor(cursor)
         try:
-            if session and session.may_have_other_access and '"durable_' in str(sql) and is_own_query(sql):
+            may_have_other_access = session is not None and session.activity.may_have_other_access
+            if may_have_other_access and '"durable_' in str(sql) and is_own_query(sql):
                 with own_statements(self.connection):
                     return execute(sql, params, many, context)
             return execute(sql, params, many, context)
@@ -307,7 +322,10 @@ def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
 
 
 def keep_connections(guard: WaitGuard) -> None:
-    """Keep this thread's connections between runs from now on, and make its code wait for a free one."""
+    """Keep this thread's connections open between runs from now on.
+
+    If the database has no free connection, the thread's queries wait for one instead of failing.
+    """
     _here.guard = guard
     for alias in connections:
         with suppress(ImproperlyConfigured):  # Its driver is missing, which only matters if a run uses it.
@@ -321,7 +339,7 @@ def keeps_connections() -> bool:
 
 
 def _forget_in_fork() -> None:
-    """Make a process that the code has forked open its own connections, as it would if none were kept."""
+    """In a forked process, drop the inherited idle connections so that it opens its own."""
     for kept in _list_open():
         if kept.is_spare and not kept.is_pooled:
             _inherited.append(kept.connection.connection)
@@ -355,9 +373,10 @@ def refresh_connections() -> None:
 
 
 def expire_set_up() -> None:
-    """Have the receivers called again in the context that a run is about to restore.
+    """Make the next query send `connection_created` again, so that its receivers see the run's context.
 
-    The package may have used a connection before, for example to read the run's history.
+    The package may have used the connection before that context was restored, for example to read the run's
+    history.
     """
     for kept in _list_open():
         if kept.is_short_lived and kept.is_spare:
@@ -374,7 +393,7 @@ def discard_lost_connections() -> None:
 
 
 def discard_unusable_transactions() -> None:
-    """Roll back the transactions that finished code has left, if nothing more can be written in them."""
+    """Close the kept connections that user code has left in a failed or raw SQL transaction."""
     for kept in _list_open():
         if kept.has_unusable_transaction:
             kept.close()
@@ -389,7 +408,8 @@ def reset_connections() -> None:
             logger.exception("Could not reset a connection to %r; closing it", kept.connection.alias)
             kept.abandon()
     while _here.strays and _here.guard is not None:
-        compat.leave_atomic_blocks(stray := _here.strays.pop())
+        stray = _here.strays.pop()
+        compat.leave_atomic_blocks(stray)
         discard(stray)
         keep_connections(_here.guard)  # The code may have added a database, or replaced a connection object.
 
@@ -404,7 +424,7 @@ def close_idle_connections(*, expects_run: bool) -> None:
 
 
 def lend_connections() -> None:
-    """Close the connections that a waiting run can spare, if they belong to a pool or others want one."""
+    """While a run waits, close its idle connections if they are pooled or another thread needs one."""
     for kept in _list_open():
         if (is_connection_wanted() or kept.is_pooled) and kept.is_spare:
             kept.close()
@@ -444,7 +464,8 @@ def close_all() -> None:
 def cut_kept_connections(using: str, opened_before: float) -> None:
     """Cut the kept connections of all threads that were opened before a monotonic time."""
     for kept in list(_kept):
-        if kept.connection.alias == using and (session := kept.session) and session.opened_at < opened_before:
+        session = kept.session
+        if kept.connection.alias == using and session is not None and session.opened_at < opened_before:
             cut(kept.connection.connection)
 
 
@@ -466,9 +487,10 @@ connection_created.connect(_track_connection, dispatch_uid="django_durable.datab
 
 
 def wait_for_two_connections(using: str, pool: Any) -> None:
-    """Wait until the pool, or else the server, has room for this thread and for one that its code starts.
+    """Wait until the pool, or else the server, has two free connections.
 
-    The package can't make that other thread wait, so this thread does before it repeats the code.
+    One is for this thread, and one for a thread that the user's code starts. The package can't make that
+    thread wait for a connection, so this one waits before it retries the code.
     """
     if _here.guard is None:
         return

@@ -76,10 +76,13 @@ def get_pool() -> Pool | None:
 def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
     """Leave this thread's slot to another run during the block, if it has a slot.
 
-    A run that keeps a task process is too expensive for MAX_BLOCKED, so only one for each slot may leave.
+    With `keeps_process`, the run holds on to a task process while it waits. Processes are expensive, so
+    it keeps its slot if as many runs are already waiting as there are slots.
     """
     pool = get_pool()
-    return nullcontext() if pool is None or (keeps_process and pool.aside >= pool.size) else pool.step_aside()
+    if pool is None or (keeps_process and pool.aside >= pool.size):
+        return nullcontext()
+    return pool.step_aside()
 
 
 @contextmanager
@@ -97,21 +100,27 @@ def short_lock_waits(using: str | None) -> Iterator[None]:
 
 
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
-    """Call `wait(seconds)` until it returns true. Step aside once the write turns out to be blocked."""
-    while not wait(PATIENCE):
-        if is_blocked():
-            with step_aside():
-                while not wait(LONG_LOCK):
-                    pass
-            return
+    """Wait for a write to finish, and give up this thread's slot while a lock blocks it.
+
+    `wait(seconds)` returns true once the write has finished.
+    """
+    is_done = wait(PATIENCE)
+    while not is_done and not is_blocked():
+        is_done = wait(PATIENCE)
+    if is_done:
+        return
+    with step_aside():
+        while not is_done:
+            is_done = wait(LONG_LOCK)
 
 
 def retry_while_locked(
     attempt: Callable[[], R], using: str, run_id: str | None, check: Callable[[], None] = lambda: None
 ) -> R:
-    """Call `attempt`, which must be a whole transaction, until it gets its locks. Step aside in between.
+    """Call `attempt`, which must be a whole transaction, and retry it while it times out on a lock.
 
-    `check` is called before each repetition, and may raise an exception to end the wait.
+    The thread gives up its slot between attempts. `check` is called before each retry, and may raise an
+    exception to end the wait.
     """
     if connections[using].in_atomic_block:
         with short_lock_waits(None):
@@ -154,20 +163,25 @@ def describe_holders(holders: list[Holder] | None) -> str:
 
 
 def report_lock(kind: str, name: str | None, using: str, *, is_certain: bool = True) -> None:
-    """Log that work has been waiting for LONG_LOCK, once for each kind of work and blocking transaction.
+    """Log which transaction is blocking some work, once for each `kind` of work and transaction.
 
-    Unless the caller `is_certain` that it waits, log only if PostgreSQL sees a session waiting.
+    With `is_certain=False`, log only if PostgreSQL confirms that a session is waiting for the transaction.
     """
-    now, (checked_at, logged) = time.monotonic(), _reports.get((using, kind), (-LONG_LOCK, None))
+    now = time.monotonic()
+    checked_at, logged = _reports.get((using, kind), (-LONG_LOCK, None))
     if now - checked_at < LONG_LOCK:
         return
     _reports[using, kind] = now, logged
     holders = find_holders(using)
     if not is_certain:
         holders = [holder for holder in holders or () if holder.blocks_a_session]
-    # If the role may not see transactions, remind once a minute.
-    culprit = f"minute {now // 60}" if holders is None else holders[0].transaction if holders else None
-    if culprit not in (None, logged):
+    if holders is None:
+        culprit = f"minute {now // 60}"  # The role may not see transactions, so log once a minute.
+    elif holders:
+        culprit = holders[0].transaction
+    else:
+        return
+    if culprit != logged:
         _reports[using, kind] = now, culprit
         subject = kind if name is None else f"{kind} {name!r}"
         extra = {"event": "row_locked", "database": using, "pids": [holder.pid for holder in holders or ()]}

@@ -45,7 +45,7 @@ def is_rejected(using: str) -> bool:
 
 
 def get_lockout(using: str) -> Rejection | None:
-    """Return the current rejection if it has lasted for a lease."""
+    """Return the series of rejected logins if it has lasted for a lease period, or else None."""
     rejection = _rejections.get(using)
     if rejection is None or rejection.last_at - rejection.first_at < settings().lease:
         return None
@@ -53,7 +53,7 @@ def get_lockout(using: str) -> Rejection | None:
 
 
 def adopt_lockout(error: LockedOut) -> None:
-    """Take over the lockout of a task process, which logs in with the worker's credentials."""
+    """Mark the worker as locked out because a task process is. Both use the same credentials."""
     _rejections[error.using] = error.rejection
 
 
@@ -62,7 +62,7 @@ def forget_rejection(using: str) -> None:
 
 
 def record_failure(error: BaseException, using: str) -> None:
-    """Find out whether one of Django's errors means that the login was rejected."""
+    """Record a rejected login, if that is what caused this database error."""
     cause = error.__cause__
     if is_pool_error(cause):
         try_login(using)  # A pool doesn't say why it has no connection.
@@ -73,7 +73,7 @@ def record_failure(error: BaseException, using: str) -> None:
 
 
 def try_login(using: str) -> None:
-    """Log in, and record the result. An outage ends a series of rejections too."""
+    """Try to log in, and record a rejection. Any other result, even an outage, clears earlier ones."""
     timeout = settings().lease / HEARTBEATS_PER_LEASE  # The heartbeat's thread calls this.
     try:
         with compat.wrap_database_errors(connections[using]):

@@ -78,7 +78,7 @@ def is_stale(error: BaseException) -> bool:
 
 
 def record_disruption(using: str, moment: float | None = None) -> None:
-    """Record the failure of a connection that runs no project code, and that no step can have broken."""
+    """Record that one of the worker's own connections failed, which shows that no step caused the outage."""
     _disrupted_at[using] = time.monotonic() if moment is None else moment
 
 

@@ -31,7 +31,9 @@ if TYPE_CHECKING:
 
 MISSING = "26000"  # The prepared statement does not exist.
 UNUSABLE = frozenset({MISSING, "0A000", "42P05"})  # missing, changed result type, or duplicate name
-IDLE, IN_ERROR = 0, 3  # transaction states of libpq
+# Transaction states of libpq.
+IDLE = 0
+IN_ERROR = 3
 LIFETIME = 5.0  # seconds
 LONG_LIFETIME = 60.0
 _PARAMETER = re.compile(r"%\((\w+)\)s")
@@ -88,7 +90,9 @@ class PreparedStatements:
                 texts[name] = plan.use
             elif sql.Planner.NEVER_PREPARED not in planner:
                 repeated[name] = Prepared.of(f"durable_{name}_{self._generation}", text)
-        return texts | self._prepare(repeated) if repeated else texts
+        if repeated:
+            texts |= self._prepare(repeated)
+        return texts
 
     def _prepare(self, plans: dict[str, Prepared]) -> dict[str, str]:
         if self._is_direct is None:
@@ -96,7 +100,8 @@ class PreparedStatements:
             self._is_direct = row is not None and row[0] == self._raw.info.backend_pid
         if not self._is_direct:
             return {}
-        drops, self._unusable = [plan.drop for plan in self._unusable], []
+        drops = [plan.drop for plan in self._unusable]
+        self._unusable = []
         self._raw.execute(";\n".join([*drops, *(plan.make for plan in plans.values())]))
         self._prepared |= plans
         return {name: plan.use for name, plan in plans.items()}
@@ -126,7 +131,8 @@ def get_plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
     if plans is None:
         pool = connection.settings_dict.get("OPTIONS", {}).get("pool")
         resets_sessions = isinstance(pool, dict) and pool.get("reset") is not None
-        plans = _by_connection[raw] = PreparedStatements(raw, may_keep=not resets_sessions)
+        plans = PreparedStatements(raw, may_keep=not resets_sessions)
+        _by_connection[raw] = plans
     return plans
 
 

@@ -164,11 +164,11 @@ class UserCodeRetryState(RetryState):
         self._lost_at = math.inf
 
     def after_outage(self, error: BaseException) -> float | None:
-        if wait_for_database(self.using):
+        was_down = wait_for_database(self.using)
+        if was_down:
             return 0.0
-        is_widespread = is_own_error(error, ErrorKind.SERVER_FULL) or is_disrupted_since(
-            self._lost_at, self.using
-        )
+        is_server_full = is_own_error(error, ErrorKind.SERVER_FULL)
+        is_widespread = is_server_full or is_disrupted_since(self._lost_at, self.using)
         self.outages = 1 if is_widespread else self.outages + 1
         self._lost_at = time.monotonic()
         if self.outages >= MAX_LOSSES:
@@ -190,7 +190,8 @@ def retry_on_outage(action: Callable[[], R], using: str) -> R:
         try:
             return action()
         except Error as error:
-            if not state.wait(error):
+            should_retry = state.wait(error)
+            if not should_retry:
                 raise
 
 
@@ -208,7 +209,8 @@ def run_in_transaction(action: Callable[[], R], using: str) -> R:
         except Error as error:
             if is_nested or is_own_timeout(error):
                 raise
-            if (delay := state.after_conflict(error)) is None:
+            delay = state.after_conflict(error)
+            if delay is None:
                 raise
         time.sleep(delay)
 
@@ -248,13 +250,16 @@ def is_outage(error: BaseException, using: str) -> bool:
 
 
 def remember_outage(error: BaseException, using: str) -> None:
-    """Cache `is_outage` for the causes of an error, before it goes to a thread with another connection."""
+    """Cache the result of `is_outage` for an error and its causes.
+
+    Call this before passing the error to another thread, which can't inspect this thread's connection.
+    """
     for cause in filter(is_unavailable, walk_causes(error)):
         _outages[cause] = is_outage(cause, using)
 
 
 def _is_from_another_database(error: BaseException, using: str) -> bool:
-    """Return whether the error comes from an alias that connects elsewhere than `using`, or differently."""
+    """Return whether the error came from an alias whose connection settings differ from those of `using`."""
     source = compat.find_raising_connection(error)
     if source is None or source.alias == using:
         return False
@@ -275,7 +280,8 @@ def _is_read_only(using: str) -> bool:
 def is_reachable(using: str) -> bool:
     """Return whether this thread can get a connection that accepts writes."""
     try:
-        if not statements.fetch("select_is_read_only", {}, using)[0][0]:
+        ((is_read_only,),) = statements.fetch("select_is_read_only", {}, using)
+        if not is_read_only:
             return True
         logger.warning("Database %r is read-only", using)
     except Error as error:
@@ -286,7 +292,7 @@ def is_reachable(using: str) -> bool:
 
 
 def wait_out_shortage(error: BaseException, using: str) -> None:
-    """If user code has failed for lack of a free connection, wait until it is worth repeating."""
+    """If user code failed because no connection was free, wait until enough are free to retry it."""
     if is_connection_shortage(error.__cause__):
         pool = compat.get_pool(connections[using]) if is_pool_error(error.__cause__) else None
         wait_for_two_connections(using, pool)
@@ -299,18 +305,23 @@ def wait_for_database(using: str) -> bool:
     """
     discard_connection(using)
     failures = 0
-    if not is_reachable(using):
+    is_up = is_reachable(using)
+    if not is_up:
         with requesting_connection():
-            while not failures or not is_reachable(using):
+            while not is_up:
                 _raise_if_locked_out(using)
                 failures += 1
                 time.sleep(OUTAGE_BACKOFF.delay(failures))
+                is_up = is_reachable(using)
     forget_losses(using)
     return failures > 0
 
 
 def check_login(error: BaseException, using: str) -> None:
-    """Raise LockedOut as `wait_for_database()` does, for code that waits for several databases by itself."""
+    """After a connection error in a worker's run, raise LockedOut if the login keeps being rejected.
+
+    This is for callers that retry without `wait_for_database()`, which does the same.
+    """
     if is_login_rejected(error.__cause__) or is_pool_error(error.__cause__):
         logins.try_login(using)
         _raise_if_locked_out(using)

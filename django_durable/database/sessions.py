@@ -16,6 +16,7 @@ import threading
 import time
 from collections.abc import Callable, Container, Iterator
 from contextlib import contextmanager, suppress
+from dataclasses import dataclass
 from functools import lru_cache
 from typing import TYPE_CHECKING, Any, NamedTuple
 from weakref import WeakKeyDictionary, WeakSet, proxy
@@ -90,7 +91,7 @@ class Access(NamedTuple):
 
 
 class Description(NamedTuple):
-    """What the server says about a session."""
+    """A session's process id and settings, as read from the server."""
 
     pid: int
     restoring: str  # a statement that restores the settings that were made in the session, if there are any
@@ -98,27 +99,34 @@ class Description(NamedTuple):
     access: Access
 
 
+@dataclass(slots=True)
+class SessionActivity:
+    """What the project's code has done with a session since its last reset."""
+
+    is_used: bool = False
+    is_changed: bool = False  # whether the code may depend on the state of this session
+    may_have_other_access: bool = False  # whether a statement may have changed the role or the search path
+    has_set_access: bool = False  # whether a statement has explicitly set one of them
+
+
 class Session:
-    """Tracks what the project's code has done with one psycopg connection since its last reset."""
+    """Observes the statements on one psycopg connection, and undoes their changes to its session."""
 
     def __init__(self, raw: Connection[Any], *, has_tenants: bool, is_short_lived: bool) -> None:
         self.opened_at = time.monotonic()
-        self.is_used = False
-        self.is_changed = False  # whether the code may depend on the state of this session
+        self.activity = SessionActivity()
         self.is_changed_permanently = False
         self.is_shared = False  # whether it is behind a pooler
         self.has_custom_set_up = False  # whether a receiver or a custom backend has sent statements
-        self.may_have_other_access = False
         self._raw: Connection[Any] = proxy(raw)  # A strong reference would keep it alive in `_sessions`.
         self._has_tenants = has_tenants
         self._is_short_lived = is_short_lived  # whether each run expects a new session
         self._cursor_class: Any = raw.cursor_factory
         self._cursors: WeakSet[Any] = WeakSet()
-        self._has_set_access = False  # whether the text of a statement says so
         self._is_package_active = False
         self._is_setting_up = False
         self._may_set_up_access = False  # whether the receivers may have changed the role or the path
-        self._found_access: Access | None = None
+        self._found_access: Access | None = None  # as it was when the connection was opened
         self._default_access: Access | None = None  # the same, unless that may be another client's
         self._access: Access | None = None  # as the receivers have left it
         self._django_statements: set[str] = set()
@@ -142,7 +150,10 @@ class Session:
         self._may_set_up_access = False
 
     def prepare_reset(self, connection: Any) -> None:
-        """Build the reset. Call this before Django initializes the connection and calls the receivers."""
+        """Build the statements that `reset()` sends.
+
+        Call this before Django initializes the connection and sends `connection_created`.
+        """
         if self._reset_statements:
             return  # A pool has handed out this connection before.
         restoring = []
@@ -150,12 +161,14 @@ class Session:
             template = connection.ops.set_time_zone_sql()
             self._django_statements.add(template)
             restoring.append(_bind(template, [connection.timezone_name], self._raw))
-        if role := connection.settings_dict["OPTIONS"].get("assume_role"):
+        role = connection.settings_dict["OPTIONS"].get("assume_role")
+        if role:
             set_role = _bind("SET ROLE %s", [role], self._raw)  # as Django spells it
             self._django_statements.add(set_role)
             restoring.append(set_role)
         client_settings = self._read_client_settings()
-        if (description := self._describe()) is None:
+        description = self._describe()
+        if description is None:
             return
         self.is_shared = description.pid != self._raw.info.backend_pid
         self._found_access = description.access._replace(role=role or description.access.role)
@@ -189,16 +202,19 @@ class Session:
         return {name: value for name in names if (value := info.parameter_status(name))}
 
     def end_set_up(self) -> None:
-        """Attribute further statements to the run, and note the role and search path that it starts with."""
+        """End the connection's set-up, and remember the role and search path that the run starts with."""
         self._is_setting_up = False
         self._access = self._default_access
-        if self._may_set_up_access and (description := self._describe()) is not None:
-            self._access = description.access
+        if self._may_set_up_access:
+            description = self._describe()
+            if description is not None:
+                self._access = description.access
 
     def _describe(self) -> Description | None:
         if not self._raw.autocommit:
             return None
-        if (result := self._send(sql.load("select_session_settings").encode())) is None:
+        result = self._send(sql.load("select_session_settings").encode())
+        if result is None:
             return None  # The server only resembles PostgreSQL, or the role may not read its settings.
         encoding = self._raw.info.encoding
         pid, restoring, digests, *access = [
@@ -220,14 +236,14 @@ class Session:
 
     def observe_cursor(self, cursor: Any) -> None:
         if not self._is_setting_up and not self._is_package_active:
-            self.is_used = True
+            self.activity.is_used = True
             self._cursors.add(cursor)
 
     def observe_statement(self, query: Any) -> None:
         if self._is_package_active:
             return
         text = as_string(query, self._raw)
-        self.is_used |= not self._is_setting_up
+        self.activity.is_used |= not self._is_setting_up
         if self._has_tenants and TENANT_SWITCH.fullmatch(text):
             return  # django-tenants sets the path again whenever it is needed, and includes "public".
         if self._is_setting_up and text in self._django_statements:
@@ -239,22 +255,22 @@ class Session:
             self.has_custom_set_up = True
             if _ACCESS_CHANGE.search(text) or not _PLAIN_SET.fullmatch(text):
                 self._may_set_up_access = True
-            self.is_used |= self._is_short_lived
+            self.activity.is_used |= self._is_short_lived
         elif not is_change and _DATA_ACCESS.fullmatch(text):
             return
         else:
-            self.is_changed |= is_change
-            self.may_have_other_access = True
-            self._has_set_access |= _ACCESS_CHANGE.search(text) is not None
+            self.activity.is_changed |= is_change
+            self.activity.may_have_other_access = True
+            self.activity.has_set_access |= _ACCESS_CHANGE.search(text) is not None
         if self._is_short_lived and not self.is_shared and _CUSTOM_SETTING.search(text):
             self.is_changed_permanently = True
 
     def reset(self) -> bool:
-        """Undo what the run and the receivers have done. Return False if that takes a new connection."""
-        if not self.is_used:
+        """Undo all changes to the session. Return False if the connection must be replaced instead."""
+        if not self.activity.is_used:
             return True
-        was_changed = self.is_changed
-        self.is_used = self.is_changed = self.may_have_other_access = self._has_set_access = False
+        was_changed = self.activity.is_changed
+        self.activity = SessionActivity()
         self._cursors.clear()
         if not self._reset_statements:
             return not was_changed and not (self._is_short_lived and self.has_custom_set_up)
@@ -265,17 +281,22 @@ class Session:
         result = self._send("\n;".join(script).encode(self._raw.info.encoding))
         if self.is_changed_permanently or (self.is_shared and was_changed):
             return False
-        return result is not None and not (self.is_shared and result.get_value(0, 0) == b"t")
+        if result is None:
+            return False
+        has_leftovers = self.is_shared and result.get_value(0, 0) == b"t"
+        return not has_leftovers
 
     @contextmanager
     def for_package(self) -> Iterator[None]:
-        """Use the original role and search path during the block, and then return to those of the code."""
+        """Use the original role and search path during the block, even if user code has changed them."""
         if self._is_package_active:
             yield
             return
         self._is_package_active = True
         try:
-            previous = self._switch_to(self._access) if self.may_have_other_access else None
+            previous = None
+            if self.activity.may_have_other_access:
+                previous = self._switch_to(self._access)
             try:
                 yield
             finally:
@@ -289,7 +310,7 @@ class Session:
         if access is None or raw.closed or raw.pgconn.transaction_status == IN_ERROR:
             return None  # The rollback of a failed transaction undoes the switch.
         is_local = not raw.autocommit or raw.pgconn.transaction_status != IDLE
-        if self.is_shared and not is_local and not self._has_set_access:
+        if self.is_shared and not is_local and not self.activity.has_set_access:
             return None  # Switching back could spread another client's settings to other sessions.
         if is_local and access is self._default_access:
             # The tables may need what a pooler's connect query has set. No other client sees a local setting.
@@ -358,7 +379,7 @@ def _apply_own_setting(connection: Any, name: str, params: Any = None) -> None:
 
 
 def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
-    """A receiver of `connection_created` for processes that may be killed.
+    """Make the server abort a query if this process is killed. A receiver of `connection_created`.
 
     By default, PostgreSQL finishes the statement of a dead client, and holds its locks until then.
     """

@@ -23,10 +23,7 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 from django_durable import compat
 from django_durable.core.retry import Backoff
-from django_durable.database.connections import (
-    discard,
-    try_connecting,
-)
+from django_durable.database.connections import discard, try_connecting
 from django_durable.database.errors import is_connection_shortage, is_pool_error
 from django_durable.exceptions.messages import first_line
 
@@ -72,11 +69,15 @@ def close_after_thread(connection: BaseDatabaseWrapper) -> None:
 def close_orphaned_connections() -> None:
     """Close the connections of threads that have ended. An idle process might never garbage-collect them."""
     for reference in _unkept.keyrefs():  # Unlike iteration, this is safe while other threads connect.
-        if (connection := reference()) is None or connection.vendor != "postgresql":
+        connection = reference()
+        if connection is None or connection.vendor != "postgresql":
             continue
         if connection.allow_thread_sharing or compat.has_used_server_cursor(connection):
             continue  # Another thread may still use it.
-        if _unkept.get(connection) not in threading.enumerate() and _unkept.pop(connection, None) is not None:
+        if _unkept.get(connection) in threading.enumerate():
+            continue
+        ended_thread = _unkept.pop(connection, None)
+        if ended_thread is not None:  # Otherwise another thread is closing it.
             connection.inc_thread_sharing()
             discard(connection)
 
@@ -149,7 +150,11 @@ def has_room_for_two(using: str, pool: Any) -> bool:
 
 
 def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait) -> Any:
-    """Call `connect`. If the pool is empty, another thread does so, because nothing can interrupt that."""
+    """Take a connection from the pool by calling `connect`.
+
+    A wait for an empty pool can't be interrupted, so it happens on another thread while this one checks
+    whether to give up.
+    """
     if pool.get_stats()["pool_available"]:
         return connect()
     taken: futures.Future[Any] = futures.Future()
@@ -160,12 +165,16 @@ def _take_from_pool(connect: Callable[[], Any], pool: Any, wait: ConnectionWait)
         except Exception as error:
             taken.set_exception(error)
 
+    def give_back(_: object) -> None:
+        if taken.exception() is None:
+            pool.putconn(taken.result())
+
     threading.Thread(target=copy_context().run, args=[take], name="durable-pool-wait", daemon=True).start()
     try:
         while not futures.wait([taken], SHORTAGE_BACKOFF.longest).done:
             wait.check("its pool is empty")
     except BaseException:
-        taken.add_done_callback(lambda _: taken.exception() or pool.putconn(taken.result()))
+        taken.add_done_callback(give_back)
         raise
     return taken.result()
 

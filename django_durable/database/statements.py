@@ -100,7 +100,10 @@ def is_storable(text: str) -> bool:
 
 
 def require_postgresql(connection: BaseDatabaseWrapper) -> None:
-    """Raise ImproperlyConfigured for another database or driver. A shell or a test may have run no checks."""
+    """Raise ImproperlyConfigured unless the connection uses PostgreSQL and psycopg 3.
+
+    The system checks cover this too, but a shell or a test may not have run them.
+    """
     if connection.vendor != "postgresql":
         raise ImproperlyConfigured(
             f"django_durable needs PostgreSQL, but the database {connection.alias!r} is "
@@ -138,7 +141,8 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     require_postgresql(connection)
     with own_statements(connection), connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
-        if (own := _own_transaction.get()) is not None and own.using == using:
+        own = _own_transaction.get()
+        if own is not None and own.using == using:
             script = own.add_settings(statements, has_begun=_has_begun(connection))
         else:
             script = _add_settings(statements, is_open=is_open, is_impatient=impatient_on.get() == using)
@@ -178,7 +182,10 @@ def _has_begun(connection: BaseDatabaseWrapper) -> bool:
 
 
 def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatient: bool) -> Script:
-    """Surround statements with the settings they need. These end with the transaction, or are restored."""
+    """Add the planner settings and timeouts that the statements need.
+
+    If the caller's transaction `is_open`, the script restores the previous settings at its end.
+    """
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
     is_impatient &= is_open
     if (
@@ -200,12 +207,16 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
 
 
 def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[Script, bool]:
-    """Forbid sorts for the statements that ask for it. Also return whether they are allowed at the end."""
+    """Add settings that turn the planner's sorts off and on, as each statement's header asks.
+
+    Return the script, and whether sorts are allowed after it.
+    """
     script: list[tuple[str, Mapping[str, Any] | None]] = []
     for statement in statements:
         planner = sql.load_planner(statement[0])
-        if may_sort == (Planner.NO_SORTS in planner) and Planner.IGNORES_SORTS not in planner:
-            may_sort = not may_sort
+        wants_sorts = Planner.NO_SORTS not in planner
+        if may_sort != wants_sorts and Planner.IGNORES_SORTS not in planner:
+            may_sort = wants_sorts
             script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
         script.append(statement)
     return script, may_sort
@@ -219,10 +230,12 @@ def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list
         cursor.execute(*_join(script, texts))
     except Error as error:
         note_hang_up(error, cursor.db)
-        if not plans.recover(error):
+        can_resend = plans.recover(error)
+        if not can_resend:
             raise
         cursor.execute(*_join(script, {name: sql.load(name) for name in names}))
-    results, raw = [], cursor.cursor  # All results have arrived, so the driver's cursor can be read directly.
+    results = []
+    raw = cursor.cursor  # All results have arrived, so the driver's cursor can be read directly.
     with compat.wrap_database_errors(cursor.db):
         for _, params in script:
             if params is not None:
@@ -318,7 +331,8 @@ def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
 
     The last row of a batch may take it over the limit.
     """
-    start = characters = 0
+    start = 0
+    characters = 0
     for end, size in enumerate(sizes, 1):
         characters += size
         if end - start == ROWS_PER_STATEMENT or characters >= CHARACTERS_PER_STATEMENT or end == len(sizes):

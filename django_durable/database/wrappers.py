@@ -40,13 +40,12 @@ def _call_unless_own(wrapper: Wrapper, execute: Wrapper, sql: Any, *rest: Any) -
 
 
 def is_own_query(sql: Any) -> bool:
-    """Return whether the package sent the current query, other than to read the project's models for it."""
+    """Return whether the package sent the current query. Reads of the project's models never count."""
     if isinstance(sql, str) and sql.startswith("SELECT") and 'FROM "' in sql and 'FROM "durable_' not in sql:
         return False
     modules = map(compat.get_module_name, compat.walk_stack_of_query(inspect.currentframe()))
-    return _is_in_package(
-        next((name for name in modules if not name.startswith(("django.", "contextlib"))), "")
-    )
+    caller = next((name for name in modules if not name.startswith(("django.", "contextlib"))), "")
+    return _is_in_package(caller)
 
 
 def _is_in_package(module: str) -> bool:
