@@ -37,7 +37,7 @@ from django_durable.registry import Call
 from django_durable.runs import enqueue
 from django_durable.runs.writer import Writer
 from django_durable.runs.writes import Ending
-from django_durable.worker.services.base import Job, JobThread
+from django_durable.worker.services.base import Service, ServiceThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.timing import REREAD_INTERVAL
 from django_durable.workflows.calls.base import guarded
@@ -96,10 +96,10 @@ def _is_limited(key: str | None, using: str) -> bool:
     return key is not None and read_limits([key], using)[key].is_limited
 
 
-class LocalExecutor(Job):
+class LocalExecutor(Service):
     """Executes the runs of `start()` on threads.
 
-    While any is active, it runs as a job that renews the lease, enforces deadlines and reads the pauses, as
+    While any is active, this service renews the lease, enforces deadlines and reads the pauses, as
     there may be no worker to do that.
     """
 
@@ -182,13 +182,13 @@ class LocalExecutor(Job):
                 )
                 self._heartbeat = Heartbeat(row)
                 self._renew_at = time.monotonic() + own.heartbeat_interval
-                self._job_thread = JobThread(
+                self._service_thread = ServiceThread(
                     "lease", self, using=self.using, longest_pause=own.heartbeat_interval / 2
                 )
             executor = self._heartbeat.executor
             if executor is None:
                 executor = self._heartbeat.renew_or_register()
-            self._job_thread.start()
+            self._service_thread.start()
             self._running.append(workflow_id)
         try:
             yield executor
@@ -196,7 +196,7 @@ class LocalExecutor(Job):
             with self._lock:
                 self._running.remove(workflow_id)
                 if not self._running:
-                    self._job_thread.ask_to_stop()
+                    self._service_thread.ask_to_stop()
                     self._heartbeat.finish()
 
     def _requeue_strays(self, refused: list[str]) -> None:

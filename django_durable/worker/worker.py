@@ -36,7 +36,7 @@ from django_durable.maintenance.retention import Pruner
 from django_durable.signals import process_started, process_stopping
 from django_durable.worker.options import WorkerOptions, pin_to_core
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import JobThread, OutageLog
+from django_durable.worker.services.base import OutageLog, ServiceThread
 from django_durable.worker.services.heartbeat import BackupHeartbeat, Heartbeat, Registration
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.login import RetryLogin
@@ -151,9 +151,9 @@ class WorkerThreads:
         )
         self.future_times = CorrectFutureTimes(using, settings.lease, on_work=self._recovered)
         self.pruning = Prune(Pruner(using, settings.retention))
-        self.job_threads = {thread.name: thread for thread in self._build_threads()}
+        self.service_threads = {thread.name: thread for thread in self._build_threads()}
         self.watchdog: Watchdog = Watchdog(
-            self.job_threads,
+            self.service_threads,
             settings.lease,
             on_cut=self.failover.record_cut,
             on_heartbeat_waiting=self.heartbeat.touch_file,
@@ -164,7 +164,7 @@ class WorkerThreads:
 
     def start(self) -> None:
         self._opens_at = time.monotonic() + WAIT_FOR_MAINTENANCE
-        for thread in self.job_threads.values():
+        for thread in self.service_threads.values():
             thread.start()
 
     def stop_claiming(self) -> None:
@@ -172,8 +172,8 @@ class WorkerThreads:
         self._is_closing = True
         self.poller.close()
         # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
-        if "listener" in self.job_threads:
-            self.job_threads["listener"].ask_to_stop()
+        if "listener" in self.service_threads:
+            self.service_threads["listener"].ask_to_stop()
         self.writer.release(self.slots.close())
 
     @property
@@ -201,34 +201,34 @@ class WorkerThreads:
             self.slots.release_all((time.monotonic() + deadline) / 2)  # Leave time for the writes.
         self.writer.give_up_at(deadline)
         have_stopped = []
-        for thread in reversed(self.job_threads.values()):
+        for thread in reversed(self.service_threads.values()):
             is_hung = thread.name in self.watchdog.hung
             timeout = 0.0 if is_hung else max(0.0, deadline - time.monotonic())
             have_stopped.append(thread.stop(timeout))
         slots_have_stopped = self.slots.join(time.monotonic() if unfinished else deadline)
         return slots_have_stopped and all(have_stopped)
 
-    def _build_threads(self) -> Iterator[JobThread]:
+    def _build_threads(self) -> Iterator[ServiceThread]:
         using = self.using
         lease = self.settings.lease
         listener = self.listener
-        thread = partial(JobThread, using=using, outages=OutageLog())
-        jobs = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
-        jobs += [ReleaseUnstarted(self.slots), DisconnectIdleProcesses()]
+        thread = partial(ServiceThread, using=using, outages=OutageLog())
+        services = [self.heartbeat, self.ownership, self.failover, ReportBlockedLoop(self.slots.event_loop)]
+        services += [ReleaseUnstarted(self.slots), DisconnectIdleProcesses()]
         pause = lease / PAUSES_PER_LEASE
-        jobs += [RetryLogin(using, pause)]
+        services += [RetryLogin(using, pause)]
         yield thread(
             "heartbeat",
-            *jobs,
+            *services,
             longest_pause=pause,
             needs_connection=True,
             on_outage=self._heartbeat_interrupted,
         )
-        jobs = [self.loop, self.served_queues, self.poller.notifier, self.poller.stray_runs]
-        jobs += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
-        yield thread("poller", *jobs, longest_pause=1.0, needs_connection=True)
+        services = [self.loop, self.served_queues, self.poller.notifier, self.poller.stray_runs]
+        services += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
+        yield thread("poller", *services, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
-            jobs = [
+            services = [
                 *([SyncSchedules(using)] if self.options.schedules else []),
                 self.maintenance_timer,
                 self.future_times,
@@ -240,7 +240,7 @@ class WorkerThreads:
                 ReportOldWorkers(using),
                 ReportBlockedSteps(self.slots, using),
             ]
-            yield thread("maintenance", *jobs, shares_connection=True)
+            yield thread("maintenance", *services, shares_connection=True)
         if self.options.listens:
             yield thread("listener", listener, using=listener.using, interrupt=listener.interrupt)
 
@@ -254,7 +254,7 @@ class WorkerThreads:
     def _may_begin(self) -> bool:
         if logins.get_lockout(self.using):
             return False
-        thread = self.job_threads.get("maintenance")
+        thread = self.service_threads.get("maintenance")
         return thread is None or thread.rounds > 0 or time.monotonic() > self._opens_at
 
     def _heartbeat_interrupted(self) -> None:
@@ -383,7 +383,7 @@ class Worker:
     """A worker. When asked to stop, it drains and then releases the runs that are left.
 
     A second signal skips the drain. Python can't stop a thread, so a worker that `has_own_process` exits with
-    an error once all its slots have been stuck for the shutdown timeout, or a job thread for a lease.
+    an error once all its slots have been stuck for the shutdown timeout, or a service thread for a lease.
     """
 
     def __init__(
@@ -506,12 +506,12 @@ class Worker:
         return self.threads.finish(time.monotonic() + grace)
 
     def _watch(self) -> None:
-        for job_thread in self.threads.job_threads.values():
-            if not job_thread.is_alive and not job_thread.is_stopping:
+        for service_thread in self.threads.service_threads.values():
+            if not service_thread.is_alive and not service_thread.is_stopping:
                 logger.critical(
-                    "The %s thread died; restarting it", job_thread.name, extra={"event": "dead_part"}
+                    "The %s thread died; restarting it", service_thread.name, extra={"event": "dead_part"}
                 )
-                job_thread.start()
+                service_thread.start()
         self.threads.watchdog.check()
 
     def _log_start(self) -> None:

@@ -76,7 +76,7 @@ def test_runs_of_a_claim_whose_answer_was_lost_go_on(limits):
         with override_settings(DURABLE={"LEASE": LEASE}), worker() as threads:
             with connection.cursor() as cursor:
                 assert until(lambda: someone_waits(cursor), 10)
-                threads.job_threads["poller"].cut_connection()
+                threads.service_threads["poller"].cut_connection()
                 cursor.execute("SELECT pg_advisory_unlock(42)")
             assert until(lambda: run.status == Status.PENDING, 5)
             later = echo.enqueue(2)

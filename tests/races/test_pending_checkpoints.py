@@ -17,7 +17,7 @@ from django_durable.core.run import Completed, Outcome, Run
 from django_durable.exceptions import Superseded
 from django_durable.models import Event, StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
-from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
 from django_durable.workflows.runner import Execution, Runner
 from tests.factories import ExecutorFactory
@@ -75,11 +75,11 @@ def slot() -> Iterator[Slot]:
 @pytest.fixture
 def served(slot: Slot) -> Iterator[Slot]:
     """With a service that writes at once."""
-    job_thread = JobThread("writer", slot.writer, using="default")
-    slot.writer.wake = lambda: job_thread.wake(slot.writer)
-    job_thread.start()
+    service_thread = ServiceThread("writer", slot.writer, using="default")
+    slot.writer.wake = lambda: service_thread.wake(slot.writer)
+    service_thread.start()
     yield slot
-    assert job_thread.stop(LONGEST)
+    assert service_thread.stop(LONGEST)
 
 
 @step

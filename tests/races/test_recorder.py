@@ -17,7 +17,7 @@ from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.runs.checkpoints import Checkpoint
 from django_durable.runs.writes import Ending
-from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.races.executions import running, status
@@ -190,10 +190,10 @@ def test_a_finishing_writer_refuses_the_writes_whose_rows_stay_locked(race, desk
 
 def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race):
     writer = ResultWriter("default")
-    job_thread = JobThread("writer", writer, using="default")
-    writer.wake = lambda: job_thread.wake(writer)
+    service_thread = ServiceThread("writer", writer, using="default")
+    writer.wake = lambda: service_thread.wake(writer)
     runs = [running(name) for name in "abc"]
-    job_thread.start()
+    service_thread.start()
     with ThreadPoolExecutor(3) as slots:
         with race.holding(lock, "b"):
             futures = {
@@ -206,7 +206,7 @@ def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race
                 futures[name].result(LONGEST)
             assert not futures["b"].done()
         futures["b"].result(LONGEST)
-    assert job_thread.stop(LONGEST)
+    assert service_thread.stop(LONGEST)
 
 
 def test_a_run_to_release_whose_row_is_locked_holds_up_no_other(race):

@@ -13,7 +13,7 @@ from django.db import connection
 from django_durable.conf import settings
 from django_durable.models import Executor
 from django_durable.worker.options import WorkerOptions
-from django_durable.worker.services.base import Job, JobThread
+from django_durable.worker.services.base import Service, ServiceThread
 from django_durable.worker.signals import Wakeup
 from django_durable.worker.worker import WorkerThreads
 
@@ -24,7 +24,7 @@ TURNS = 50
 PARTS = ("heartbeat", "poller", "maintenance", "listener")
 
 
-class Counted(Job):
+class Counted(Service):
     """Tells how often it was done, and that it is never done twice at once."""
 
     name = "counted"
@@ -48,13 +48,15 @@ class Counted(Job):
         self.finishes += 1
 
 
-def storm(job_thread: JobThread, seed: int) -> None:
+def storm(service_thread: ServiceThread, seed: int) -> None:
     """Many threads that start, wake and stop as they like; then all is still."""
 
     def rage(number: int) -> None:
         chance = random.Random(seed * THREADS + number)
         for _ in range(TURNS):
-            chance.choice((job_thread.start, job_thread.stop, job_thread.wake, job_thread.ask_to_stop))()
+            chance.choice(
+                (service_thread.start, service_thread.stop, service_thread.wake, service_thread.ask_to_stop)
+            )()
 
     threads = [threading.Thread(target=rage, args=(number,)) for number in range(THREADS)]
     for thread in threads:
@@ -62,15 +64,15 @@ def storm(job_thread: JobThread, seed: int) -> None:
     for thread in threads:
         thread.join(LONGEST)
         assert not thread.is_alive()
-    assert job_thread.stop(LONGEST)
-    assert not job_thread.is_alive
+    assert service_thread.stop(LONGEST)
+    assert not service_thread.is_alive
 
 
 @pytest.mark.parametrize("seed", range(3))
 def test_a_storm_of_starts_and_stops_leaves_one_thread_or_none(seed):
-    job = Counted()
-    storm(JobThread("storm", job, using="default"), seed)
-    assert not job.is_shared
+    service = Counted()
+    storm(ServiceThread("storm", service, using="default"), seed)
+    assert not service.is_shared
     assert "durable-storm" not in [thread.name for thread in threading.enumerate()]
 
 
@@ -79,14 +81,14 @@ def test_a_stop_does_not_wait_for_a_thread_that_was_started_after_it():
         if restarts:
             restarts.pop()()
 
-    job_thread = JobThread("restarted", Counted(), using="default", interrupt=start_again)
-    restarts = [job_thread.start]
-    job_thread.start()
+    service_thread = ServiceThread("restarted", Counted(), using="default", interrupt=start_again)
+    restarts = [service_thread.start]
+    service_thread.start()
     try:
-        assert job_thread.stop(LONGEST)
-        assert job_thread.is_alive
+        assert service_thread.stop(LONGEST)
+        assert service_thread.is_alive
     finally:
-        job_thread.stop(LONGEST)
+        service_thread.stop(LONGEST)
 
 
 @pytest.fixture
@@ -99,16 +101,16 @@ def threads() -> Iterator[WorkerThreads]:
 
 @pytest.mark.parametrize("part", PARTS)
 def test_each_part_of_a_worker_survives_the_storm_and_works_after_it(threads, part):
-    job_thread = threads.job_threads[part]
-    storm(job_thread, seed=1)
-    job_thread.start()
-    rounds = job_thread.rounds
+    service_thread = threads.service_threads[part]
+    storm(service_thread, seed=1)
+    service_thread.start()
+    rounds = service_thread.rounds
     until = time.monotonic() + LONGEST
-    while job_thread.rounds <= rounds:
-        job_thread.wake()
+    while service_thread.rounds <= rounds:
+        service_thread.wake()
         assert time.monotonic() < until
         time.sleep(0.01)
-    assert job_thread.stop(LONGEST)
+    assert service_thread.stop(LONGEST)
     with connection.cursor() as cursor:
         cursor.execute(
             "SELECT count(*) FROM pg_stat_activity"

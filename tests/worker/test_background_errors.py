@@ -12,9 +12,9 @@ from django.db import OperationalError, connections
 
 from django_durable.worker.services.base import (
     BACKOFF,
-    Job,
-    JobThread,
     OutageLog,
+    Service,
+    ServiceThread,
 )
 from tests.lifecycle.workers import until
 from tests.support.still_clock import StillClock
@@ -23,7 +23,7 @@ pytestmark = pytest.mark.django_db(transaction=True)
 LONGEST = 30
 
 
-class Script(Job):
+class Script(Service):
     """Does what it is told to, one thing a tick, and rests forever when it has done all."""
 
     name = "script"
@@ -46,18 +46,20 @@ class Script(Job):
 
 @pytest.fixture
 def run() -> Iterator[Callable[..., Script]]:
-    job_threads: list[JobThread] = []
+    service_threads: list[ServiceThread] = []
 
     def run(*acts: Callable[[], object], outages: OutageLog | None = None) -> Script:
         script = Script(*acts)
-        job_threads.append(JobThread("script", script, using="default", outages=outages, longest_pause=0.05))
-        job_threads[-1].start()
+        service_threads.append(
+            ServiceThread("script", script, using="default", outages=outages, longest_pause=0.05)
+        )
+        service_threads[-1].start()
         assert script.all_done.wait(LONGEST)
         return script
 
     yield run
-    for job_thread in job_threads:
-        assert job_thread.stop(LONGEST)
+    for service_thread in service_threads:
+        assert service_thread.stop(LONGEST)
 
 
 def ask() -> None:
@@ -99,7 +101,7 @@ def test_an_error_that_returns_after_a_recovery_is_logged_again(run, caplog):
 
 
 @pytest.mark.parametrize("error", [SystemExit(1), KeyboardInterrupt(), GeneratorExit()])
-def test_no_exception_ends_the_job_thread(run, error):
+def test_no_exception_ends_the_service_thread(run, error):
     run(fail(error), ask)
 
 
@@ -121,7 +123,7 @@ def test_an_outage_is_logged_again_when_its_cause_changes(run, caplog, code, wor
     assert "is back" in over
 
 
-def test_an_outage_is_logged_once_however_many_jobs_notice_it(caplog):
+def test_an_outage_is_logged_once_however_many_services_notice_it(caplog):
     outages = OutageLog()
     first, second = object(), object()
     outages.began(first, "default", OperationalError("away"))
@@ -142,55 +144,56 @@ def test_a_database_error_that_is_not_an_outage_is_logged_as_a_failure(run, capl
     assert caplog.records[0].sqlstate == "22012"
 
 
-def test_a_failing_job_does_not_block_other_jobs_on_its_thread():
-    class Broken(Job):
+def test_a_failing_service_does_not_block_other_services_on_its_thread():
+    class Broken(Service):
         name = "broken"
 
         def tick(self) -> float:
             raise ValueError
 
     works = Script(ask, ask)
-    job_thread = JobThread("two", Broken(), works, using="default", longest_pause=0.05)
-    job_thread.start()
+    service_thread = ServiceThread("two", Broken(), works, using="default", longest_pause=0.05)
+    service_thread.start()
     assert works.all_done.wait(LONGEST)
-    assert job_thread.stop(LONGEST)
+    assert service_thread.stop(LONGEST)
 
 
 def test_a_wake_does_not_shorten_the_pause_after_a_failure(monkeypatch):
     clock = StillClock(monkeypatch, "worker.services.base")
     failures = threading.Semaphore(0)
 
-    class Failing(Job):
+    class Failing(Service):
         name = "failing"
 
         def tick(self) -> float:
             failures.release()
             raise ValueError
 
-    job_thread = JobThread("failing", Failing(), using="default", longest_pause=0.2)
-    job_thread.start()
+    service_thread = ServiceThread("failing", Failing(), using="default", longest_pause=0.2)
+    service_thread.start()
     try:
         assert failures.acquire(timeout=LONGEST)
-        until(lambda: job_thread.wake() or job_thread.rounds > 3)
+        until(lambda: service_thread.wake() or service_thread.rounds > 3)
         assert not failures.acquire(blocking=False)
         clock.now += 0.2
         assert failures.acquire(timeout=LONGEST)
     finally:
-        assert job_thread.stop(LONGEST)
+        assert service_thread.stop(LONGEST)
 
 
-def test_jobs_that_failed_together_try_again_at_different_times():
-    job_threads = [JobThread("part", Script(), using="default") for _ in range(20)]
+def test_services_that_failed_together_try_again_at_different_times():
+    service_threads = [ServiceThread("part", Script(), using="default") for _ in range(20)]
     for failures in range(8):
         pauses = [
-            job_thread._handle_error(job_thread._timers[0], ValueError("down")) for job_thread in job_threads
+            service_thread._handle_error(service_thread._timers[0], ValueError("down"))
+            for service_thread in service_threads
         ]
         longest = min(BACKOFF.first * 2**failures, BACKOFF.longest)
         assert all(longest * BACKOFF.jitter <= pause <= longest for pause in pauses)
         assert max(pauses) - min(pauses) > longest * BACKOFF.jitter / 4
 
 
-def test_cutting_the_connection_frees_a_job_that_is_stuck_in_a_query(caplog):
+def test_cutting_the_connection_frees_a_service_that_is_stuck_in_a_query(caplog):
     begins = threading.Event()
     before = _sessions()
     with connections["default"].cursor() as cursor:
@@ -203,46 +206,46 @@ def test_cutting_the_connection_frees_a_job_that_is_stuck_in_a_query(caplog):
             cursor.execute("SELECT pg_advisory_lock(1)")
 
     script = Script(hang, ask)
-    job_thread = JobThread("hanging", script, using="default")
-    job_thread.start()
+    service_thread = ServiceThread("hanging", script, using="default")
+    service_thread.start()
     try:
         assert begins.wait(LONGEST)
         until(_waits_for_a_lock)
-        assert job_thread.stuck_for > 0
-        job_thread.cut_connection()
+        assert service_thread.stuck_for > 0
+        service_thread.cut_connection()
         assert script.all_done.wait(LONGEST)
         assert [event for event, _ in told(caplog)] == ["outage", "outage_over"]
     finally:
-        assert job_thread.stop(LONGEST)
+        assert service_thread.stop(LONGEST)
         with connections["default"].cursor() as cursor:
             cursor.execute("SELECT pg_advisory_unlock_all()")
         while _sessions() > before:  # the server learns of the cut when it answers
             pass
 
 
-def test_an_error_in_the_finish_of_one_job_does_not_keep_the_next_from_finishing(caplog):
+def test_an_error_in_the_finish_of_one_service_does_not_keep_the_next_from_finishing(caplog):
     class Clumsy(Script):
         def finish(self) -> None:
             raise ValueError("too late")
 
     clumsy, script = Clumsy(), Script()
-    job_thread = JobThread("last", clumsy, script, using="default")
-    job_thread.start()
-    assert job_thread.stop(LONGEST)
+    service_thread = ServiceThread("last", clumsy, script, using="default")
+    service_thread.start()
+    assert service_thread.stop(LONGEST)
     assert script.finished.is_set()
     assert told(caplog) == [("unfinished", "WARNING")]
 
 
-def test_a_stopped_job_thread_leaves_no_connection_open(run, transactional_db):
+def test_a_stopped_service_thread_leaves_no_connection_open(run, transactional_db):
     run(ask)
     before = _sessions()
     script = Script(ask)
-    job_thread = JobThread("tidy", script, using="default")
-    job_thread.start()
+    service_thread = ServiceThread("tidy", script, using="default")
+    service_thread.start()
     assert script.all_done.wait(LONGEST)
     own = _sessions() - before
     assert len(own) == 1
-    assert job_thread.stop(LONGEST)
+    assert service_thread.stop(LONGEST)
     until(lambda: not own & _sessions())  # the server takes a moment to see that a client left
 
 
@@ -267,11 +270,11 @@ def test_cutting_a_connection_that_is_closed_does_nothing():
         connections["default"].connection.close()
 
     script = Script(close_the_socket)
-    job_thread = JobThread("closed", script, using="default")
-    job_thread.start()
+    service_thread = ServiceThread("closed", script, using="default")
+    service_thread.start()
     try:
         assert script.all_done.wait(LONGEST)
-        job_thread.cut_connection()
-        assert job_thread.is_alive
+        service_thread.cut_connection()
+        assert service_thread.is_alive
     finally:
-        assert job_thread.stop(LONGEST)
+        assert service_thread.stop(LONGEST)

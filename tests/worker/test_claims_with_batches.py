@@ -43,15 +43,15 @@ class Worker(Watch):
     def __init__(self) -> None:
         ready(3, partition_key="p", limit_key="k")
         super().__init__(slots=5)
-        self.job = WorkerLoop(self.pool.runner.writer, self.poller, self.pool)
-        self.job.wake = self._wake
-        self.job.tick()
-        self.job.tick()
+        self.loop = WorkerLoop(self.pool.runner.writer, self.poller, self.pool)
+        self.loop.wake = self._wake
+        self.loop.tick()
+        self.loop.tick()
 
     def end_run(self) -> None:
         (execution,) = self.pool.threads.executions
         self.pool.end_body(execution)
-        self.job.writer.end(Ending(execution.fence, execution.outcome), execution.written)
+        self.loop.writer.end(Ending(execution.fence, execution.outcome), execution.written)
 
 
 def count(status: Status) -> int:
@@ -64,7 +64,7 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
     worker = Worker()
     worker.end_run()
     with CaptureQueriesContext(connection) as captured:
-        worker.job.tick()
+        worker.loop.tick()
     commits = ["COMMIT\n" in query["sql"] for query in captured]
     assert commits.index(True) + 1 == (3 if limit == "key" else 2)
     assert (count(Status.SUCCESS), count(Status.PENDING), len(worker.taken)) == (1, 1, 1)
@@ -79,7 +79,7 @@ def test_runs_that_end_during_a_batch_leave_their_slots_to_its_claim():
     worker = Worker()
     for execution in list(worker.pool.threads.executions):
         worker.pool.end_body(execution)
-        worker.job.writer.end(Ending(execution.fence, execution.outcome), execution.written)
+        worker.loop.writer.end(Ending(execution.fence, execution.outcome), execution.written)
     worker.poller.poll_and_claim()
     claim = worker.poller.choose_claim(0)
     assert claim.slots == 0
@@ -94,8 +94,8 @@ def test_a_claim_that_keeps_failing_does_not_keep_the_outcome_from_being_written
     worker.end_run()
     with fault("P0001", times=99, condition=CLAIMS):
         with suppress(Error):
-            worker.job.tick()
-        worker.job.tick()
+            worker.loop.tick()
+        worker.loop.tick()
     assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
 
 
@@ -104,7 +104,7 @@ def test_a_locked_queue_does_not_delay_the_outcome():
     worker = Worker()
     worker.end_run()
     with held("SELECT FROM durable_queue FOR UPDATE"):
-        worker.job.tick()
+        worker.loop.tick()
         assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
 
 
@@ -114,7 +114,7 @@ def test_a_run_whose_outcome_was_rolled_back_with_a_claim_still_counts_toward_th
     worker = Worker()
     worker.end_run()
     with fault("53100", times=1, condition=CLAIMS), pytest.raises(Error):
-        worker.job.tick()
+        worker.loop.tick()
     worker.poller.poll_all()
     worker.poller.poll_and_claim()
     assert (count(Status.SUCCESS), count(Status.PENDING)) == (0, 1)

@@ -18,7 +18,7 @@ from django_durable import Status, control, step, workflow
 from django_durable.exceptions import TransactionLeftOpen
 from django_durable.models import Executor, Queue, WorkflowStatus
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.heartbeat import Heartbeat, Registration
 from django_durable.worker.services.monitors import CheckOwnership, ReportBlockedLoop
 from django_durable.worker.services.writer import ResultWriter
@@ -34,9 +34,9 @@ class Worker:
 
     def __init__(self) -> None:
         self.writer = ResultWriter("default")
-        self.job_thread = JobThread("writer", self.writer, using="default")
-        self.writer.wake = lambda: self.job_thread.wake(self.writer)
-        self.job_thread.start()
+        self.service_thread = ServiceThread("writer", self.writer, using="default")
+        self.writer.wake = lambda: self.service_thread.wake(self.writer)
+        self.service_thread.start()
         self.ended = threading.Condition()
         self.outcomes = []
         self.slots = Slots(1, self.writer, "default", on_end=self.note)
@@ -76,7 +76,7 @@ class Worker:
     def close(self):
         self.slots.close()
         assert self.slots.join(time.monotonic() + LONGEST)
-        assert self.job_thread.stop(LONGEST)
+        assert self.service_thread.stop(LONGEST)
 
 
 @pytest.fixture

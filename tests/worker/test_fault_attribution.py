@@ -17,7 +17,7 @@ from django_durable.signals import transition
 from django_durable.worker.in_web_server import BackgroundWorker
 from django_durable.worker.pool import admission
 from django_durable.worker.services import monitors
-from django_durable.worker.services.base import Job, JobThread
+from django_durable.worker.services.base import Service, ServiceThread
 from tests.lifecycle.workers import until
 from tests.testapp.workflows import echo
 
@@ -153,15 +153,15 @@ def test_no_other_queue_is_claimed_from_while_a_run_is_on_its_last_attempt(worke
 
 
 def test_a_stall_of_the_process_is_not_taken_for_a_database_that_does_not_answer(monkeypatch):
-    class Waits(Job):
+    class Waits(Service):
         def tick(self):
             query("SELECT pg_advisory_xact_lock(7)")
             return 60.0
 
     now, cuts = [time.monotonic()], []
     monkeypatch.setattr(monitors, "time", type("Clock", (), {"monotonic": lambda: now[0]}))
-    monkeypatch.setattr(JobThread, "stuck_for", 100.0)
-    thread = JobThread("poller", Waits(), using="default")
+    monkeypatch.setattr(ServiceThread, "stuck_for", 100.0)
+    thread = ServiceThread("poller", Waits(), using="default")
     dog = monitors.Watchdog({"poller": thread}, 10, on_cut=lambda: cuts.append(1), on_heartbeat_waiting=list)
     query("SELECT pg_advisory_lock(7)")
     thread.start()

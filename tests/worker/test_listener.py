@@ -11,7 +11,7 @@ from django.db import connection
 
 from django_durable.database import notifications
 from django_durable.worker.services import listener as listener_module
-from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.listener import Listener
 from tests.lifecycle.workers import until
 from tests.testapp.workflows import echo
@@ -27,7 +27,7 @@ class Ear:
         self.listener = Listener("default")
         self.notifications = threading.Semaphore(0)
         self.listener.on_notification = lambda subject: self.notifications.release()
-        self.job_thread = JobThread(
+        self.service_thread = ServiceThread(
             "listener", self.listener, using="default", interrupt=self.listener.interrupt
         )
 
@@ -46,10 +46,10 @@ class Ear:
 def ear(monkeypatch: pytest.MonkeyPatch) -> Iterator[Ear]:
     monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(1_000))
     ear = Ear()
-    ear.job_thread.start()
+    ear.service_thread.start()
     assert ear.hears_connect()
     yield ear
-    assert ear.job_thread.stop(LONGEST)
+    assert ear.service_thread.stop(LONGEST)
 
 
 def cut_listeners() -> int:
@@ -103,9 +103,9 @@ def test_a_connect_is_followed_by_one_more_poll():
 
 def test_a_probe_of_another_worker_is_no_notification(ear):
     other = Ear()
-    other.job_thread.start()
+    other.service_thread.start()
     assert other.hears()
-    assert other.job_thread.stop(LONGEST)
+    assert other.service_thread.stop(LONGEST)
     assert ear.hears_nothing
 
 
@@ -119,7 +119,7 @@ def test_the_listener_reconnects_after_a_lost_connection_and_triggers_a_poll(ear
 
 
 def test_the_listener_stops_at_once_while_it_waits(ear):
-    assert ear.job_thread.stop(5)
+    assert ear.service_thread.stop(5)
 
 
 def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_arrives(monkeypatch, caplog):

@@ -16,7 +16,7 @@ from django_durable.exceptions import Superseded
 from django_durable.models import StepOutput, WorkflowStatus
 from django_durable.payloads.serializer import decode_error
 from django_durable.runs.writes import Ending
-from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.factories import ExecutorFactory
 from tests.support.faults import ENDS, fault
@@ -29,13 +29,13 @@ LONGEST = 30
 
 
 @pytest.fixture
-def job_thread() -> Iterator[ResultWriter]:
+def service_thread() -> Iterator[ResultWriter]:
     writer = ResultWriter("default")
-    job_thread = JobThread("writer", writer, using="default")
-    writer.wake = lambda: job_thread.wake(writer)
-    job_thread.start()
+    service_thread = ServiceThread("writer", writer, using="default")
+    writer.wake = lambda: service_thread.wake(writer)
+    service_thread.start()
     yield writer
-    assert job_thread.stop(LONGEST)
+    assert service_thread.stop(LONGEST)
 
 
 def steps() -> list[tuple[str, int, str]]:
@@ -192,24 +192,24 @@ def test_a_conflict_is_tried_again_at_once(desk, sqlstate):
 
 
 @pytest.mark.parametrize("sqlstate", ["57P01", "53300", "53100", "25006", "58030", "55P03"])
-def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails(job_thread, sqlstate):
+def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails(service_thread, sqlstate):
     runs = claimed(3)
     ended = threading.Event()
     with fault(sqlstate, times=4, condition=ENDS):
         for run in runs[:2]:
-            job_thread.end(Ending(run.fence, Completed("1")), lambda held: None)
-        job_thread.end(Ending(runs[2].fence, Completed("1")), lambda held: ended.set())
+            service_thread.end(Ending(run.fence, Completed("1")), lambda held: None)
+        service_thread.end(Ending(runs[2].fence, Completed("1")), lambda held: ended.set())
         assert ended.wait(LONGEST)
     assert set(statuses().values()) == {Status.SUCCESS}
 
 
-def test_checkpoints_that_wait_during_a_lost_connection_are_written_after_it_returns(job_thread):
+def test_checkpoints_that_wait_during_a_lost_connection_are_written_after_it_returns(service_thread):
     runs = claimed(40)
     with ThreadPoolExecutor(40) as slots:
 
         def work(run: Run) -> None:
             for step in range(1, 6):
-                write(job_thread, checkpoint(run, step))
+                write(service_thread, checkpoint(run, step))
 
         futures = [slots.submit(work, run) for run in runs]
         for _ in range(5):
@@ -221,12 +221,12 @@ def test_checkpoints_that_wait_during_a_lost_connection_are_written_after_it_ret
 
 def test_a_stopping_writer_first_writes_its_waiting_outcomes():
     writer = ResultWriter("default")
-    job_thread = JobThread("writer", writer, using="default")
+    service_thread = ServiceThread("writer", writer, using="default")
     told = []
     for run in claimed(5):
         writer.end(Ending(run.fence, Completed("1")), told.append)
-    job_thread.start()
-    assert job_thread.stop(LONGEST)
+    service_thread.start()
+    assert service_thread.stop(LONGEST)
     assert told == [True] * 5
 
 

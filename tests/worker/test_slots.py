@@ -22,7 +22,7 @@ from django_durable.database.statements import fetch
 from django_durable.models import WorkflowStatus
 from django_durable.worker.pool import threads as pool_threads
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import JobThread
+from django_durable.worker.services.base import ServiceThread
 from django_durable.worker.services.writer import ResultWriter
 from tests.lifecycle.workers import until
 from tests.support.worker_jobs import claim_ready
@@ -39,9 +39,9 @@ class House:
 
     def __init__(self, slots: int) -> None:
         self.writer = ResultWriter("default")
-        self.job_thread = JobThread("writer", self.writer, using="default")
-        self.writer.wake = lambda: self.job_thread.wake(self.writer)
-        self.job_thread.start()
+        self.service_thread = ServiceThread("writer", self.writer, using="default")
+        self.writer.wake = lambda: self.service_thread.wake(self.writer)
+        self.service_thread.start()
         self.pool = Slots(slots, self.writer, "default")
         self.ended = threading.Condition()
         self.pool.on_end = self._ended
@@ -65,7 +65,7 @@ class House:
     def close(self) -> None:
         self.pool.close()
         assert self.pool.join(time.monotonic() + LONGEST)
-        assert self.job_thread.stop(LONGEST)
+        assert self.service_thread.stop(LONGEST)
 
 
 class Gate:

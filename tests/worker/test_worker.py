@@ -266,16 +266,16 @@ def test_runs_claimed_ahead_in_a_fair_queue_take_turns_and_are_released_at_shutd
     assert sorted(executed, key=lambda call: call[0]) == calls  # each once, in its tenant's order
 
 
-def test_a_job_thread_that_died_is_started_again(caplog):
+def test_a_service_thread_that_died_is_started_again(caplog):
     supervisor = Worker(WorkerOptions(using="default", slots=1), StopRequests())
     threads = supervisor.threads
     threads.start()
     try:
-        job_thread = threads.job_threads["poller"]
-        job_thread.stop(LONGEST)
-        job_thread.is_stopping = False  # as if it had ended by itself
+        service_thread = threads.service_threads["poller"]
+        service_thread.stop(LONGEST)
+        service_thread.is_stopping = False  # as if it had ended by itself
         supervisor._watch()
-        assert job_thread.is_alive
+        assert service_thread.is_alive
         assert "dead_part" in events(caplog)
     finally:
         threads.stop_claiming()

@@ -1,1 +1,1 @@
-"""The background jobs of a worker, and the threads that run them."""
+"""The background services of a worker, and the threads that run them."""

@@ -1,4 +1,4 @@
-"""Runs periodic jobs on a background thread, wakes them, and logs their failures."""
+"""Runs periodic services on a background thread, wakes them, and logs their failures."""
 
 from __future__ import annotations
 
@@ -37,7 +37,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class FailureLog:
-    """Counts and logs the failures of one job since its last success."""
+    """Counts and logs the failures of one service since its last success."""
 
     def __init__(self, what: str) -> None:
         self.what = what
@@ -108,11 +108,11 @@ def vary(interval: float) -> float:
     return interval * random.uniform(1 - SPREAD, 1 + SPREAD)
 
 
-class Job:
-    """Work that a `JobThread` does periodically."""
+class Service:
+    """Work that a `ServiceThread` does periodically."""
 
     name = "job"
-    # These request a tick: `wake` at once, and `wake_by` no later than a monotonic time. The job's thread
+    # These request a tick: `wake` at once, and `wake_by` no later than a monotonic time. The service's thread
     # sets them.
     wake: Callable[[], None] = staticmethod(lambda: None)
     wake_by: Callable[[float], None] = staticmethod(lambda instant: None)
@@ -125,25 +125,25 @@ class Job:
         """Clean up when the thread stops. An error is logged and does not block the shutdown."""
 
 
-class JobTimer:
-    """Tracks when a job is due next, and how often it has failed since its last success."""
+class ServiceTimer:
+    """Tracks when a service is due next, and how often it has failed since its last success."""
 
-    def __init__(self, job: Job) -> None:
-        self.job = job
-        self.failure_log = FailureLog(job.name)
+    def __init__(self, service: Service) -> None:
+        self.service = service
+        self.failure_log = FailureLog(service.name)
         self.planned_at = 0.0  # the time that the last tick asked for
         self.wanted_at = math.inf  # the earliest wake-up requested since that tick began
 
     @property
     def due(self) -> float:
-        """When the job should run next. A wake-up doesn't shorten the back-off after a failure."""
+        """When the service should run next. A wake-up doesn't shorten the back-off after a failure."""
         return self.planned_at if self.failure_log.failures else min(self.planned_at, self.wanted_at)
 
 
-class JobThread:
-    """Runs jobs on its own thread and database connection until it is stopped.
+class ServiceThread:
+    """Runs services on its own thread and database connection until it is stopped.
 
-    `start` and `stop` may be called in any order, any number of times. A job that raises is retried after a
+    `start` and `stop` may be called in any order, any number of times. A failed tick is retried after a
     back-off, and each kind of error is logged once. A lost connection is closed, so the retry reconnects.
     With `shares_connection`, the thread closes its connection between rounds while a run is waiting for one.
     With `needs_connection`, it asks the other threads to close theirs while the server has none for it.
@@ -152,7 +152,7 @@ class JobThread:
     def __init__(
         self,
         name: str,
-        *jobs: Job,
+        *services: Service,
         using: str,
         outages: OutageLog | None = None,
         longest_pause: float = BACKOFF.longest,
@@ -165,11 +165,11 @@ class JobThread:
         self.using = using
         self.rounds = 0
         self._backoff = BACKOFF._replace(longest=min(longest_pause, BACKOFF.longest))
-        self._timers = [JobTimer(job) for job in jobs]
-        for job in jobs:
-            wake = partial(self.wake, job)
-            job.wake = wake
-            job.wake_by = wake
+        self._timers = [ServiceTimer(service) for service in services]
+        for service in services:
+            wake = partial(self.wake, service)
+            service.wake = wake
+            service.wake_by = wake
         self._outages = outages or OutageLog()
         self._interrupt = interrupt
         self._shares_connection = shares_connection
@@ -214,11 +214,11 @@ class JobThread:
         self.wake()
         return thread
 
-    def wake(self, job: Job | None = None, instant: float = 0.0) -> None:
-        """Make one job, or all jobs, tick no later than the monotonic `instant`."""
+    def wake(self, service: Service | None = None, instant: float = 0.0) -> None:
+        """Make one service, or all services, tick no later than the monotonic `instant`."""
         with self._lock:
             for timer in self._timers:
-                if job is None or timer.job is job:
+                if service is None or timer.service is service:
                     timer.wanted_at = min(timer.wanted_at, instant)
         self._wakeup.set()
         self._interrupt()
@@ -275,12 +275,12 @@ class JobThread:
             self._request.close()
             self._request = None
 
-    def _tick(self, timer: JobTimer) -> None:
+    def _tick(self, timer: ServiceTimer) -> None:
         with self._lock:
             timer.wanted_at = math.inf
         self._ticking_since = time.monotonic()
         try:
-            due_in = timer.job.tick()
+            due_in = timer.service.tick()
         except BaseException as error:  # A thread has no caller that could handle the error.
             due_in = self._handle_error(timer, error)
         else:
@@ -290,8 +290,8 @@ class JobThread:
         self._ticking_since = None
         timer.planned_at = time.monotonic() + due_in
 
-    def _handle_error(self, timer: JobTimer, error: BaseException) -> float:
-        """Log the error of a job, and return the seconds until its retry."""
+    def _handle_error(self, timer: ServiceTimer, error: BaseException) -> float:
+        """Log the error of a service, and return the seconds until its retry."""
         is_outage = errors.is_unavailable(error)
         timer.failure_log.failed(error, log=not is_outage)
         if is_outage:
@@ -313,16 +313,16 @@ class JobThread:
         self._withdraw_request()
         for timer in self._timers:
             try:
-                self._finish_job(timer.job)
+                self._finish_service(timer.service)
             except Exception as error:
-                extra = {"event": "unfinished", "duty": timer.job.name}
-                logger.warning("Job %r could not finish: %s", timer.job.name, error, extra=extra)
+                extra = {"event": "unfinished", "duty": timer.service.name}
+                logger.warning("Job %r could not finish: %s", timer.service.name, error, extra=extra)
         self._connection = None
         close_all()
 
-    def _finish_job(self, job: Job) -> None:
+    def _finish_service(self, service: Service) -> None:
         try:
-            job.finish()
+            service.finish()
         except (OperationalError, InterfaceError):
             discard_connection(self.using)  # The connection may have died while it was idle.
-            job.finish()
+            service.finish()

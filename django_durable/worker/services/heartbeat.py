@@ -28,7 +28,7 @@ from django_durable.models import AppVersion, Executor
 from django_durable.models.executor import build_promotion_time
 from django_durable.models.repair import list_worker_databases, repair_database
 from django_durable.signals import executor_lost
-from django_durable.worker.services.base import FailureLog, Job
+from django_durable.worker.services.base import FailureLog, Service
 
 MARGIN = 0.1  # the last fraction of the lease, which this process does not rely on
 LOST = "Worker %s lost its lease, and its runs were given to other workers. It continues as %s. %s"
@@ -46,7 +46,7 @@ logger = logging.getLogger("django_durable.worker")
 start_logger = logging.getLogger("django_durable.start")
 
 
-class Heartbeat(Job):
+class Heartbeat(Service):
     """Renews the lease of a worker or of a process that calls `start()`, and touches the heartbeat file."""
 
     name = "heartbeat"
@@ -174,7 +174,7 @@ class Heartbeat(Job):
             raise
 
 
-class BackupHeartbeat(Job):
+class BackupHeartbeat(Service):
     """Renews the lease from the poller's thread while the heartbeat's thread can't get a connection."""
 
     name = "backup heartbeat"

@@ -24,7 +24,7 @@ from django_durable.database.connections import discard_connection, extra_connec
 from django_durable.database.notifications import Throttle
 from django_durable.database.prepared import is_behind_pooler, server_process
 from django_durable.database.shortages import is_connection_wanted
-from django_durable.worker.services.base import Job
+from django_durable.worker.services.base import Service
 
 PROBE_TIMEOUT = 3.0  # seconds for a probe to come back
 MAX_WAIT = 4.0  # seconds per wait, because a longer tick would count as stuck
@@ -40,7 +40,7 @@ NO_NOTIFICATIONS = (
 logger = logging.getLogger("django_durable.worker")
 
 
-class Listener(Job):
+class Listener(Service):
     """Calls `on_notification` with the subject of each notification, and with ANYTHING when it connects.
 
     A probe checks that notifications arrive. Senders drop notifications during a burst, so the subject is
@@ -224,7 +224,7 @@ def _read_payloads(pgconn: Any) -> Iterator[str]:
         yield notification.extra.decode(errors="replace")
 
 
-class CapacityNotifier(Job):
+class CapacityNotifier(Service):
     """Notifies other workers when this one frees capacity that it doesn't use itself.
 
     Everything that was freed since the last tick is announced in one notification.

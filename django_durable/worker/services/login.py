@@ -5,7 +5,7 @@ from __future__ import annotations
 import logging
 
 from django_durable.database import logins
-from django_durable.worker.services.base import Job
+from django_durable.worker.services.base import Service
 
 LOCKED_OUT = (
     "Database %r keeps rejecting the login of this worker, which has stopped claiming runs and touching its "
@@ -16,7 +16,7 @@ ACCEPTED = "Database %r no longer rejects the login of this worker"
 logger = logging.getLogger("django_durable.worker")
 
 
-class RetryLogin(Job):
+class RetryLogin(Service):
     """Repeats a rejected login, because a worker that claims nothing has no other reason to connect."""
 
     name = "login"

@@ -15,7 +15,7 @@ from collections.abc import Sequence
 from django_durable.database import statements
 from django_durable.database.statements import Rows, Statement
 from django_durable.worker.pool.slots import ClaimAhead, Slots
-from django_durable.worker.services.base import Job
+from django_durable.worker.services.base import Service
 from django_durable.worker.services.poller import CommittedClaim, Poller
 from django_durable.worker.services.writer import OUTCOME_INTERVAL, ResultWriter
 
@@ -23,7 +23,7 @@ GATHER = 0.005  # seconds to wait for more results, as a batch costs little more
 ENOUGH = 5  # Stop gathering results once one slot in this many is free.
 
 
-class WorkerLoop(Job):
+class WorkerLoop(Service):
     """Writes the results of all of a worker's runs, and claims its next runs."""
 
     name = "claims and results"

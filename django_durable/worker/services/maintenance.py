@@ -1,4 +1,4 @@
-"""The maintenance jobs of a worker. One query finds when each kind of timed work is due next."""
+"""The maintenance services of a worker. One query finds when each kind of timed work is due next."""
 
 from __future__ import annotations
 
@@ -21,7 +21,7 @@ from django_durable.maintenance.turns import OldestTurns, pass_turns
 from django_durable.maintenance.versions import move_follow_ups
 from django_durable.schedules.firing import NO_SCHEDULES, Scheduler
 from django_durable.schedules.sync import sync
-from django_durable.worker.services.base import SPREAD, Job, vary
+from django_durable.worker.services.base import SPREAD, Service, vary
 from django_durable.worker.services.listener import Listener
 from django_durable.worker.services.timing import LISTENING_INTERVAL, REREAD_INTERVAL, Cooldown
 
@@ -62,7 +62,7 @@ class TurnCursor:
         self.first_change = min(self._committed, last_drawn, first_found or last_drawn)
 
 
-class MaintenanceTimer(Job):
+class MaintenanceTimer(Service):
     """Enqueues delayed, woken and scheduled runs, passes turns on, and cancels overdue runs.
 
     It is woken when something may be due earlier than planned.
@@ -178,7 +178,7 @@ def _is_past(seconds: float | None) -> bool:
     return seconds is not None and seconds <= 0
 
 
-class RecoverCrashedWorkers(Job):
+class RecoverCrashedWorkers(Service):
     """Recovers the runs of dead workers, several times per lease."""
 
     name = "recovery"
@@ -205,7 +205,7 @@ class RecoverCrashedWorkers(Job):
         return 0.0 if done.is_cut_short else vary(self.interval)
 
 
-class CorrectFutureTimes(Job):
+class CorrectFutureTimes(Service):
     """Corrects stored times that lie in the future because the database's clock was set back.
 
     It runs at startup, and then about once per lease period.
@@ -245,7 +245,7 @@ class CorrectFutureTimes(Job):
         self.is_busy = False
 
 
-class MoveFollowUps(Job):
+class MoveFollowUps(Service):
     """Moves follow-ups between app versions, as often as workers renew their leases."""
 
     name = "versions"
@@ -263,7 +263,7 @@ class MoveFollowUps(Job):
         return 0.0
 
 
-class Prune(Job):
+class Prune(Service):
     """Deletes rows whose retention period has passed."""
 
     name = "pruner"
@@ -284,7 +284,7 @@ class Prune(Job):
         return 0.0 if done.is_cut_short else vary(PRUNE_INTERVAL)
 
 
-class SyncSchedules(Job):
+class SyncSchedules(Service):
     """Writes the schedules that are declared in code to the database."""
 
     name = "schedules"

@@ -38,7 +38,7 @@ from django_durable.models import Executor, Queue
 from django_durable.runs.ownership import still_owned
 from django_durable.worker.pool.event_loop import EventLoop
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import Job, JobThread, vary
+from django_durable.worker.services.base import Service, ServiceThread, vary
 from django_durable.worker.signals import log_stacks
 from django_durable.workflows.processes.process_pool import pool as process_pool
 from django_durable.workflows.runner import Execution
@@ -87,7 +87,7 @@ logger = logging.getLogger("django_durable.worker")
 body_logger = logging.getLogger("django_durable.bodies")
 
 
-class CheckOwnership(Job):
+class CheckOwnership(Service):
     """Stops the executions of runs that the worker no longer owns, and reports those that keep their slot.
 
     One query per interval checks all runs that have been executing for at least one interval.
@@ -135,7 +135,7 @@ class CheckOwnership(Job):
             logger.error(ALL_STUCK, extra={"event": "all_slots_held", "slots": slots})
 
 
-class ReleaseUnstarted(Job):
+class ReleaseUnstarted(Service):
     """Releases claimed runs that don't start, because no thread is available or the event loop is blocked."""
 
     name = "unstarted runs"
@@ -159,7 +159,7 @@ class ReleaseUnstarted(Job):
         return SLOT_STUCK_AFTER
 
 
-class DisconnectIdleProcesses(Job):
+class DisconnectIdleProcesses(Service):
     """Closes the connections of idle task processes and of ended threads while a run is waiting for one."""
 
     name = "idle processes"
@@ -171,7 +171,7 @@ class DisconnectIdleProcesses(Job):
         return IDLE_CHECK_INTERVAL
 
 
-class ReportUnservedQueues(Job):
+class ReportUnservedQueues(Service):
     """Logs each queue that has work but no worker, once each time that happens."""
 
     name = "unserved queues"
@@ -198,7 +198,7 @@ class ReportUnservedQueues(Job):
         return {row[0] for row in statements.fetch("select_queues_with_work", params, self.using)}
 
 
-class ReportBlockedSteps(Job):
+class ReportBlockedSteps(Service):
     """Logs the transaction whose locks may be blocking the queries of long-running steps."""
 
     name = "blocked steps"
@@ -223,7 +223,7 @@ class SampledCallback:
     is_reported: bool = False
 
 
-class ReportBlockedLoop(Job):
+class ReportBlockedLoop(Service):
     """Logs code that blocks the event loop, which it finds by sampling the loop's stack."""
 
     name = "blocked loop"
@@ -258,7 +258,7 @@ def _report_blocked(context: WorkflowContext | None, frames: list[FrameType]) ->
     body_logger.error(BLOCKED, who, INTERVAL, path, line, linecache.getline(path, line).strip(), extra=extra)
 
 
-class ReportOldWorkers(Job):
+class ReportOldWorkers(Service):
     """Logs each incompatible worker once."""
 
     name = "old workers"
@@ -277,7 +277,7 @@ class ReportOldWorkers(Job):
 
 
 class Watchdog:
-    """Finds job threads that are stuck. The worker's main loop calls `check`.
+    """Finds service threads that are stuck. The worker's main loop calls `check`.
 
     If a thread waits for the database, its connection is cut. Nothing can interrupt one that is `hung` in the
     application's code.
@@ -285,7 +285,7 @@ class Watchdog:
 
     def __init__(
         self,
-        threads: Mapping[str, JobThread],
+        threads: Mapping[str, ServiceThread],
         lease: float,
         *,
         on_cut: Callable[[], None],
@@ -302,7 +302,7 @@ class Watchdog:
 
     def check(self) -> None:
         now = time.monotonic()
-        # A long gap means that this process was paused, or that native code held the GIL. The job threads
+        # A long gap means that this process was paused, or that native code held the GIL. The service threads
         # were paused as well, so that time says nothing about the database.
         if now - self._checked_at > self.stuck_after / 2:
             self._responsive_since = now
@@ -326,13 +326,13 @@ class Watchdog:
                 self.on_cut()
         self.hung = frozenset(hung)
 
-    def _report_hung(self, thread: JobThread, seconds: float) -> None:
+    def _report_hung(self, thread: ServiceThread, seconds: float) -> None:
         if thread.name not in self.hung:
             logger.error(HUNG, thread.name, seconds, extra={"event": "thread_hung"})
             log_stacks()
 
 
-class LeaveFrozenServer(Job):
+class LeaveFrozenServer(Service):
     """Cuts the worker's remaining connections once a stuck thread has reconnected to another server.
 
     The watchdog cannot do that for slots, because the query of a step may take any time. Their runs then

@@ -14,7 +14,7 @@ from uuid import UUID
 from django_durable.core.run import Run
 from django_durable.models import WorkflowStatus
 from django_durable.worker.pool.slots import Slots
-from django_durable.worker.services.base import Job
+from django_durable.worker.services.base import Service
 from django_durable.worker.services.writer import ResultWriter
 
 RECHECK_DELAY = 1.0  # minimum seconds between two searches for stray runs
@@ -23,7 +23,7 @@ FOUND = "Continuing %d runs whose claim was not answered or whose latest commits
 logger = logging.getLogger("django_durable.worker")
 
 
-class AdoptStrayRuns(Job):
+class AdoptStrayRuns(Service):
     """Finds and executes runs that this worker owns but is not executing.
 
     It searches once per lease period, because a pooler can hide a failover, and sooner if there is a reason

@@ -20,7 +20,7 @@ from django_durable.exceptions.messages import closest, did_you_mean
 from django_durable.models import Queue
 from django_durable.models.pause import extract_pauses, list_paused_names, select_pauses
 from django_durable.planner.ordering import StoppedBy
-from django_durable.worker.services.base import FailureLog, Job
+from django_durable.worker.services.base import FailureLog, Service
 from django_durable.worker.services.listener import Listener
 
 LISTENING_INTERVAL = 10.0  # seconds between polls while notifications are being received
@@ -100,7 +100,7 @@ class ServedQueue(NamedTuple):
     worker_concurrency: int | None
 
 
-class ServedQueues(Job):
+class ServedQueues(Service):
     """Keeps track of the unpaused queues that the worker polls, and of the paused workflows.
 
     If a read fails, the previous set is kept, because an empty one would stop all work.

@@ -30,7 +30,7 @@ from django_durable.payloads import serializer
 from django_durable.runs.batch import Batch
 from django_durable.runs.writer import LOCK_BACKOFF, Send, Writer
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Ending, Receipt
-from django_durable.worker.services.base import Job
+from django_durable.worker.services.base import Service
 
 MAX_FAILURES = 3  # A write that fails this often on its own cannot be stored.
 LAST_RESORT = Deferred(60.0, keeps_position=True)  # for a run whose failure cannot be stored either
@@ -50,7 +50,7 @@ class Postponed:
     receipts: list[Receipt] = field(default_factory=list)  # empty while they are being retried
 
 
-class ResultWriter(Writer, Job):
+class ResultWriter(Writer, Service):
     """The writer that all slots share. It calls `wake` when there is something to write.
 
     `expect_work(queue, ready)` is called before a batch that may make runs of a queue ready, so that the
