@@ -53,14 +53,14 @@ def enqueue_selection(
     from django_durable.workflows.steps.rows import (
         BATCH_HEADERS,
         KEYS_PER_ENTRY,
-        find_class,
+        find_queryset_class,
         get_class_name,
         select_keys,
     )
 
     check_outside_workflow("enqueue_selection()")
     rows, run_id = select_keys(queryset), workflow.options.id or uuid7()
-    if find_class(rows.model, name := get_class_name(queryset)) is None:
+    if find_queryset_class(rows.model, name := get_class_name(queryset)) is None:
         raise InvalidOption(f"A worker could not find the queryset class {name}. Define it at module level.")
     using, stream = routing.for_enqueue(workflow.options.queue), SELECTION + uuid7()
     with transaction.atomic(using):

@@ -34,7 +34,7 @@ from django_durable.claims.readers import CursorReader, FrontReader, Reader
 from django_durable.claims.usage import ClaimNumbers, UsageCounter, build_count_params, build_counts
 from django_durable.core.run import Run
 from django_durable.database import statements
-from django_durable.database.locks import LONG_LOCK, describe_holders, find_holders
+from django_durable.database.locks import LONG_LOCK, describe_holders, find_lock_holders
 from django_durable.database.retry import transaction
 from django_durable.database.statements import Rows, Statement
 from django_durable.instrumentation import instrument
@@ -89,7 +89,7 @@ class QueueHints:
 
 
 @dataclass(slots=True)
-class Request:
+class ClaimRequest:
     """What one claim is asked to do. See `Claimer.claim`."""
 
     slots: int  # including those that it claims ahead
@@ -229,7 +229,7 @@ class Claimer:
         so a planned claim then calls `count_slots`. See also `can_share` and `can_claim_ahead`.
         """
         hints = self.hints[queue]
-        request = Request(slots + ahead, ahead > 0, batch, count_slots)
+        request = ClaimRequest(slots + ahead, ahead > 0, batch, count_slots)
         with instrument("claim", queue=queue, slots=request.slots) as facts:
             try:
                 if batch or ahead:
@@ -255,14 +255,14 @@ class Claimer:
             return ClaimResult([])
         if hints.waits_for_peers:
             try:
-                return self._claim(queue, Request(slots, waits=True))
+                return self._claim(queue, ClaimRequest(slots, waits=True))
             except OperationalError as error:
                 if not isinstance(error.__cause__, LockNotAvailable):
                     raise
                 hints.skip_peer_wait_until = time.monotonic() + CONTENTION_PERIOD
-        return self._claim(queue, Request(slots))
+        return self._claim(queue, ClaimRequest(slots))
 
-    def _claim(self, queue: str, request: Request) -> ClaimResult:
+    def _claim(self, queue: str, request: ClaimRequest) -> ClaimResult:
         hints = self.hints[queue]
         batch = request.batch
         claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
@@ -272,7 +272,7 @@ class Claimer:
             hints.contended_until = time.monotonic() + CONTENTION_PERIOD
         if request.tries_again(result):
             # It has committed without taking its plan. The second try keeps its transaction open.
-            return self._claim(queue, Request(request.slots))
+            return self._claim(queue, ClaimRequest(request.slots))
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)
         else:
@@ -308,7 +308,7 @@ class Claimer:
         reader = FrontReader(claim) if cursors is None else build_reader(cursors)
         return reader, []
 
-    def _needs_plan(self, reader: Reader, request: Request) -> bool:
+    def _needs_plan(self, reader: Reader, request: ClaimRequest) -> bool:
         hints = self.hints[reader.claim.queue]
         if hints.needs_plan or (isinstance(reader, CursorReader) and reader.cursors.by_group):
             return True
@@ -316,7 +316,7 @@ class Claimer:
         has_keys = hints.limits is not None and hints.limits.any_keys
         return has_keys and hints.has_woken is not False and not request.batch
 
-    def _take(self, reader: Reader, request: Request) -> ClaimResult:
+    def _take(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
         """Claim runs and commit. Make a plan if the hints or the first statements show that it is needed."""
         self.numbers.forget_if_unreliable()
         by_itself = self._commits_by_itself()
@@ -325,7 +325,7 @@ class Claimer:
             if not self._needs_plan(reader, request):
                 result = self._take_first(reader, request)
             if result is None or request.tries_again(result):
-                with statements.own_transaction(self.using) if by_itself else nullcontext():
+                with statements.raw_transaction(self.using) if by_itself else nullcontext():
                     result = self._take_planned(reader, request)
             if not by_itself:
                 self._announce(result)
@@ -337,7 +337,7 @@ class Claimer:
             slots, ahead=ahead, lookback=self.wake_cursors.get_lookback(claim.queue), oldest=oldest
         )
 
-    def _take_first(self, reader: Reader, request: Request) -> ClaimResult:
+    def _take_first(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
         """Claim woken runs and then the first queued ones, in one round trip."""
         claim = reader.claim
         hints = self.hints[claim.queue]
@@ -351,7 +351,7 @@ class Claimer:
         has_other_ranks = isinstance(reader, CursorReader) and len(reader.cursors) > 1
         return ClaimResult([*woken, *(queued or ())], has_more=queued is None or has_other_ranks)
 
-    def _take_planned(self, reader: Reader, request: Request) -> ClaimResult:
+    def _take_planned(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
         """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
         claim = reader.claim
         hints = self.hints[claim.queue]
@@ -369,7 +369,7 @@ class Claimer:
             result.leaves_woken = has_worker_limit
         return result
 
-    def _plan(self, reader: Reader, request: Request, expected: QueueLimits) -> ClaimResult:
+    def _plan(self, reader: Reader, request: ClaimRequest, expected: QueueLimits) -> ClaimResult:
         """Count the usage of the queue's limits, make a plan, and claim its runs.
 
         The first round trip assumes that the queue still has the `expected` limits. It is repeated if the
@@ -457,7 +457,7 @@ class Claimer:
             hints.locked_since[key] = math.inf
             kind = "Queue" if key is None else "Limit key"
             table = "durable_queue" if key is None else "durable_limit"
-            holder = describe_holders(find_holders(self.using, (table,)))
+            holder = describe_holders(find_lock_holders(self.using, (table,)))
             message = (
                 "%s %r has been locked for %.0f s by a transaction%s. Its runs will start when that ends."
             )

@@ -27,7 +27,7 @@ from django_durable.claims.readers import Reader
 from django_durable.claims.usage import UsageCounter
 from django_durable.core.run import Run
 from django_durable.database.statements import Rows
-from django_durable.planner.capacity import Candidate, get_limit_key, get_partition
+from django_durable.planner.capacity import Candidate, get_group_limit_key, get_group_partition
 from django_durable.planner.limits import SEPARATOR, list_starts
 from django_durable.planner.ordering import StoppedBy
 from django_durable.planner.plan import Planner
@@ -164,7 +164,7 @@ class LimitedClaim:
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None:
             return False
-        self._count(map(get_limit_key, directory), map(get_partition, directory))
+        self._count(map(get_group_limit_key, directory), map(get_group_partition, directory))
         self.planner.directory(directory, complete=True)
         return True
 

@@ -21,7 +21,14 @@ from typing import NamedTuple
 from django_durable.core.run import Run
 from django_durable.database.statements import Rows
 from django_durable.models.claim import Claim
-from django_durable.planner.capacity import END, HEAD, Candidate, Position, get_limit_key, get_partition
+from django_durable.planner.capacity import (
+    END,
+    HEAD,
+    Candidate,
+    Position,
+    get_group_limit_key,
+    get_group_partition,
+)
 from django_durable.planner.cursors import WHOLE_QUEUE, GroupCursor, QueueCursors
 from django_durable.planner.plan import FIRST_WINDOW, Planner, Seek, window_size
 
@@ -212,7 +219,7 @@ class CursorReader:
             return lambda group: False
         keys, partitions, groups = map(set, planner.exclusions.by_kind)
         return lambda group: (
-            group in groups or get_limit_key(group) in keys or get_partition(group) in partitions
+            group in groups or get_group_limit_key(group) in keys or get_group_partition(group) in partitions
         )
 
     def _read(self, cursors: Sequence[GroupCursor], planner: Planner) -> dict[GroupCursor, list[Candidate]]:
@@ -240,7 +247,7 @@ Reader = FrontReader | CursorReader
 
 def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:
     """Return the limit keys to exclude from these groups. Only a partition can contain different keys."""
-    has_partition = any(get_partition(cursor.group) is not None for cursor in cursors)
+    has_partition = any(get_group_partition(cursor.group) is not None for cursor in cursors)
     return planner.exclusions.keys if has_partition else []
 
 
@@ -253,5 +260,5 @@ def _size_window(window: int, windows: int) -> tuple[int, int]:
 
 def _shows_all(group: str, keys: list[str]) -> bool:
     """Return whether a read that excludes these limit keys still sees every row of the group."""
-    key = get_limit_key(group)
+    key = get_group_limit_key(group)
     return not keys or (key is not None and key not in keys)

@@ -56,7 +56,7 @@ MAX_IDLE = 10.0  # seconds that a thread that expects a run keeps a connection w
 logger = logging.getLogger("django_durable.outages")
 
 
-class _ThreadState(threading.local):
+class _ThreadConnections(threading.local):
     def __init__(self) -> None:
         self.guard: WaitGuard | None = None  # None unless the thread keeps its connections
         self.kept: dict[str, _KeptConnection] = {}
@@ -65,7 +65,7 @@ class _ThreadState(threading.local):
         self.strays: list[BaseDatabaseWrapper] = []
 
 
-_here = _ThreadState()
+_here = _ThreadConnections()
 _kept: WeakSet[_KeptConnection] = WeakSet()  # of all threads
 _inherited: list[Any] = []  # the connections of a parent process; psycopg warns if one is freed while open
 

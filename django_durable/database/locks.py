@@ -69,7 +69,7 @@ def join_pool(pool: Pool) -> None:
     _local.pool = pool
 
 
-def get_pool() -> Pool | None:
+def get_slot_pool() -> Pool | None:
     return getattr(_local, "pool", None)
 
 
@@ -79,7 +79,7 @@ def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
     With `keeps_process`, the run holds on to a task process while it waits. Processes are expensive, so
     it keeps its slot if as many runs are already waiting as there are slots.
     """
-    pool = get_pool()
+    pool = get_slot_pool()
     if pool is None or (keeps_process and pool.aside >= pool.size):
         return nullcontext()
     return pool.step_aside()
@@ -125,7 +125,7 @@ def retry_while_locked(
     if connections[using].in_atomic_block:
         with short_lock_waits(None):
             return attempt()
-    pool = get_pool()
+    pool = get_slot_pool()
     began = time.monotonic()
     for failures in count(1):
         try:
@@ -144,7 +144,7 @@ def retry_while_locked(
     raise AssertionError("unreachable")
 
 
-def find_holders(using: str, tables: tuple[str, ...] = TABLES) -> list[Holder] | None:
+def find_lock_holders(using: str, tables: tuple[str, ...] = TABLES) -> list[Holder] | None:
     """Return the long transactions that have locked rows of these tables, or None if the role may not ask.
 
     PostgreSQL doesn't tell which rows they have locked, so the likeliest come first.
@@ -172,7 +172,7 @@ def report_lock(kind: str, name: str | None, using: str, *, is_certain: bool = T
     if now - checked_at < LONG_LOCK:
         return
     _reports[using, kind] = now, logged
-    holders = find_holders(using)
+    holders = find_lock_holders(using)
     if not is_certain:
         holders = [holder for holder in holders or () if holder.blocks_a_session]
     if holders is None:

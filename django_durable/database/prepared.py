@@ -81,14 +81,14 @@ class PreparedStatements:
             since = self._since.get(name)
             plan = self._prepared.get(name)
             planner = sql.load_planner(name)
-            lifetime = LONG_LIFETIME if sql.Planner.LONG_LIVED in planner else LIFETIME
+            lifetime = LONG_LIFETIME if sql.PlannerSetting.LONG_LIVED in planner else LIFETIME
             if since is None or now - since >= lifetime or (plan is not None and plan.text != text):
                 self._since[name] = now
                 if plan is not None:
                     self._unusable.append(self._prepared.pop(name))
             elif plan is not None:
                 texts[name] = plan.use
-            elif sql.Planner.NEVER_PREPARED not in planner:
+            elif sql.PlannerSetting.NEVER_PREPARED not in planner:
                 repeated[name] = Prepared.of(f"durable_{name}_{self._generation}", text)
         if repeated:
             texts |= self._prepare(repeated)

@@ -1,6 +1,6 @@
 """Sends the statements of sql/ and returns their rows.
 
-Each is sent with the planner settings that its header asks for; see `sql.Planner`.
+Each is sent with the planner settings that its header asks for; see `sql.PlannerSetting`.
 
 Batches of rows are sent as array literals. Given a list, the driver would inspect the type of each element,
 which would take most of a batch's time.
@@ -27,7 +27,7 @@ from django_durable.database.connections import discard_connection
 from django_durable.database.errors import mark_own_errors, note_hang_up
 from django_durable.database.kept import own_statements
 from django_durable.database.prepared import IDLE, PreparedStatements, get_plans
-from django_durable.sql import Planner
+from django_durable.sql import PlannerSetting
 
 Statement = tuple[str, Mapping[str, Any]]  # the name of a statement, and its parameters
 Script = Sequence[tuple[str, Mapping[str, Any] | None]]  # Statements that change settings have None.
@@ -41,12 +41,12 @@ LAST_LETTER = "\u9fa5"
 
 # The database on which statements give up on locks quickly. See `locks.short_lock_waits`.
 impatient_on: ContextVar[str | None] = ContextVar("durable_impatient_on", default=None)
-_own_transaction: ContextVar[_OwnTransaction | None] = ContextVar("durable_own_transaction", default=None)
+_raw_transaction: ContextVar[_RawTransaction | None] = ContextVar("durable_raw_transaction", default=None)
 
 
 @dataclass(slots=True)
-class _OwnTransaction:
-    """The state of an `own_transaction` block. Its planner settings last from one round trip to the next."""
+class _RawTransaction:
+    """The state of a `raw_transaction` block. Its planner settings last from one round trip to the next."""
 
     using: str
     may_sort: bool = True
@@ -57,7 +57,7 @@ class _OwnTransaction:
         return [*opening, *script]
 
 
-class Result(NamedTuple):
+class StatementResult(NamedTuple):
     """The rows that a statement returned, and how many it changed."""
 
     rows: Rows
@@ -132,7 +132,7 @@ def change(name: str, params: Mapping[str, Any], using: str) -> int:
     return send([(name, params)], using)[0].rowcount
 
 
-def send(statements: Sequence[Statement], using: str) -> list[Result]:
+def send(statements: Sequence[Statement], using: str) -> list[StatementResult]:
     """Run statements in order, in one transaction, and in one round trip if the connection allows it.
 
     Unless the caller has a transaction open, it is READ COMMITTED, whatever the database's default is.
@@ -141,7 +141,7 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
     require_postgresql(connection)
     with own_statements(connection), connection.cursor() as cursor, mark_own_errors():
         is_open = not connection.get_autocommit()
-        own = _own_transaction.get()
+        own = _raw_transaction.get()
         if own is not None and own.using == using:
             script = own.add_settings(statements, has_begun=_has_begun(connection))
         else:
@@ -153,7 +153,7 @@ def send(statements: Sequence[Statement], using: str) -> list[Result]:
 
 
 @contextmanager
-def own_transaction(using: str) -> Iterator[None]:
+def raw_transaction(using: str) -> Iterator[None]:
     """Make the block's statements one transaction, without a round trip for BEGIN.
 
     BEGIN and the planner settings are sent with the first statements. To save the round trip for COMMIT too,
@@ -163,13 +163,13 @@ def own_transaction(using: str) -> Iterator[None]:
     this transaction, so the block must not run the project's code.
     """
     connection = connections[using]
-    token = _own_transaction.set(_OwnTransaction(using))
+    token = _raw_transaction.set(_RawTransaction(using))
     try:
         yield
         if _has_begun(connection):
             send([("commit", {})], using)
     finally:
-        _own_transaction.reset(token)
+        _raw_transaction.reset(token)
         try:
             if _has_begun(connection):
                 connection.rollback()
@@ -190,7 +190,7 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
     is_impatient &= is_open
     if (
         len(statements) == 1
-        and Planner.NO_SETTINGS in sql.load_planner(statements[0][0])
+        and PlannerSetting.NO_SETTINGS in sql.load_planner(statements[0][0])
         and not is_impatient
     ):
         return [*script, *statements]
@@ -214,15 +214,15 @@ def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[S
     script: list[tuple[str, Mapping[str, Any] | None]] = []
     for statement in statements:
         planner = sql.load_planner(statement[0])
-        wants_sorts = Planner.NO_SORTS not in planner
-        if may_sort != wants_sorts and Planner.IGNORES_SORTS not in planner:
+        wants_sorts = PlannerSetting.NO_SORTS not in planner
+        if may_sort != wants_sorts and PlannerSetting.IGNORES_SORTS not in planner:
             may_sort = wants_sorts
             script.append(("set_sorts_allowed" if may_sort else "set_sorts_forbidden", None))
         script.append(statement)
     return script, may_sort
 
 
-def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list[Result]:
+def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list[StatementResult]:
     names = [name for name, _ in script]
     try:
         with compat.wrap_database_errors(cursor.db):
@@ -239,7 +239,7 @@ def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list
     with compat.wrap_database_errors(cursor.db):
         for _, params in script:
             if params is not None:
-                results.append(Result(raw.fetchall() if raw.pgresult.nfields else [], raw.rowcount))
+                results.append(StatementResult(raw.fetchall() if raw.pgresult.nfields else [], raw.rowcount))
             raw.nextset()
     return results
 
@@ -257,12 +257,12 @@ def _join(script: Script, texts: Mapping[str, str]) -> tuple[str, Mapping[str, A
     return ";\n".join(parts), merged
 
 
-def _send_separately(script: Script, cursor: Any) -> Iterator[Result]:
+def _send_separately(script: Script, cursor: Any) -> Iterator[StatementResult]:
     for name, params in script:
         with _sync_pipeline(cursor.db):
             cursor.execute(sql.load(name), params)
         if params is not None:
-            yield Result(cursor.fetchall() if cursor.description else [], cursor.rowcount)
+            yield StatementResult(cursor.fetchall() if cursor.description else [], cursor.rowcount)
 
 
 @contextmanager

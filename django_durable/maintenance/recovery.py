@@ -174,7 +174,7 @@ class Recovery:
         done.names.update(name for (name,) in statements.fetch("insert_lost_worker", params, self.using))
         if has_more:
             return True
-        if forget(executor, self.using):
+        if delete_executor(executor, self.using):
             done.executors.append(executor)
         else:
             done.left.add(executor)
@@ -221,6 +221,6 @@ def requeue_runs(
     return rows
 
 
-def forget(executor: UUID, using: str) -> bool:
+def delete_executor(executor: UUID, using: str) -> bool:
     """Delete an executor's row. Return False, and keep the row, if it still owns a run."""
     return bool(statements.fetch("delete_worker", {"executor": executor}, using))

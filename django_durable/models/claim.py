@@ -17,7 +17,13 @@ from django.db import models
 from django_durable.core.run import Run
 from django_durable.database import statements
 from django_durable.database.statements import Rows, Statement, text_array, uuid_array
-from django_durable.planner.capacity import HEAD, Candidate, Position, get_limit_key, get_partition
+from django_durable.planner.capacity import (
+    HEAD,
+    Candidate,
+    Position,
+    get_group_limit_key,
+    get_group_partition,
+)
 from django_durable.planner.limits import SEPARATOR
 
 if TYPE_CHECKING:
@@ -136,8 +142,12 @@ class Claim:
         """
         # In SQL, '' stands for the null partition and the null key.
         partitions = [name or "" for name in excluded.partitions]
-        partitions += [name for name in map(get_partition, excluded.groups) if name is not None]
-        key_groups = [get_limit_key(group) or "" for group in excluded.groups if get_partition(group) is None]
+        partitions += [name for name in map(get_group_partition, excluded.groups) if name is not None]
+        key_groups = [
+            get_group_limit_key(group) or ""
+            for group in excluded.groups
+            if get_group_partition(group) is None
+        ]
         bounds = {"rank": after[0], "line": after[1], "size": size, "stretch": stretch}
         skipped = {"partitions": text_array(partitions), "key_groups": text_array(key_groups)}
         rows = self._fetch(

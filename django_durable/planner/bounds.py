@@ -77,8 +77,8 @@ from django_durable.planner.capacity import (
     Candidate,
     FullAtStart,
     Position,
-    get_limit_key,
-    get_partition,
+    get_group_limit_key,
+    get_group_partition,
 )
 from django_durable.planner.ordering import Ranking
 
@@ -203,7 +203,7 @@ class ReadProgress:
             return {group: max(cursor, (rank, line - 1)) for group, (rank, line) in self._positions.items()}
         starts = {}
         for group, first in self._positions.items():
-            behind = min(cursor, groups.get(group, END), partitions.get(get_partition(group), END))
+            behind = min(cursor, groups.get(group, END), partitions.get(get_group_partition(group), END))
             starts[group] = max(behind, _before(first))
         return starts
 
@@ -228,7 +228,7 @@ class ReadProgress:
     def _pull_back_groups(self, unread: dict[str, Position], positions: dict[Any, Position]) -> None:
         for key, position in positions.items():
             for group, start in unread.items():
-                if get_limit_key(group) == key or get_partition(group) is not None:
+                if get_group_limit_key(group) == key or get_group_partition(group) is not None:
                     unread[group] = max(min(start, position), _before(self._positions[group]))
             self._pull_back_full(position)
 

@@ -49,12 +49,12 @@ def get_group(partition: str | None, limit_key: str | None) -> str:
     return "" if limit_key is None else LIMIT_KEY + limit_key
 
 
-def get_partition(group: str) -> str | None:
+def get_group_partition(group: str) -> str | None:
     """Return the partition that all rows of a group share, or None if they have none."""
     return group[2:] if group[:2] == PARTITION else None
 
 
-def get_limit_key(group: str) -> str | None:
+def get_group_limit_key(group: str) -> str | None:
     """Return the limit key that all rows of a group share, or None if they may differ or have none."""
     return group[2:] if group[:2] == LIMIT_KEY else None
 
@@ -134,7 +134,7 @@ class CapacityLeft:
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
             return closes if closes < self.closed else self.closed
-        return self.closing(get_partition(group), get_limit_key(group))
+        return self.closing(get_group_partition(group), get_group_limit_key(group))
 
     def key_closing(self, key: str) -> int:
         return min(self.closed, self.closed_keys.get(key, NEVER))

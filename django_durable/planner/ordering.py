@@ -29,8 +29,8 @@ from django_durable.planner.capacity import (
     FullAtStart,
     Position,
     get_group,
-    get_limit_key,
-    get_partition,
+    get_group_limit_key,
+    get_group_partition,
 )
 
 Subqueue = list[Candidate]
@@ -314,7 +314,7 @@ def stopped_by(
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)
     buckets = [(row.partition, row.limit_key) for row in waiting]
-    buckets += [(get_partition(group), get_limit_key(group)) for group in unread]
+    buckets += [(get_group_partition(group), get_group_limit_key(group)) for group in unread]
     ledger = ranking.ledger
     keys = (key for _, key in buckets if key is not None and key in ledger.closed_keys)
     return StoppedBy(

@@ -57,7 +57,7 @@ class Kept(StrEnum):
     UNDO_FAILED = "undo failed"
 
 
-class Payload(NamedTuple):
+class StoredPayload(NamedTuple):
     run: str
     text: str
     tag: str
@@ -288,13 +288,13 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
     return {each.run for each in holding}, {each.run for each in holding if each.is_for_undo}
 
 
-def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[Payload]:
+def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[StoredPayload]:
     """Yield the payloads that these runs may still read."""
     for rows, columns in iter_payload_tables(runs, using):
         yield from _read_payloads(rows, columns[0])
 
 
-def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[Payload]:
+def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[StoredPayload]:
     owner = "pk" if rows.model is WorkflowStatus else "workflow_id"
     # An undo receives the arguments of its step, and may ask for the result.
     undos = Undo.objects.filter(workflow_id=OuterRef("workflow_id"), step_name=OuterRef("name"))
@@ -303,7 +303,7 @@ def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[Payload]:
         rows.exclude(**{column: None}).order_by().values_list(owner, column, "serialization", is_for_undo)
     )
     with transaction.atomic(rows.db):  # Behind a pooler, a server-side cursor needs a transaction.
-        yield from map(Payload._make, values.iterator())
+        yield from map(StoredPayload._make, values.iterator())
 
 
 def _as_scalar(value: object) -> str:

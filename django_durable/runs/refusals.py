@@ -51,7 +51,7 @@ class RunFacts(NamedTuple):
         return self.undo_status in FINAL - {Status.SUCCESS}
 
 
-class Obstacle(StrEnum):
+class RefusalCause(StrEnum):
     """Something other than its status that keeps a command from being applied to a run."""
 
     DELETED = "deleted"
@@ -66,7 +66,7 @@ class Obstacle(StrEnum):
     NOT_BACKING_OFF = "not_backing_off"
 
 
-Refusal = Status | Obstacle
+Refusal = Status | RefusalCause
 
 
 class Wording(NamedTuple):
@@ -77,46 +77,48 @@ class Wording(NamedTuple):
 
 
 WORDINGS = {
-    Obstacle.DELETED: Wording(gettext_noop("deleted"), gettext_noop("it has been deleted")),
-    Obstacle.UNDONE: Wording(
+    RefusalCause.DELETED: Wording(gettext_noop("deleted"), gettext_noop("it has been deleted")),
+    RefusalCause.UNDONE: Wording(
         gettext_noop("with an undo"),
         gettext_noop(
             "its steps are or will be undone. To start over, fork it from step 1 after the undo succeeds"
         ),
     ),
-    Obstacle.BEING_UNDONE: Wording(
+    RefusalCause.BEING_UNDONE: Wording(
         gettext_noop("being undone"), gettext_noop("its steps are being undone. Wait for the undo to succeed")
     ),
-    Obstacle.UNDO_FAILED: Wording(
+    RefusalCause.UNDO_FAILED: Wording(
         gettext_noop("with an undo that has not succeeded"),
         gettext_noop(
             "its undo has not succeeded. Retry or resume the undo, or delete the undo run if you have "
             "reversed the steps yourself"
         ),
     ),
-    Obstacle.CHILD_NOT_UNDONE: Wording(
+    RefusalCause.CHILD_NOT_UNDONE: Wording(
         gettext_noop("with a descendant whose undo has not succeeded"),
         gettext_noop(
             "the undo of a run that step %(child)s started, or of one of its descendants, has yet to succeed"
         ),
     ),
-    Obstacle.KEEPS_UNDO: Wording(
+    RefusalCause.KEEPS_UNDO: Wording(
         gettext_noop("with an earlier step that has an undo"),
         gettext_noop(
             "the copy would keep step %(step)s, which has an undo. Fork the run from that step or an "
             "earlier one"
         ),
     ),
-    Obstacle.FOLLOW_UP: Wording(
+    RefusalCause.FOLLOW_UP: Wording(
         gettext_noop("following another run"),
         gettext_noop("it is an undo or a failure handler, and has no arguments of its own"),
     ),
-    Obstacle.SELECTION: Wording(
+    RefusalCause.SELECTION: Wording(
         gettext_noop("with a selection"),
         gettext_noop("a new run would not have its selection of rows. Select the rows again"),
     ),
-    Obstacle.HELD: Wording(gettext_noop("waiting for a turn"), gettext_noop("it is waiting for its turn")),
-    Obstacle.NOT_BACKING_OFF: Wording(
+    RefusalCause.HELD: Wording(
+        gettext_noop("waiting for a turn"), gettext_noop("it is waiting for its turn")
+    ),
+    RefusalCause.NOT_BACKING_OFF: Wording(
         gettext_noop("not waiting for a retry"), gettext_noop("it is not waiting for its next attempt")
     ),
 }
@@ -132,19 +134,19 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
         return Status(run.status)
     copies = verb in ("fork", "again")
     obstacles = {
-        Obstacle.DELETED: run.name == STAND_IN,
+        RefusalCause.DELETED: run.name == STAND_IN,
         # The run would rely on effects that no longer exist.
-        Obstacle.UNDONE: verb in CONTINUING and run.is_undone,
+        RefusalCause.UNDONE: verb in CONTINUING and run.is_undone,
         # A copy would repeat effects that have yet to be reversed. The undo also needs the run's records.
-        Obstacle.BEING_UNDONE: (copies or verb == "delete") and run.is_being_undone,
-        Obstacle.UNDO_FAILED: copies and run.has_failed_undo,
-        Obstacle.CHILD_NOT_UNDONE: verb in STARTING_OVER and from_step <= (run.last_child_to_undo or 0),
+        RefusalCause.BEING_UNDONE: (copies or verb == "delete") and run.is_being_undone,
+        RefusalCause.UNDO_FAILED: copies and run.has_failed_undo,
+        RefusalCause.CHILD_NOT_UNDONE: verb in STARTING_OVER and from_step <= (run.last_child_to_undo or 0),
         # The original could still reverse a step that the copy relies on.
-        Obstacle.KEEPS_UNDO: copies and from_step > (run.first_step_with_undo or from_step),
-        Obstacle.FOLLOW_UP: verb == "again" and run.follows is not None,
-        Obstacle.SELECTION: verb == "again" and run.has_selection,
-        Obstacle.HELD: verb in ("start_now", "retry_now") and run.is_held,
-        Obstacle.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
+        RefusalCause.KEEPS_UNDO: copies and from_step > (run.first_step_with_undo or from_step),
+        RefusalCause.FOLLOW_UP: verb == "again" and run.follows is not None,
+        RefusalCause.SELECTION: verb == "again" and run.has_selection,
+        RefusalCause.HELD: verb in ("start_now", "retry_now") and run.is_held,
+        RefusalCause.NOT_BACKING_OFF: verb == "retry_now" and not run.is_backing_off,
     }
     return next((obstacle for obstacle, applies in obstacles.items() if applies), None)
 

@@ -30,7 +30,7 @@ _PLANNER_LINE = re.compile(r"^-- +planner  +(.*)$", re.MULTILINE)
 NO_STATEMENTS = frozenset({"fragments"})
 
 
-class Planner(StrEnum):
+class PlannerSetting(StrEnum):
     """The values of a header's optional `planner` line, which separates them with commas.
 
     By default, a statement gets a generic plan without sequential scans, which is kept for five seconds.
@@ -56,13 +56,13 @@ def load(name: str) -> str:
 
 
 @cache
-def load_planner(name: str) -> frozenset[Planner]:
+def load_planner(name: str) -> frozenset[PlannerSetting]:
     """Return the planner settings in the header of a statement. Raise ValueError for an unknown one."""
     lines = _PLANNER_LINE.findall(statements()[name].read_text(encoding="utf-8"))
     try:
-        return frozenset(Planner(value.strip()) for line in lines for value in line.split(","))
+        return frozenset(PlannerSetting(value.strip()) for line in lines for value in line.split(","))
     except ValueError as error:
-        raise ValueError(f"{name}.sql: {error} setting. Choose from: {', '.join(Planner)}.") from None
+        raise ValueError(f"{name}.sql: {error} setting. Choose from: {', '.join(PlannerSetting)}.") from None
 
 
 @cache

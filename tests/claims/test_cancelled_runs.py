@@ -8,7 +8,7 @@ from django.db.models.functions import Now
 from django_durable import Status, control, recv, workflow
 from django_durable.claims.claimer import Claimer
 from django_durable.core.run import NoLongerOwned
-from django_durable.maintenance.recovery import Recovery, forget
+from django_durable.maintenance.recovery import Recovery, delete_executor
 from django_durable.maintenance.retention import Pruner
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.runs.writes import Ending
@@ -78,9 +78,9 @@ def test_the_next_run_starts_once_its_worker_is_lost(cancelled, claim):
 
 
 def test_a_worker_that_leaves_before_the_body_does_is_kept_on_record(cancelled):
-    assert not forget(cancelled.executor, "default")
+    assert not delete_executor(cancelled.executor, "default")
     free_slot(cancelled.fence)
-    assert forget(cancelled.executor, "default")
+    assert delete_executor(cancelled.executor, "default")
 
 
 def test_a_resumed_run_starts_only_after_its_previous_body_has_ended(cancelled, claim):

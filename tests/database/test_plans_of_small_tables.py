@@ -30,7 +30,7 @@ def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
         for name, params in MixedBatch(list(map(Receipt, endings)), Witnesses(), waits=False).statements:
             with transaction.atomic():
                 cursor.execute(sql.load("set_plans_and_timeouts"))
-                if sql.Planner.NO_SORTS in sql.load_planner(name):
+                if sql.PlannerSetting.NO_SORTS in sql.load_planner(name):
                     cursor.execute(sql.load("set_sorts_forbidden"))
                 cursor.execute(f"EXPLAIN {sql.load(name)}", params)
                 plans[name] = "\n".join(line for (line,) in cursor.fetchall())

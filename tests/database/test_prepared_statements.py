@@ -277,7 +277,7 @@ def tables_read(name: str) -> list[str]:
     whole_key = rf"(?:using|Index Scan on) (?:{tables})_pkey\b.*$(?!\n +Index Cond)"
     is_of_every_run = (
         name.startswith("update_claimed")
-        or sql.Planner.LONG_LIVED in sql.load_planner(name)
+        or sql.PlannerSetting.LONG_LIVED in sql.load_planner(name)
         or name.endswith("without_waiting")
     )
     scans = re.findall(whole_key, plan, re.MULTILINE) if is_of_every_run else []

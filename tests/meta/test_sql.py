@@ -122,7 +122,7 @@ def test_no_statement_has_contradictory_planner_settings():
 
 def test_a_copy_of_a_statement_keeps_its_planner_settings(monkeypatch):
     monkeypatch.setitem(sql.statements(), "copy", sql.statements()["update_outcomes"])
-    assert sql.load_planner("copy") == {sql.Planner.NO_SORTS, sql.Planner.LONG_LIVED}
+    assert sql.load_planner("copy") == {sql.PlannerSetting.NO_SORTS, sql.PlannerSetting.LONG_LIVED}
 
 
 def test_an_unknown_planner_setting_is_rejected(tmp_path, monkeypatch):

@@ -13,7 +13,7 @@ from django.db import OperationalError, connection, transaction
 from django_durable import Status, sleep, step, workflow, workflow_id
 from django_durable.database import statements
 from django_durable.exceptions import InsideWorkflow, InvalidOption, NotSerializable, WorkflowCancelled
-from django_durable.maintenance.recovery import forget
+from django_durable.maintenance.recovery import delete_executor
 from django_durable.models import Executor, Limit, Queue, WorkflowStatus
 from django_durable.signals import transition
 from django_durable.worker import inline
@@ -144,7 +144,7 @@ class Frozen:
         self.process._heartbeat.trusted_until = 0.0
         lost = {"executor": self.lost, "batch": 10, "max_claims": 101, "refused": []}
         statements.fetch("update_runs_of_crashed", lost, "default")
-        assert forget(self.lost, "default")
+        assert delete_executor(self.lost, "default")
 
     def end(self):
         self.go.set()

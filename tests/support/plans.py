@@ -144,7 +144,7 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
         if is_general:
             cursor.execute(f"{sql.load('set_plans_and_timeouts')}; {kept.make}")
             text = kept.use
-        if sql.Planner.NO_SORTS in sql.load_planner(name):
+        if sql.PlannerSetting.NO_SORTS in sql.load_planner(name):
             cursor.execute(sql.load("set_sorts_forbidden"))
         cursor.execute(f"EXPLAIN (ANALYZE, BUFFERS, TIMING OFF) {text}", _placed(wanted.params, places))
         plan = "\n".join(line for (line,) in cursor.fetchall())

@@ -176,7 +176,7 @@ class Button(NamedTuple):
     why_disabled: str = ""
 
 
-class Problem(NamedTuple):
+class FailureNotice(NamedTuple):
     """A failure that is shown at the top of the page. `outlook` says what happens next."""
 
     title: str
@@ -338,7 +338,7 @@ class RunPage:
             return _("for %(duration)s since %(step)s") % {**words, "step": describe_call(last_call.name)[0]}
         return _("for %(duration)s") % words
 
-    def _list_problems(self) -> Iterator[Problem]:
+    def _list_problems(self) -> Iterator[FailureNotice]:
         run, history = self.run, self._current
         failure = self.error.failure(run.name) if self.error else None
         steps = Steps(history, self.links, with_payloads=False)
@@ -355,7 +355,7 @@ class RunPage:
             elif history.calls:
                 last = describe_call(history.calls[-1].name)[0]
                 title = _("Its workers died after step %(step)s") % {"step": last}
-            yield Problem(title, None, outlook, is_final=True)
+            yield FailureNotice(title, None, outlook, is_final=True)
         elif run.status not in FINAL:
             retrying = [call for call in history.calls if call.name == RETRIES]
             failing = [call for call in retrying if call.retries and call.retries.attempts][:MAX_RETRYING]
@@ -364,18 +364,20 @@ class RunPage:
                 words = {"step": row.title if row.name else row.number, "attempt": row.attempts, "most": most}
                 title = _("Step %(step)s failed (attempt %(attempt)s of %(most)s)")
                 title = title if most else _("Step %(step)s failed (attempt %(attempt)s)")
-                yield Problem(title % words, row.failure, self._describe_next_attempt(row.next_attempt))
+                yield FailureNotice(title % words, row.failure, self._describe_next_attempt(row.next_attempt))
             if run.attempt and run.status == Status.DELAYED:
                 title = _("Attempt %(attempt)s of %(most)s failed")
                 title = title if run.attempt < run.max_attempts else _("Attempt %(attempt)s failed")
                 words = {"attempt": run.attempt, "most": run.max_attempts}
-                yield Problem(title % words, failure, self._describe_next_attempt(to_utc(run.delay_until)))
+                yield FailureNotice(
+                    title % words, failure, self._describe_next_attempt(to_utc(run.delay_until))
+                )
 
-    def _describe_failure(self, failure: Failure | None, steps: Steps) -> Problem:
+    def _describe_failure(self, failure: Failure | None, steps: Steps) -> FailureNotice:
         history = self._current
         position = find_position(history, self._failed_step or LAST_STEP)
         if not (calls := [call for call in history.calls[position : position + 1] if call.failed]):
-            return Problem(_("The workflow raised an error"), failure, is_final=True)
+            return FailureNotice(_("The workflow raised an error"), failure, is_final=True)
         (row,) = steps.build_rows(calls)
         if row.kind == "child":
             title = _("Child run %(step)s failed")
@@ -383,7 +385,7 @@ class RunPage:
             title = _("Step %(step)s failed after %(count)s attempts")
         else:
             title = _("Step %(step)s failed")
-        return Problem(
+        return FailureNotice(
             title % {"step": row.title, "count": row.attempts}, failure, is_final=True, url=row.url
         )
 

@@ -20,7 +20,13 @@ from celery.utils.nodenames import default_nodename
 from django_durable import Cancel, control, integration, step
 from django_durable.contrib.celery import limits, outcomes, redelivery, revocations
 from django_durable.contrib.celery.backend import Backend
-from django_durable.contrib.celery.context import Attempt, Ending, describe_retry, executing, keep_trying
+from django_durable.contrib.celery.context import (
+    Attempt,
+    AttemptRecord,
+    describe_retry,
+    executing,
+    keep_trying,
+)
 from django_durable.contrib.celery.messages import Message, clamp_priority
 from django_durable.contrib.celery.models import Result
 from django_durable.contrib.celery.project import get_app
@@ -47,7 +53,7 @@ _tracing: list[None] = []  # one item for each task that is running in this proc
 
 
 @step(name=STEP_NAME)
-def make_attempt(message: Message, idempotency_key: str = "") -> Ending:
+def make_attempt(message: Message, idempotency_key: str = "") -> AttemptRecord:
     """Execute the task. Return its state, with the result or with the message of the next attempt."""
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if redelivery.is_forbidden(attempt.task):
@@ -135,7 +141,7 @@ def _set_up_tracing(app: Any) -> None:
     trace.setup_worker_optimizations(app)  # Without this, a task with its own __call__() has no request.
 
 
-def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any) -> Ending:
+def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any) -> AttemptRecord:
     """Do what a Celery worker does after its tracer. Raise the task's error if it has failed."""
     if isinstance(attempt.outcome, BaseException):
         raise attempt.outcome
@@ -167,7 +173,7 @@ def _fail(attempt: Attempt, request: dict[str, Any], error: Exception) -> NoRetu
     raise error
 
 
-def handle_error(error: BaseException, message: Message, idempotency_key: str) -> Ending | None:
+def handle_error(error: BaseException, message: Message, idempotency_key: str) -> AttemptRecord | None:
     """In the worker, decide about an attempt that has raised an error without recording an outcome.
 
     Return an ending that repeats it, or None if it has failed.

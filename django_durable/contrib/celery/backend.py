@@ -26,7 +26,7 @@ from django_durable.contrib.celery.context import (
     current_attempt,
     is_interruption,
     keep_trying,
-    own_transaction,
+    result_transaction,
 )
 from django_durable.contrib.celery.models import (
     Chord,
@@ -35,7 +35,7 @@ from django_durable.contrib.celery.models import (
     expires_after,
     get_results_alias,
     get_rows,
-    is_in_transaction,
+    has_atomic_block,
 )
 
 CLEANUP_BATCH = 1000
@@ -113,7 +113,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
     def exception_safe_to_retry(self, exc: Exception) -> bool:
         """Celery asks this if `result_backend_always_retry` is set."""
-        if not integration.is_transient(exc) or is_in_transaction():
+        if not integration.is_transient(exc) or has_atomic_block():
             return False
         allow_on_event_loop(integration.discard_connection)(get_results_alias())
         return True
@@ -134,7 +134,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         on_interval: Callable[[], object] | None = None,
     ) -> Any:
         is_hidden = self._check_wait([task_id], timeout)
-        with waits.Wait(timeout, on_interval) as wait:
+        with waits.ResultWait(timeout, on_interval) as wait:
             poll = partial(super().wait_for, task_id, None, 0, no_ack, wait.pause)
             meta = call_on_thread(poll) if is_hidden else poll()
         if meta["status"] != states.SUCCESS and on_interval is not None:
@@ -150,7 +150,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     ) -> Any:
         task_ids = list(task_ids)
         is_hidden = self._check_wait(task_ids, timeout)
-        wait = waits.Wait(timeout, kwargs.pop("on_interval", None))
+        wait = waits.ResultWait(timeout, kwargs.pop("on_interval", None))
         results = super().get_many(task_ids, None, 0, on_interval=wait.pause, **kwargs)
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
@@ -159,7 +159,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
 
         Return whether the snapshot of the caller's transaction would hide the results.
         """
-        if not is_in_transaction():
+        if not has_atomic_block():
             return False
         unfinished = [each for each in task_ids if self.get_state(each) not in states.READY_STATES]
         if not unfinished:
@@ -200,7 +200,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         keep_trying(partial(self._count_member, request, member))
 
     def _count_member(self, request: Any, member: dict[str, Any]) -> None:
-        with own_transaction(using := get_results_alias()):
+        with result_transaction(using := get_results_alias()):
             rows = integration.fetch("insert_chord_member", {"chord": request.group, **member}, using)
             is_due, is_new = rows[0] if rows else (False, False)
             if is_due:

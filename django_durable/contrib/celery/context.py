@@ -17,10 +17,12 @@ from django.db import connections
 
 from django_durable import integration
 from django_durable.contrib.celery.messages import Message
-from django_durable.contrib.celery.models import get_aliases, is_in_transaction
+from django_durable.contrib.celery.models import get_aliases, has_atomic_block
 
 R = TypeVar("R")
-Ending = dict[str, Any]  # what an attempt's step records: its state, and its result or the next message
+AttemptRecord = dict[
+    str, Any
+]  # what an attempt's step records: its state, and its result or the next message
 
 INTERRUPTED = "A query on behalf of task %s was interrupted, and will be repeated: %s"
 
@@ -39,7 +41,7 @@ class Attempt:
     message: Message
     key: str  # the same if the attempt is repeated after a crash
     started: float = field(default_factory=time.monotonic)
-    began_in_transaction: bool = field(default_factory=is_in_transaction)  # as in a TestCase
+    began_in_transaction: bool = field(default_factory=has_atomic_block)  # as in a TestCase
     missing_key: str | None = None  # the key of its result, for as long as nothing is stored under it
 
     retry: Message | None = None
@@ -48,13 +50,13 @@ class Attempt:
     held: list[Callable[[], object]] = field(default_factory=list)  # their enqueues, which await the outcome
 
     is_concluding: bool = False  # whether the task's own code has ended
-    outcome: Ending | BaseException | None = None
+    outcome: AttemptRecord | BaseException | None = None
     uncommitted: Callable[[], None] | None = None  # its write, if that joined a transaction of the task's
     uncommitted_reports: list[Callable[[], object]] = field(default_factory=list)  # likewise, for a failure
 
     @property
     def has_opened_transaction(self) -> bool:
-        return not self.began_in_transaction and _transaction_on.get() is None and is_in_transaction()
+        return not self.began_in_transaction and _transaction_on.get() is None and has_atomic_block()
 
     def begin_concluding(self) -> None:
         """Prepare to write the outcome, now that the task's own code has ended."""
@@ -76,7 +78,7 @@ def executing(attempt: Attempt) -> Iterator[Attempt]:
         current_attempt.reset(token)
 
 
-def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> Ending:
+def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> AttemptRecord:
     """Return the ending of an attempt that `message` follows, by default at the time that it names."""
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
@@ -104,7 +106,7 @@ def recover_connection(error: BaseException) -> bool:
 
     Django does that only between requests, which a process such as `celery beat` doesn't have.
     """
-    if not integration.is_transient(error) or is_in_transaction():
+    if not integration.is_transient(error) or has_atomic_block():
         return False
     lost = [alias for alias in get_aliases() if integration.discard_if_lost(alias)]
     return bool(lost)
@@ -128,7 +130,7 @@ def _keep_trying(action: Callable[[], R]) -> R:
             except Exception as error:
                 if attempt is None and recover_connection(error) and not failures:
                     continue
-                if attempt is None or not is_interruption(error) or is_in_transaction():
+                if attempt is None or not is_interruption(error) or has_atomic_block():
                     raise
                 if not failures:
                     outage.enter_context(integration.pausing_timeouts())
@@ -141,7 +143,7 @@ def _keep_trying(action: Callable[[], R]) -> R:
 
 
 @contextmanager
-def own_transaction(using: str) -> Iterator[None]:
+def result_transaction(using: str) -> Iterator[None]:
     """Open a transaction that stored states are part of, unlike one that a task has opened."""
     if _transaction_on.get() == using:
         yield

@@ -28,7 +28,7 @@ def get_aliases() -> set[str]:
     return {get_results_alias(), *control.databases()}
 
 
-def is_in_transaction() -> bool:
+def has_atomic_block() -> bool:
     return any(connections[alias].in_atomic_block for alias in get_aliases())
 
 

@@ -27,11 +27,11 @@ from django_durable.contrib.celery.backend import Backend
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.context import (
     Attempt,
-    Ending,
+    AttemptRecord,
     current_attempt,
     describe_retry,
     keep_trying,
-    own_transaction,
+    result_transaction,
 )
 from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
 from django_durable.contrib.celery.redelivery import refuses_repeats
@@ -42,7 +42,7 @@ UNREPORTED = "unreported-"  # followed by the run's id. The note's value is the 
 
 def commit(
     attempt: Attempt,
-    outcome: Ending | BaseException,
+    outcome: AttemptRecord | BaseException,
     *,
     result: dict[str, Any] | None = None,
     writes: list[Callable[[], object]] | None = None,
@@ -55,7 +55,7 @@ def commit(
     def write() -> None:
         if not attempt.began_in_transaction and integration.is_in_transaction(context.using):
             attempt.uncommitted = write_when_unlocked
-        with own_transaction(context.using) if writes else nullcontext():
+        with result_transaction(context.using) if writes else nullcontext():
             if checkpoint.write("insert_own_step_and_result", result) if result else checkpoint.write():
                 for each in writes or ():
                     each()
@@ -77,7 +77,7 @@ def confirm(attempt: Attempt) -> None:
             keep_trying(attempt.uncommitted)
 
 
-def describe_success(attempt: Attempt, value: Any) -> Ending:
+def describe_success(attempt: Attempt, value: Any) -> AttemptRecord:
     if attempt.retry is not None:  # The task has called retry(throw=False).
         return describe_retry(Retry(), attempt.retry)
     task = attempt.task

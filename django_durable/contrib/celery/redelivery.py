@@ -10,7 +10,7 @@ from celery.app.task import Context
 from celery.exceptions import Retry, TimeLimitExceeded, WorkerLostError
 
 from django_durable import integration
-from django_durable.contrib.celery.context import Attempt, Ending, describe_retry, keep_trying
+from django_durable.contrib.celery.context import Attempt, AttemptRecord, describe_retry, keep_trying
 from django_durable.contrib.celery.messages import Message
 
 DEFAULT_REPEATS = 2  # A task that kills its process, as by running out of memory, is likely to do so again.
@@ -26,7 +26,9 @@ def is_forbidden(task: Any) -> bool:
     return refuses_repeats(task) and keep_trying(integration.has_begun)
 
 
-def choose_next_attempt(attempt: Attempt, error: Exception, *, by_default: bool = False) -> Ending | None:
+def choose_next_attempt(
+    attempt: Attempt, error: Exception, *, by_default: bool = False
+) -> AttemptRecord | None:
     """Return an ending that repeats the attempt if the task's options ask for that, or else `by_default`."""
     task = attempt.task
     if is_forbidden(task):
@@ -47,7 +49,7 @@ def choose_next_attempt(attempt: Attempt, error: Exception, *, by_default: bool 
     return None
 
 
-def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> Ending | None:
+def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> AttemptRecord | None:
     message = attempt.message
     losses = message.envelope.get("losses", 0) + 1
     if losses > max_repeats:
@@ -56,7 +58,7 @@ def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> Ending |
     return describe_retry(error, Message(message.args, message.kwargs, envelope), BACKOFF.delay(losses))
 
 
-def _retry(attempt: Attempt, error: Exception) -> Ending | None:
+def _retry(attempt: Attempt, error: Exception) -> AttemptRecord | None:
     """Use one of the task's retries, and call its hooks."""
     task, request = attempt.task, Context(attempt.message.build_request(), called_directly=False)
     if task.max_retries is not None and request.retries >= task.max_retries:

@@ -24,7 +24,7 @@ from django_durable import Status, control
 from django_durable.contrib.celery import revocations, runs, support, worker
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.messages import Message
-from django_durable.contrib.celery.models import Result, get_rows, is_in_transaction
+from django_durable.contrib.celery.models import Result, get_rows, has_atomic_block
 from django_durable.contrib.celery.project import get_app
 from django_durable.integration import decode_call
 from django_durable.models import Executor, Queue, WorkflowStatus
@@ -64,7 +64,7 @@ def execute(command: dict[str, Any]) -> list[dict[str, Any]]:
     if ANSWERS[name] is _list_registered:
         worker.import_tasks(get_app())
     # Health checks ask from thread pools, in which Django would never replace a broken connection.
-    return _ask_nodes(command) if is_in_transaction() else call_on_thread(partial(_ask_nodes, command))
+    return _ask_nodes(command) if has_atomic_block() else call_on_thread(partial(_ask_nodes, command))
 
 
 def _ask_nodes(command: dict[str, Any]) -> list[dict[str, Any]]:

@@ -23,7 +23,7 @@ from django_durable import continue_as_new, control, integration, sleep, step, w
 from django_durable.contrib.celery import attempts, limits, outcomes, pool, revocations
 from django_durable.contrib.celery.context import (
     Attempt,
-    Ending,
+    AttemptRecord,
     current_attempt,
     executing,
     keep_trying,
@@ -168,7 +168,7 @@ def _move(message: Message, idempotency_key: str = "") -> str:
     return f"retried as {enqueue(message, idempotency_key)}"
 
 
-def _get_step(task: Any, message: Message) -> Step[..., Ending]:
+def _get_step(task: Any, message: Message) -> Step[..., AttemptRecord]:
     """Return the step for an attempt. With a time limit it needs a process, which can be interrupted."""
     hard, soft = limits.get_time_limits(task, message.headers.get("timelimit"))
     return _configure_step(pool.get_isolation(bool(hard or soft)), hard, soft, limits.get_limit_key(task))
@@ -177,7 +177,7 @@ def _get_step(task: Any, message: Message) -> Step[..., Ending]:
 @lru_cache
 def _configure_step(
     isolated: integration.Isolation, hard: float | None, soft: float | None, key: str | None
-) -> Step[..., Ending]:
+) -> Step[..., AttemptRecord]:
     if (hard or soft) and not isolated:
         logger.warning(NO_TIME_LIMITS, extra={"event": "celery_no_time_limits"})
         hard = soft = None

@@ -13,7 +13,7 @@ from django.db import connections
 from django.db.models import Func
 
 from django_durable import control, integration
-from django_durable.contrib.celery.models import is_in_transaction
+from django_durable.contrib.celery.models import has_atomic_block
 from django_durable.models import WorkflowStatus
 
 T = TypeVar("T")
@@ -40,8 +40,8 @@ class TimeoutInTransaction(exceptions.TimeoutError, RuntimeError):  # type: igno
 
 def is_uncommitted(task_ids: Sequence[str]) -> bool:
     """Return whether one of the caller's open transactions has queued any of these tasks."""
-    own_transaction = Func(function="pg_current_xact_id_if_assigned")
-    runs = WorkflowStatus.objects.filter(pk__in=task_ids, enqueued_xid=own_transaction)
+    current_xid = Func(function="pg_current_xact_id_if_assigned")
+    runs = WorkflowStatus.objects.filter(pk__in=task_ids, enqueued_xid=current_xid)
     return any(runs.using(alias).exists() for alias in control.databases() if _has_transaction(alias))
 
 
@@ -54,14 +54,14 @@ def _has_transaction(using: str) -> bool:
     return connections[using].in_atomic_block and connections[using].vendor == "postgresql"
 
 
-class Wait:
+class ResultWait:
     """One call of `get()`. In a worker, other runs may use the caller's slot until the `with` block ends."""
 
     def __init__(self, timeout: float | None, on_interval: Callable[[], object] | None) -> None:
         self._began = time.monotonic()
         self._deadline = self._began + (math.inf if timeout is None else timeout)
         self._on_interval = on_interval
-        self._is_in_transaction = is_in_transaction()
+        self._is_in_transaction = has_atomic_block()
         self._loan = integration.create_loan()
         self._lenders = 0  # the worker's runs that wait without a slot, if this is one of them
 
@@ -117,11 +117,11 @@ class OtherBackend(Proxy):  # type: ignore[misc]
     """Stands in for a result backend other than ours, and lends the caller's slot while that waits."""
 
     def wait_for_pending(self, awaited: Any, on_interval: Any = None, **options: Any) -> Any:
-        with Wait(options.get("timeout"), on_interval) as wait:
+        with ResultWait(options.get("timeout"), on_interval) as wait:
             return self._get_current_object().wait_for_pending(awaited, on_interval=wait.lend_slot, **options)
 
     def iter_native(self, awaited: Any, on_interval: Any = None, **options: Any) -> Iterator[Any]:
-        wait = Wait(options.get("timeout"), on_interval)
+        wait = ResultWait(options.get("timeout"), on_interval)
         results = self._get_current_object().iter_native(awaited, on_interval=wait.lend_slot, **options)
         return wait.iterate(results)
 

@@ -1,4 +1,4 @@
--- Begin the transaction of statements.own_transaction, whatever the session's default isolation level is.
+-- Begin the transaction of statements.raw_transaction, whatever the session's default isolation level is.
 --   indexes    none
 --   planner    never prepared
 --   locks      nothing

@@ -1,4 +1,4 @@
--- Commit the transaction of statements.own_transaction.
+-- Commit the transaction of statements.raw_transaction.
 --   indexes    none
 --   planner    ignores sorts, never prepared
 --   locks      nothing

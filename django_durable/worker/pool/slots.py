@@ -59,17 +59,17 @@ logger = logging.getLogger("django_durable.worker")
 
 # A sync run takes a slot from its claim until its body ends. An async run keeps its slot until its outcome is
 # written.
-State = Literal["sync", "sync ended", "async", "async ended"]
+ExecutionState = Literal["sync", "sync ended", "async", "async ended"]
 
 
 class ActiveRuns:
     """The executions whose outcome hasn't been written yet, each with its state. Thread-safe."""
 
     def __init__(self) -> None:
-        self.in_state: dict[State, int] = defaultdict(int)
+        self.in_state: dict[ExecutionState, int] = defaultdict(int)
         self.totals: dict[str, int] = defaultdict(int)  # how many runs were claimed, and how they ended
         self._in_queue: dict[str, int] = defaultdict(int)
-        self._states: dict[Execution, State] = {}
+        self._states: dict[Execution, ExecutionState] = {}
         self._lock = threading.Lock()
 
     def __len__(self) -> int:
@@ -78,10 +78,10 @@ class ActiveRuns:
     def in_queue(self, queue: str) -> int:
         return self._in_queue[queue]
 
-    def copy(self) -> dict[Execution, State]:
+    def copy(self) -> dict[Execution, ExecutionState]:
         return self._states.copy()
 
-    def add(self, executions: list[Execution], state: State) -> None:
+    def add(self, executions: list[Execution], state: ExecutionState) -> None:
         with self._lock:
             self.in_state[state] += len(executions)
             for execution in executions:
@@ -89,7 +89,7 @@ class ActiveRuns:
                 self._states[execution] = state
             self.totals["claimed"] += len(executions)
 
-    def move(self, execution: Execution, state: State) -> None:
+    def move(self, execution: Execution, state: ExecutionState) -> None:
         """Change the state of an execution, unless it has already been removed."""
         with self._lock:
             if execution in self._states:
@@ -386,7 +386,7 @@ class Slots:
         running = count["sync"] - self._threads.aside
         return self._limit(self.sync_slots - running - max(0, unwritten - self.sync_slots))
 
-    def _count_blocked(self, *states: State) -> int:
+    def _count_blocked(self, *states: ExecutionState) -> int:
         """Count the executions in these states that need no slot, because their writes wait for a lock."""
         blocked = self.writer.blocked
         if not blocked:

@@ -23,7 +23,7 @@ from django.db import Error, transaction
 from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database.errors import is_unavailable
 from django_durable.database.statements import ClockTimestamp, Seconds
-from django_durable.maintenance.recovery import forget
+from django_durable.maintenance.recovery import delete_executor
 from django_durable.models import AppVersion, Executor
 from django_durable.models.executor import build_promotion_time
 from django_durable.models.repair import list_worker_databases, repair_database
@@ -157,7 +157,7 @@ class Heartbeat(Service):
         self.trusted_until = 0.0
         if executor is None:
             return
-        is_deleted = forget(executor, self.registration.using)
+        is_deleted = delete_executor(executor, self.registration.using)
         if not is_deleted:
             executors = Executor.objects.using(self.registration.using)
             executors.filter(pk=executor).update(lease_expires_at=ClockTimestamp())

@@ -39,18 +39,20 @@ class Remaining(NamedTuple):
     statuses: Sequence[str]
 
 
-class Caller(NamedTuple):
+class WaitingTask(NamedTuple):
     task: asyncio.Task[Any] | None
     released: asyncio.Future[None]
 
 
 # Reads the runs, on a thread, and sets the values of the calls that it can record, in the given order.
-Poll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
+ResultPoll = Callable[[WorkflowContext, Sequence[ResultCall]], Remaining]
 
 _watchers: dict[WorkflowContext, Watcher] = {}
 
 
-async def watch(context: WorkflowContext, poll: Poll, call: ResultCall, on_cancel: Callable[[], None]) -> Any:
+async def watch(
+    context: WorkflowContext, poll: ResultPoll, call: ResultCall, on_cancel: Callable[[], None]
+) -> Any:
     """Wait until the call is recorded, and return its value. Raise Suspended if the run is suspended."""
     if context not in _watchers:
         _watchers[context] = Watcher(context, poll)
@@ -60,10 +62,10 @@ async def watch(context: WorkflowContext, poll: Poll, call: ResultCall, on_cance
 class Watcher:
     """Polls for the waiting calls of one execution, and ends when none is left."""
 
-    def __init__(self, context: WorkflowContext, poll: Poll) -> None:
+    def __init__(self, context: WorkflowContext, poll: ResultPoll) -> None:
         self._context = context
         self._poll = poll
-        self._callers: dict[ResultCall, Caller] = {}
+        self._callers: dict[ResultCall, WaitingTask] = {}
         self._has_changed = False  # whether a call has come or gone since the last poll began
         self._offered: Wait | None = None
         self._alarm: asyncio.Timeout | None = None
@@ -72,7 +74,7 @@ class Watcher:
     async def wait(self, call: ResultCall, on_cancel: Callable[[], None]) -> Any:
         released = self._task.get_loop().create_future()
         self._note_change()
-        self._callers[call] = Caller(asyncio.current_task(), released)
+        self._callers[call] = WaitingTask(asyncio.current_task(), released)
         if self._is_body_idle:
             self._wake()
         try:
@@ -180,7 +182,7 @@ class Watcher:
             self._context.deliveries.reserve_place(caller.task)
         caller.released.set_result(None)
 
-    def _remove(self, call: ResultCall) -> Caller:
+    def _remove(self, call: ResultCall) -> WaitingTask:
         if len(self._callers) == 1:
             del _watchers[self._context]
         return self._callers.pop(call)

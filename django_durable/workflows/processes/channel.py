@@ -46,7 +46,7 @@ class Kind(IntEnum):
     JOINING = auto()  # It has retired, and is waiting for the code's threads.
 
 
-class Message(NamedTuple):
+class ChannelMessage(NamedTuple):
     kind: int
     payload: bytes = b""
 
@@ -54,14 +54,14 @@ class Message(NamedTuple):
         return HEADER.pack(self.kind, len(self.payload)) + self.payload
 
 
-def take_message(buffer: bytearray) -> Message | None:
+def take_message(buffer: bytearray) -> ChannelMessage | None:
     """Remove and return the buffer's first message, if all of it has arrived."""
     if len(buffer) < HEADER.size:
         return None
     kind, size = HEADER.unpack_from(buffer)
     if len(buffer) < (end := HEADER.size + size):
         return None
-    message = Message(kind, bytes(buffer[HEADER.size : end]))
+    message = ChannelMessage(kind, bytes(buffer[HEADER.size : end]))
     del buffer[:end]
     return message
 
@@ -75,7 +75,7 @@ class Inbox:
         self._poll = select.poll()
         self._poll.register(source, select.POLLIN)
 
-    def receive(self, seconds: float | None = None) -> Message | None:
+    def receive(self, seconds: float | None = None) -> ChannelMessage | None:
         """Return the next message, or None after `seconds`. Raise EOFError once the sender has closed."""
         while (message := take_message(self._buffer)) is None:
             if seconds is not None and not self._poll.poll(seconds * 1000):

@@ -34,7 +34,13 @@ from django_durable.payloads.model_references import ReferencePickler
 from django_durable.registry import REUSE, Limits, StepDeclaration
 from django_durable.workflows.faults import Fault, blame_process, report_outage
 from django_durable.workflows.processes import fork_server
-from django_durable.workflows.processes.channel import IsolatedCall, IsolatedResult, Kind, Message, Target
+from django_durable.workflows.processes.channel import (
+    ChannelMessage,
+    IsolatedCall,
+    IsolatedResult,
+    Kind,
+    Target,
+)
 from django_durable.workflows.processes.process import bind_step, convert_soft_timeout
 from django_durable.workflows.processes.process_pool import EXIT_TIMEOUT, pool
 from django_durable.workflows.processes.supervision import Exit
@@ -311,7 +317,7 @@ class ProcessCall:
                 lend_connections()
         return True
 
-    def _handle(self, message: Message) -> None:
+    def _handle(self, message: ChannelMessage) -> None:
         self._replies[message.kind] = message.payload
         match message.kind:
             case Kind.STARTED:
@@ -330,14 +336,14 @@ class ProcessCall:
                 asked = time.monotonic()
                 self._aside.close()
                 self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
-                self._process.send(Message(Kind.HAS_SLOT))
+                self._process.send(ChannelMessage(Kind.HAS_SLOT))
             case Kind.OFFERS_SLOT:
-                self._process.send(Message(Kind.LENDERS, b"%d" % self._loan.offer()))
+                self._process.send(ChannelMessage(Kind.LENDERS, b"%d" % self._loan.offer()))
             case Kind.ENDS_LOAN:
                 asked = time.monotonic()
                 self._loan.end(float(message.payload))
                 self._began += time.monotonic() - asked
-                self._process.send(Message(Kind.HAS_SLOT))
+                self._process.send(ChannelMessage(Kind.HAS_SLOT))
             case Kind.PAUSES_TIMEOUT:
                 self._seconds_used.append(time.monotonic() - self._began)
                 self._began = math.inf

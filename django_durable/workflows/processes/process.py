@@ -53,12 +53,12 @@ from django_durable.payloads.model_references import (
 from django_durable.signals import process_started, process_stopping
 from django_durable.workflows.faults import Fault, blame
 from django_durable.workflows.processes.channel import (
+    ChannelMessage,
     Environment,
     Inbox,
     IsolatedCall,
     IsolatedResult,
     Kind,
-    Message,
     Target,
 )
 from django_durable.workflows.processes.process_logs import LogSender, adopt_levels, get_levels
@@ -111,7 +111,7 @@ def bind_step(module: str, qualname: str, args: tuple[Any, ...], kwargs: dict[st
 
 
 # This is built in advance, while memory is still available.
-OUT_OF_MEMORY = Message(Kind.RESULT, pickle.dumps(IsolatedResult(is_out_of_memory=True))).encode()
+OUT_OF_MEMORY = ChannelMessage(Kind.RESULT, pickle.dumps(IsolatedResult(is_out_of_memory=True))).encode()
 
 
 @fork_signals.enabled()
@@ -148,7 +148,7 @@ class WorkerLink:
         """Send a message. `after` is an encoded one that precedes it, so that the worker wakes only once."""
         if not self.is_in_fork:
             with self._lock:
-                self._channel.sendall(after + Message(kind, payload).encode())
+                self._channel.sendall(after + ChannelMessage(kind, payload).encode())
 
     @contextmanager
     def guard_connection_wait(self) -> Iterator[Callable[[], None]]:
@@ -341,7 +341,7 @@ _build_context = cache(hosting.build_context)
 
 
 def _encode(result: IsolatedResult) -> bytes:
-    return Message(Kind.RESULT, ReferencePickler.dumps(result)).encode()
+    return ChannelMessage(Kind.RESULT, ReferencePickler.dumps(result)).encode()
 
 
 def _flush() -> None:

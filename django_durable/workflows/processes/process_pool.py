@@ -23,7 +23,13 @@ from django.db import connections
 
 from django_durable.core.prefork import Prefork, Recycling
 from django_durable.registry import Limits
-from django_durable.workflows.processes.channel import CHUNK_SIZE, Environment, Kind, Message, take_message
+from django_durable.workflows.processes.channel import (
+    CHUNK_SIZE,
+    ChannelMessage,
+    Environment,
+    Kind,
+    take_message,
+)
 from django_durable.workflows.processes.fork_server import ForkServer
 from django_durable.workflows.processes.process_logs import LogReceiver, get_levels
 from django_durable.workflows.processes.process_tree import measure_memory, measure_resident_memory
@@ -85,21 +91,23 @@ class TaskProcess:
         if limits.max_memory != self._max_memory:
             self._max_memory = limits.max_memory
             with suppress(OSError):  # The supervisor is gone, which `receive()` will notice.
-                self._lifeline.send(Message(Kind.MEMORY_LIMIT, b"%d" % (limits.max_memory or 0)).encode())
+                self._lifeline.send(
+                    ChannelMessage(Kind.MEMORY_LIMIT, b"%d" % (limits.max_memory or 0)).encode()
+                )
         if time.monotonic() - self._compared_at > ENVIRONMENT_INTERVAL:
             self._compared_at = time.monotonic()
             if (environment := _describe_environment(recycling)) != self._environment:
                 self._environment = environment
-                self.send(Message(Kind.ENVIRONMENT, pickle.dumps(environment)))
+                self.send(ChannelMessage(Kind.ENVIRONMENT, pickle.dumps(environment)))
         self.logs.use_current_context()
-        self.send(Message(Kind.CALL, pickled))
+        self.send(ChannelMessage(Kind.CALL, pickled))
 
-    def send(self, message: Message) -> None:
+    def send(self, message: ChannelMessage) -> None:
         """Send a message without blocking. `receive()` sends what the socket doesn't take at once."""
         self._unsent += message.encode()
         self._write()
 
-    def receive(self, seconds: float) -> Message | None:
+    def receive(self, seconds: float) -> ChannelMessage | None:
         """Return the next message. Return None if it isn't complete after one wait of up to `seconds`."""
         buffer = self._received[self._channel]
         if (message := take_message(buffer)) is not None or self.has_exited:
@@ -114,7 +122,7 @@ class TaskProcess:
         """Make the process cut the connections that it opened before `instant`. Any thread may call this."""
         if self.pid is not None and not self.has_exited:
             with suppress(OSError):  # It has just exited.
-                self._logs.sendall(Message(Kind.FAILOVER, pickle.dumps((using, instant))).encode())
+                self._logs.sendall(ChannelMessage(Kind.FAILOVER, pickle.dumps((using, instant))).encode())
                 os.kill(self.pid, signal.SIGURG)
 
     def report_soft_timeout(self) -> None:
@@ -127,7 +135,7 @@ class TaskProcess:
         with suppress(OSError):  # It has already exited.
             self._channel.shutdown(socket.SHUT_WR)
 
-    def wait_for_exit(self, deadline: float) -> list[Message]:
+    def wait_for_exit(self, deadline: float) -> list[ChannelMessage]:
         """Wait until the process has exited or the monotonic `deadline`, and return its last messages."""
         messages = []
         while not self.has_exited and (left := deadline - time.monotonic()) > 0:
@@ -135,7 +143,7 @@ class TaskProcess:
                 messages.append(message)
         return messages
 
-    def kill(self) -> list[Message]:
+    def kill(self) -> list[ChannelMessage]:
         """Kill the process and its descendants unless it has exited, and return its last messages."""
         if self._lifeline in self._open.values():
             with suppress(OSError):  # The supervisor has just exited.
@@ -214,7 +222,7 @@ class ProcessPool:
     def give_back(self, process: TaskProcess) -> None:
         self._idle.append(process)
 
-    def remove(self, process: TaskProcess) -> list[Message]:
+    def remove(self, process: TaskProcess) -> list[ChannelMessage]:
         """Kill a process unless it has exited, handle its last log records, and return its last messages."""
         self._all.discard(process)
         with closing(process):
@@ -238,7 +246,7 @@ class ProcessPool:
         """Ask the idle processes to close their database connections."""
         with self._lock:
             for process in self._idle:
-                process.send(Message(Kind.DISCONNECT))
+                process.send(ChannelMessage(Kind.DISCONNECT))
 
     def report_failover(self, using: str, instant: float) -> None:
         for process in self._all.copy():

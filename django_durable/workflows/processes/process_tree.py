@@ -13,21 +13,21 @@ RESIDENT = (b"RssAnon:", b"RssShmem:")
 PROPORTIONAL = (b"Pss_Anon:", b"Pss_Shmem:")  # the same, with each shared page divided among its processes
 
 
-class Process(NamedTuple):
+class ProcessInfo(NamedTuple):
     pid: int
     session: int
     has_run: bool  # whether it has used a clock tick of CPU time
 
 
-def list_children(parent: int) -> Iterator[Process]:
+def list_children(parent: int) -> Iterator[ProcessInfo]:
     for file in _list_threads(parent):
         for pid in map(int, _read(file / "children").split()):
             if fields := _read(f"/proc/{pid}/stat").rpartition(b")")[2].split():
                 session, user_time, system_time = (int(fields[index]) for index in (3, 11, 12))
-                yield Process(pid, session, user_time + system_time > 0)
+                yield ProcessInfo(pid, session, user_time + system_time > 0)
 
 
-def list_descendants(parent: int) -> list[Process]:
+def list_descendants(parent: int) -> list[ProcessInfo]:
     found = list(list_children(parent))
     for process in found:
         found.extend(list_children(process.pid))

@@ -185,7 +185,7 @@ class WorkflowContext:
     call raises it, even if the body has caught it before.
 
     A sync body doesn't wait for the commit of a checkpoint or a child until it has to. In the meantime,
-    `in_flight` holds the receipt of its last write. The writer keeps the writes of an execution in order.
+    `pending_write` holds the receipt of its last write. The writer keeps the writes of an execution in order.
     """
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
@@ -205,7 +205,7 @@ class WorkflowContext:
     endings: MutableMapping[str, Future[None]] | None = None
     calls: int = 0  # how many step numbers were taken
     broken_by: BaseException | None = None
-    in_flight: Receipt | None = None
+    pending_write: Receipt | None = None
     sent_at_call: int | None = None  # the value of `calls` after the last send() of a sync body
     refusals: int = 0
     was_told_to_stop: bool = False  # whether cancelled() has returned True
@@ -339,7 +339,9 @@ class WorkflowContext:
         """
         if threading.get_ident() not in self.threads:
             raise exceptions.AnotherThread(self.run.id)
-        if self.in_flight is not None and (waits or self.in_flight.is_done or not self.calls % MAX_UNWRITTEN):
+        if self.pending_write is not None and (
+            waits or self.pending_write.is_done or not self.calls % MAX_UNWRITTEN
+        ):
             self.await_writes()
         if self.broken_by is None and self.is_due:
             self.broken_by = exceptions.DeadlinePassed(self.run.id)
@@ -386,7 +388,7 @@ class WorkflowContext:
         if receipt.error is not None or (self.is_async and waits):
             self.await_commit(receipt)
         if not self.is_async:
-            self.in_flight = receipt
+            self.pending_write = receipt
         return receipt
 
     def commit(self, write: Write, suspension: Wait | None = None) -> Any:
@@ -417,13 +419,13 @@ class WorkflowContext:
 
     def await_writes(self) -> None:
         """Wait until everything that a sync body has recorded is committed."""
-        receipt, self.in_flight = self.in_flight, None
+        receipt, self.pending_write = self.pending_write, None
         if receipt is not None:
             self.await_commit(receipt)
 
     def await_children(self) -> None:
         """Wait until the runs that the body has started exist, and are known to have the expected ids."""
-        if self.in_flight is not None and type(self.in_flight.write) is Children:
+        if self.pending_write is not None and type(self.pending_write.write) is Children:
             self.await_writes()
 
     def await_quick_child(self, child: str) -> None:
@@ -431,7 +433,11 @@ class WorkflowContext:
 
         The child's outcome then precedes the body's first poll, which saves a suspension and a replay.
         """
-        if self.endings is not None and self.in_flight is not None and type(self.in_flight.write) is Children:
+        if (
+            self.endings is not None
+            and self.pending_write is not None
+            and type(self.pending_write.write) is Children
+        ):
             ended = self.endings[child] = Future()
             try:
                 self.await_writes()

@@ -54,7 +54,7 @@ class SlotLoan:
     def __init__(self, context: WorkflowContext | None, *, keeps_process: bool = False) -> None:
         self.was_lent = False
         self._context = context
-        self._pool = locks.get_pool()
+        self._pool = locks.get_slot_pool()
         self._keeps_process = keeps_process
         self._lent_to: Places | None = None
         self._refusal: ExitStack | None = None

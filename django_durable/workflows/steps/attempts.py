@@ -26,7 +26,7 @@ from django_durable.workflows.runtime.guards import warn_if_thread_of_body
 
 KEPT_ERRORS = 10  # how many of a step's latest errors are kept
 
-Result = tuple[Any, BaseException | None]  # a value, or None and an error
+ValueOrError = tuple[Any, BaseException | None]  # a value, or None and an error
 
 
 class StepCall:
@@ -52,7 +52,7 @@ class StepCall:
     def seconds(self) -> float:
         return time.monotonic() - self._started
 
-    def run(self, first: Result | None = None) -> Operation:
+    def run(self, first: ValueOrError | None = None) -> Operation:
         """Make attempts until the step has a result. `first` is the result of an attempt already made."""
         while True:
             if first is not None:
@@ -99,7 +99,7 @@ class StepCall:
         # This import needs the models, and steps can be declared before Django has loaded them.
         from django_durable.workflows.steps import limits
 
-        async def wait_on_loop() -> Result:
+        async def wait_on_loop() -> ValueOrError:
             await limits.await_in_place(key, cost, self.step.name, unlimited={})
             return None, None
 
@@ -108,7 +108,7 @@ class StepCall:
         else:
             yield from limits.wait_in_place(key, cost, self.step.name)
 
-    def attempt(self) -> Result:
+    def attempt(self) -> ValueOrError:
         postponed: list[Callable[[], None]] = []
         token = after_attempt.set(postponed)
         try:
@@ -124,7 +124,7 @@ class StepCall:
             for write in postponed:
                 write()
 
-    async def attempt_async(self) -> Result:
+    async def attempt_async(self) -> ValueOrError:
         step = self.step
         limit = None if step.isolated or step.timeout is None else asyncio.timeout(step.timeout)
         try:

@@ -41,7 +41,7 @@ from django_durable.workflows.faults import blame
 from django_durable.workflows.replay import records
 from django_durable.workflows.replay.records import Operation, Pause, Raised
 from django_durable.workflows.runtime.context import StepContext, WorkflowContext, required
-from django_durable.workflows.steps.attempts import Result
+from django_durable.workflows.steps.attempts import ValueOrError
 from django_durable.workflows.steps.call import RecordedStepCall
 from django_durable.workflows.steps.recovery import wait_to_repeat
 from django_durable.workflows.steps.rows import BATCH_HEADERS, MatchingRows, SelectedRows
@@ -251,7 +251,7 @@ class BatchCall(RecordedStepCall):
         super().invoke()
         return self._save_after_step()
 
-    async def attempt_async(self) -> Result:
+    async def attempt_async(self) -> ValueOrError:
         value, error = await super().attempt_async()
         if error is None:
             try:

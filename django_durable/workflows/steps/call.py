@@ -57,7 +57,7 @@ from django_durable.workflows.runtime.context import (
 from django_durable.workflows.runtime.driver import adrive, perform, record_loss
 from django_durable.workflows.runtime.guards import warn_about_arguments
 from django_durable.workflows.runtime.threads import wait_for_commit
-from django_durable.workflows.steps.attempts import KEPT_ERRORS, Result, StepCall
+from django_durable.workflows.steps.attempts import KEPT_ERRORS, StepCall, ValueOrError
 from django_durable.workflows.steps.limits import check_run, wait_in_body
 from django_durable.workflows.steps.recovery import wait_to_repeat
 
@@ -119,7 +119,7 @@ class RecordedStepCall(StepCall):
         self.context = context
         self.number = number
 
-    def execute(self, first: Result | None = None) -> Operation:
+    def execute(self, first: ValueOrError | None = None) -> Operation:
         """Run the step, continuing after the attempts of earlier executions, and record its result."""
         if first is None:
             self.restart_clock()

@@ -114,7 +114,7 @@ class SelectedRows:
         """All rows of the model, with the methods of the selected queryset, such as a soft `delete()`."""
         model = get_model(self.selection.model, self.using)
         name = self.selection.queryset_class
-        kind = find_class(model, name) if name else type(model._default_manager.get_queryset())
+        kind = find_queryset_class(model, name) if name else type(model._default_manager.get_queryset())
         if kind is None:
             raise PayloadUnreadable(f"the rows were selected with the class {name}, which does not exist")
         rows = model._base_manager.all()
@@ -136,7 +136,7 @@ def get_class_name(queryset: QuerySet[Any]) -> str:
     return f"{type(queryset).__module__}:{type(queryset).__qualname__}"
 
 
-def find_class(model: type[Model], name: str) -> type[QuerySet[Any]] | None:
+def find_queryset_class(model: type[Model], name: str) -> type[QuerySet[Any]] | None:
     """Return the queryset class with this name. One that a function has created is found by its manager."""
     with suppress(ImportError):
         found = find_stored(*name.split(":", 1))
