@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import logging
+import math
+import os
 import time
 from collections.abc import Callable
 from contextlib import suppress
@@ -49,6 +51,7 @@ CLOCK_TOLERANCE = 1.0  # seconds. If the clocks differ by less, an `eta` is stor
 NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
 
 logger = logging.getLogger("django_durable.celery")
+_verified_origins: dict[str, float] = {}  # by database; see `_convert_times()`
 
 
 def send(message: Message) -> None:
@@ -115,14 +118,20 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
 def _convert_times(message: Message) -> list[datetime | None]:
     """Return the message's `eta` and `expires` on the database's clock.
 
-    Celery computes them from Python's clock, which may be wrong, or frozen by a test.
+    Celery computes them from Python's clock, which may be wrong, or frozen by a test. Once the clocks have
+    agreed, the database is asked again only if Python's clock jumps.
     """
     times = [message.get_time("eta"), message.get_time("expires")]
     if not any(times):
         return times
+    using = get_database(message.queue)
     asked_at = time.time()
-    database_time = integration.clock.read(get_database(message.queue))
+    clock_origin = asked_at - os.times().elapsed  # Unlike monotonic(), tests don't freeze that clock.
+    if abs(clock_origin - _verified_origins.get(using, math.inf)) <= CLOCK_TOLERANCE:
+        return times
+    database_time = integration.clock.read(using)
     if asked_at - CLOCK_TOLERANCE <= database_time <= time.time() + CLOCK_TOLERANCE:
+        _verified_origins[using] = clock_origin
         return times
     offset = timedelta(seconds=database_time - asked_at)
     return [None if each is None else each.astimezone(UTC) + offset for each in times]
