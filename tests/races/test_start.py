@@ -194,7 +194,7 @@ def test_a_process_drops_its_executor_even_if_the_row_cannot_be_deleted(monkeypa
         monkeypatch.undo()
         raise OperationalError("not now")
 
-    monkeypatch.setattr("django_durable.worker.services.heartbeat.forget", refuse)
+    monkeypatch.setattr("django_durable.worker.services.heartbeat.delete_executor", refuse)
     returns.start().result(timeout=10)
     wait_for_started_runs()
     assert "not now" in caplog.text
