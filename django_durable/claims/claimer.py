@@ -79,7 +79,10 @@ class QueueHints:
         return self.skip_peer_wait_until <= time.monotonic() < self.contended_until
 
     def record_served(self, groups: Iterable[str]) -> None:
-        """Record the groups of the claimed runs, in order. Serving a group again starts a new round."""
+        """Record which groups of a fair queue have just had a run claimed.
+
+        Groups take turns in rounds. A new round starts when a group is served for the second time.
+        """
         served = self.served.copy()  # The last claim's planner still refers to the old set.
         self.served = served
         for group in groups:
@@ -352,7 +355,10 @@ class Claimer:
         return ClaimResult([*woken, *(queued or ())], has_more=queued is None or has_other_ranks)
 
     def _take_planned(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim woken runs, which already count toward the shared limits, and plan for the slots left."""
+        """Claim the woken runs first, and then make a plan for the remaining slots.
+
+        Woken runs need no plan, because they already count toward the limits that workers share.
+        """
         claim = reader.claim
         hints = self.hints[claim.queue]
         slots = request.slots

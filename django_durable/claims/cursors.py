@@ -104,7 +104,7 @@ class CursorSwitch:
         raise NotImplementedError
 
     def reset(self, paused: tuple[str, ...]) -> None:
-        """Drop all cursors, because the worker may now start runs that they have passed."""
+        """Drop all cursors, because the worker may now start runs that were skipped before."""
         self.paused = paused
         self._needed_for_pause.clear()
         self.forget()
@@ -149,7 +149,10 @@ class CursorSwitch:
         return (is_needed or settings().cursors == "always") and self.is_allowed_for(queue)
 
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
-        """Turn cursors on for these queues while vacuum is held back. Turn off those that expired."""
+        """Turn cursors on for these queues if there are many dead rows that vacuum can't remove.
+
+        Also turn them off for any queue that has not needed them for KEEP_FOR seconds.
+        """
         now = time.monotonic()
         if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
             self._needed_until.update(dict.fromkeys(queues, now + KEEP_FOR))
@@ -249,7 +252,7 @@ class Cursors(CursorSwitch):
         return time.monotonic() < self._empty_until.get(queue, 0.0)
 
     def may_have_runs(self, queue: str) -> bool:
-        """Return whether the queue has cursors that may lead to runs, or needs a full pass."""
+        """Return False if the queue's cursors are up to date and show that it is empty."""
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
     def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:

@@ -160,7 +160,7 @@ class LimitedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """List more of the queue's groups between two windows. Return whether the list is complete."""
+        """List more of the queue's groups for the planner. Return whether the list is now complete."""
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None:
             return False

@@ -193,7 +193,7 @@ def _move_up(dues: Mapping[str, float], using: str) -> None:
 
 
 def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:
-    """Return when each of the calls with these costs may start."""
+    """Return the earliest start time of each waiting call, given how many starts each one costs."""
     first = limit.held_until or limit.now
     rate = limit.rate
     if rate is None:

@@ -166,7 +166,7 @@ class CursorReader:
         return runs or None
 
     def prefetch(self, slots: int) -> None:
-        """Add the first window to the claim's next round trip, unless all groups are compared first."""
+        """Read the first window with the claim's next round trip, unless the claim won't use windows."""
         if not self._compares_all_groups:
             most, size = _size_window(window_size(slots), 0)
             cursors, reached = self.cursors.next_cursors(HEAD, most, size, lambda _: False)
@@ -199,7 +199,7 @@ class CursorReader:
         ]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """List all groups from the cursors, without a query. Return None while windows are cheaper."""
+        """Return each group's position from the cursors, or None while reading windows is cheaper."""
         return self.cursors.positions() if self._compares_all_groups else None
 
     @property

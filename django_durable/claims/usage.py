@@ -153,7 +153,7 @@ class OldestInFlight:
 
     @property
     def buckets(self) -> Collection[str]:
-        """The buckets whose oldest number is known."""
+        """The queues and limit keys for which a lowest claim number has been recorded."""
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
@@ -267,7 +267,7 @@ class UsageCounter:
         return build_count_params(self.queue, self.executor, self.oldest)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
-        """Count the keys and partitions not seen before; return whether any has a limit."""
+        """Count the usage of the keys and partitions not seen before. Return whether any has a limit."""
         new = {key for key in keys if key is not None} - self._met if self.limits.any_keys else set()
         # The shortcuts below cost round trips, so they aren't used for the keys of a first window.
         are_many = len(new) > max(MANY_KEYS, window_size(self.slots))
@@ -338,7 +338,7 @@ class UsageCounter:
         return sum(self._is_full(key) for key in self._met) >= MANY_FULL
 
     def recount_groups(self) -> None:
-        """Recount the runs in flight. Rows that peers have claimed add to the load of their groups."""
+        """Count each group's runs in flight again, to include those that other claims have just taken."""
         self.usage.busy = {}
         self._count_queue()
         before = self.usage.partitions

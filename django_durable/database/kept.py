@@ -351,7 +351,7 @@ if hasattr(os, "register_at_fork"):
 
 
 def share_with_context() -> None:
-    """Let the current context use the kept connections. Under a running loop, Django would open new ones."""
+    """Make async code in the current context use this thread's connections instead of opening new ones."""
     for alias, kept in _here.kept.items():
         connections[alias] = kept.connection
 
@@ -415,7 +415,10 @@ def reset_connections() -> None:
 
 
 def close_idle_connections(*, expects_run: bool) -> None:
-    """Close the connections that a thread must not keep while it has no run."""
+    """Close an idle thread's connections if others need one, or if CONN_MAX_AGE is 0.
+
+    In the second case, a thread that `expects_run` keeps them for up to MAX_IDLE seconds.
+    """
     refresh_connections()
     for kept in _list_open():
         is_needed = expects_run and time.monotonic() - kept.idle_since < MAX_IDLE

@@ -43,7 +43,7 @@ def count_connection(connection: BaseDatabaseWrapper) -> None:
 
 
 def forget_losses(using: str) -> None:
-    """Mark the start of some work. From now on, a reconnect means that the connection was lost."""
+    """Forget earlier reconnects, so that `has_lost_connection` reports only those that follow."""
     counted = _counts.by_alias[using]
     is_open = counted.last is not None and counted.last.connection is not None
     counted.expected = counted.opened if is_open else counted.opened + 1
@@ -73,7 +73,7 @@ def mark_stale(error: Error) -> None:
 
 
 def is_stale(error: BaseException) -> bool:
-    """Return whether the error came from a connection, to any database, that died while it was kept."""
+    """Return whether the error came from a connection that had died while it was idle between runs."""
     return isinstance(error, Error) and error in _stale  # Other exceptions may not be hashable.
 
 

@@ -53,7 +53,7 @@ class Throttle:
         return self.rate * (1 - max(0.0, self._full_at - time.monotonic()))
 
     def take(self, count: int = 1) -> None:
-        """Use up permits, or as many as are left."""
+        """Take `count` permits from the bucket, or empty it if it has fewer."""
         with self._lock:
             now = time.monotonic()
             self._full_at = min(max(self._full_at, now) + count / self.rate, now + 1)

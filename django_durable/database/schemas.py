@@ -43,7 +43,7 @@ def check_schema(schema: str) -> None:
 
 @contextmanager
 def guard_queries(connection: Any) -> Iterator[None]:
-    """Make the block's queries of a tenant's tables raise TenantNotFound once its schema is gone."""
+    """Within the block, raise TenantNotFound for queries of a tenant whose schema has been dropped."""
     wrappers = compat.get_execute_wrappers(connection)
     if _execute_in_schema in wrappers:
         yield

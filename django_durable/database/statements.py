@@ -87,7 +87,7 @@ def aware(instant: datetime) -> datetime:
 
 
 def in_utc(value: Any) -> Any:
-    """Attach UTC to a time that a statement has returned in that zone. Return other values as they are."""
+    """Mark a naive datetime from a statement as UTC. Return any other value unchanged."""
     return value.replace(tzinfo=UTC) if isinstance(value, datetime) else value
 
 

@@ -86,7 +86,7 @@ AFTER_ALL = (END[0] - 1, 0, 0)  # sorts after the pick of any row, but before EN
 
 
 class Exclusions(NamedTuple):
-    """The names of the buckets to exclude from a read. The partition None stands for rows without one."""
+    """The limit keys, partitions and groups whose rows a read skips. None stands for "no partition"."""
 
     keys: list[str]
     partitions: list[str | None]
@@ -98,7 +98,7 @@ class Exclusions(NamedTuple):
 
 
 class LeftOut(NamedTuple):
-    """Maps each excluded bucket to the position from which its rows were not read."""
+    """For each skipped limit key, partition and group, the queue position at which skipping began."""
 
     keys: dict[str, Position]
     partitions: dict[str | None, Position]
@@ -129,7 +129,7 @@ class ReadProgress:
 
     @property
     def exclusions(self) -> Exclusions:
-        """The buckets that the next read excludes; a read of single groups excludes only full keys."""
+        """What the next read should skip. Once groups are read one by one, only full keys are skipped."""
         if self.unread is not None:
             return Exclusions([*self.full.keys], [], [])
         keys, partitions, groups = self.left_out
@@ -162,7 +162,7 @@ class ReadProgress:
             self.unread[group] = max(self.unread[group], rows[-1].position)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Exclude buckets, starting at the cursor. A bucket that is already excluded keeps its position."""
+        """Skip these buckets from the cursor on. Those that are already being skipped are not changed."""
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
@@ -176,7 +176,7 @@ class ReadProgress:
             self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
 
     def lift(self, names: Exclusions) -> None:
-        """Stop excluding these buckets, and start a new pass where the first of them was excluded."""
+        """Stop skipping these buckets, and go back to read the rows that were skipped."""
         self.passes += 1
         for kind, lifted in enumerate(names.by_kind):
             positions = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
@@ -299,7 +299,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
 
 
 def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
-    """Return the excluded buckets whose rows could change the current plan after all."""
+    """Return the skipped buckets that must be read after all, because their rows could change the plan."""
     return Exclusions(
         [key for key, position in left_out.keys.items() if key_may_win(ranking, key, position)],
         [

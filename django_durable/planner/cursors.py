@@ -92,7 +92,7 @@ class QueueCursors:
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
-        """Return the cursors for reading a group's rows after a position, one for each rank."""
+        """Return the cursors for reading a group's rows after a position, one for each priority."""
         own_rank, line = after
         return [
             GroupCursor(group, rank, max(cursor, line) if rank == own_rank else cursor, limit)

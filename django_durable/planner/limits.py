@@ -99,7 +99,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def opening(self) -> tuple[object, ...]:
-        """The properties that decide what a claim locks and counts in its first round trip."""
+        """The properties that determine a claim's first queries. If they change, it must start again."""
         return self.has_fleet_budget, self.fair, self.counts_in_flight, self.rate_period
 
 

@@ -82,7 +82,7 @@ class RankedLine:
         self._arrange()
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
-        """Replace the counts, and rebuild the subqueues only if the change may affect a known row."""
+        """Update the free capacity and the runs in flight, and sort the rows again if that affects them."""
         before = self.full
         after = FullAtStart.from_capacity(capacity)
         affects_rows = busy is not self.busy or self._is_touched(before, after)
@@ -108,7 +108,7 @@ class RankedLine:
         return sorted(self._heads.keys() | self._opened.keys())
 
     def heads(self, rank: int) -> list[Head]:
-        """Return a heap of the rank's subqueues, which the caller may modify."""
+        """Return a new heap with the first row of each group that has rows of this rank."""
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
             self._stale.discard(rank)
@@ -310,7 +310,10 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
 def stopped_by(
     ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
 ) -> StoppedBy:
-    """Return the limits that stopped a ranking of `rows`; `unread` lists the groups with unread rows."""
+    """Return the limits that kept the ranking from picking more of `rows`.
+
+    `unread` lists the groups that have unread rows, and `ended` means that the whole queue was read.
+    """
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)
     buckets = [(row.partition, row.limit_key) for row in waiting]

@@ -121,7 +121,7 @@ class Planner:
         self._ranking = None
 
     def recount(self, capacity: FreeCapacity | None = None, busy: Mapping[str, int] | None = None) -> None:
-        """Replace the counts after new keys were found, or after keys were recounted under their locks."""
+        """Update the free capacity and the runs in flight after a new count. None keeps the old value."""
         line = self._line
         line.recount(capacity or line.capacity, line.busy if busy is None else busy)
         self._reading.recount(line.full)
@@ -181,7 +181,7 @@ class Planner:
 
     @property
     def passes(self) -> int:
-        """The number of passes over the queue so far; only a recount can take it above MAX_PASSES."""
+        """How many passes over the queue have begun. Rereading skipped rows starts a new pass."""
         self._ranked()
         return self._reading.passes
 

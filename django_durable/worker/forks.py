@@ -29,7 +29,7 @@ def expects_isolated_code(options: WorkerOptions) -> bool:
 
 
 def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
-    """Start the fork server of a worker that has its own process, and hasn't started its threads yet.
+    """Start the server that forks task processes. Call this before the worker starts its threads.
 
     A fork is cheap, so it is made even if no code is known to be isolated. A run may still be enqueued
     with a time limit that needs a process.

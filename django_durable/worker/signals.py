@@ -22,7 +22,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Wakeup:
-    """An event that resets itself. Any number of `set()` calls end a single wait, the current or next one."""
+    """An auto-resetting event. Setting it, once or many times, ends only the current or the next wait."""
 
     def __init__(self) -> None:
         self._closed = threading.Lock()

@@ -174,7 +174,7 @@ def count_connections(options: WorkerOptions) -> int:
 
 
 def _find_connection_limits(using: str) -> list[tuple[int, str]]:
-    """Return how many connections each known limit leaves to this process, and the name of that limit.
+    """Return an (available connections, name of the limit) pair for each limit that applies.
 
     The server's limits are ignored behind a pooler, because it shares the connections that it already has.
     """

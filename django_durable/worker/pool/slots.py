@@ -502,7 +502,7 @@ class ClaimAhead:
 
     @property
     def keeps_slots_busy(self) -> bool:
-        """Whether the runs claimed ahead are more than a batch of work, so the next claim isn't urgent."""
+        """Whether enough claimed runs are waiting for slots that the next claim isn't urgent."""
         return self.claimed_at != math.inf and self.slots.unstarted > self.throughput.per_second * BATCH
 
     def release_stalled(self, now: float) -> float:

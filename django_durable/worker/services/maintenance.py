@@ -95,7 +95,10 @@ class MaintenanceTimer(Service):
         self.wake_by(self._cooldown.ends_at)
 
     def request_poll(self) -> int:
-        """Request a poll. Return the number that `last_idle_poll` will have once nothing is left to do."""
+        """Request a poll of the timers, and return the number of the request.
+
+        `last_idle_poll` reaches that number when a poll has found nothing left to do.
+        """
         self._wanted_poll += 1
         self.wake()
         return self._wanted_poll

@@ -241,7 +241,7 @@ class Poller:
             self.wake()
 
     def poll_all(self) -> int:
-        """Request a poll of every queue, and return the number that `last_full_poll` will then have."""
+        """Request a poll of every queue. Return its number, which `last_full_poll` shows once it is done."""
         self._wanted_full_poll += 1
         self.wake()
         return self._wanted_full_poll
@@ -431,7 +431,10 @@ class Poller:
         return Counter(each.run.queue for each, phase in executions.items() if "ended" in phase)
 
     def _count_slots(self, state: QueueState, sharers: int, ended: int = 0) -> int:
-        """Return a queue's share of the free slots. `ended` of its runs end in the same transaction."""
+        """Return how many free slots a queue gets if they are divided among `sharers` queues.
+
+        `ended` is the number of its runs whose outcomes are committed together with the claim.
+        """
         share = math.ceil(self.slots.capacity(state.queue.name, ended) / sharers)
         if (limit := state.queue.worker_concurrency) is not None:
             share = min(share, limit - self.slots.active.in_queue(state.queue.name) + ended)

@@ -50,7 +50,7 @@ class AdoptStrayRuns(Service):
         self._searched_at = time.monotonic()
 
     def search_soon(self) -> None:
-        """Search now, and again at growing intervals, as an unanswered commit may still be in progress."""
+        """Search now, and again at growing intervals, because a lost claim may still be committing."""
         self._pause = RECHECK_DELAY / 2
         self.wake()
 

@@ -213,7 +213,7 @@ class QueueState:
         return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval)
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:
-        """Return whether the end of a run with this queue and key frees a limit that held runs back."""
+        """Return whether this queue is held back by a limit that a run of `queue` with `limit_key` uses."""
         keys = self.stopped_by.limit_keys if self.stopped_by else ()
         return self.is_limited and (queue == self.queue.name or limit_key in keys)
 

@@ -119,7 +119,7 @@ class ResultWriter(Writer, Service):
         return self.due_in
 
     def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
-        """Write everything that is due. If `send` is given, it sends the last batch.
+        """Commit the writes that are due. The last batch goes through `send`, which may add a claim to it.
 
         `is_busy` says that claimed runs are waiting for slots, so outcomes aren't needed to start more.
         """
