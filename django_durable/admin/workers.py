@@ -15,7 +15,7 @@ from django.utils.translation import gettext_lazy as _
 
 from django_durable.admin.base import ReadOnlyAdmin
 from django_durable.admin.display import Links, ago, chip, format_age, moment
-from django_durable.admin.runs.changelist import MAX_CHOICES
+from django_durable.admin.runs.sidebar import MAX_CHOICES
 from django_durable.core.states import Status
 from django_durable.database import routing, statements
 from django_durable.database.statements import ClockTimestamp

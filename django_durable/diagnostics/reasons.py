@@ -7,14 +7,13 @@ from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime, timedelta
 from enum import StrEnum
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
 from django.utils.formats import date_format
 from django.utils.timezone import localtime
 from django.utils.translation import gettext as _
 from django.utils.translation import ngettext
 
-from django_durable.claims.identity import WorkerIdentity
 from django_durable.core.durations import in_words
 from django_durable.core.states import Status
 from django_durable.database import routing
@@ -22,6 +21,9 @@ from django_durable.database.statements import ClockTimestamp, aware
 from django_durable.models import Executor, WorkflowStatus
 from django_durable.models.executor import get_latest_version
 from django_durable.payloads.errors import summary
+
+if TYPE_CHECKING:
+    from django_durable.claims.identity import WorkerIdentity
 
 NAMED = 3  # the maximum number of versions that a message lists
 
@@ -196,6 +198,8 @@ class AbleWorkers:
         return any(self._identity(worker).may_start(version) for worker in self.serving(queue))
 
     def _identity(self, worker: Executor) -> WorkerIdentity:
+        from django_durable.claims.identity import WorkerIdentity
+
         return WorkerIdentity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
 
     def report_no_worker(self, queue: str | None) -> Reason:

@@ -14,7 +14,7 @@ from django.urls import reverse
 from django.utils import timezone
 
 from django_durable import Options, Status, enqueue_by_name, set_event, step, workflow, write_stream
-from django_durable.admin.runs import changelist, steps
+from django_durable.admin.runs import pagination, sidebar, steps
 from django_durable.core.states import LABELS, sources
 from django_durable.models import Schedule, WorkflowStatus
 from django_durable.payloads.errors import describe
@@ -121,7 +121,7 @@ class TestTheList:
         assert sorted(row.pk for row in response.context["cl"].result_list) == found
 
     def test_the_filters_offer_a_bounded_number_of_choices(self, admin_client, monkeypatch):
-        monkeypatch.setattr(changelist, "MAX_CHOICES", 2)
+        monkeypatch.setattr(sidebar, "MAX_CHOICES", 2)
         for _ in range(5):
             QueueFactory()
         filters = {spec.title: spec for spec in admin_client.get(LIST).context["cl"].filter_specs}
@@ -137,7 +137,7 @@ class TestTheList:
         assert admin_client.get(f"{LIST}?{lookup}").status_code == 400
 
     def test_the_list_stops_counting_at_its_row_limit_and_says_so(self, admin_client, monkeypatch):
-        monkeypatch.setattr(changelist, "MAX_ROWS", 3)
+        monkeypatch.setattr(pagination, "MAX_ROWS", 3)
         for _ in range(3):
             run_in()
         assert "Only the first" not in admin_client.get(LIST).content.decode()

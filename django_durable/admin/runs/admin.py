@@ -16,7 +16,7 @@ from django.views.decorators.http import require_POST
 
 from django_durable.admin.base import log, may
 from django_durable.admin.display import Links
-from django_durable.admin.runs.changelist import RunListAdmin
+from django_durable.admin.runs.listing import RunListAdmin
 from django_durable.admin.runs.panel import MAX_SHOWN, link_to_row
 from django_durable.database import statements
 from django_durable.database.statements import ClockTimestamp

@@ -2,15 +2,12 @@
 
 from __future__ import annotations
 
-from collections.abc import Callable, Iterable, Iterator, Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from functools import cache
-from itertools import islice
-from typing import TYPE_CHECKING, Any
-from urllib.parse import quote_plus
+from typing import Any
 
-from django.contrib import admin
 from django.contrib.admin import AdminSite
 from django.contrib.admin.options import IncorrectLookupParameters
 from django.contrib.admin.views.main import ORDER_VAR
@@ -18,16 +15,14 @@ from django.core.paginator import Paginator
 from django.db.models import DateTimeField, F, Q, QuerySet
 from django.db.models.fields.json import KeyTransform
 from django.db.models.functions import Left
-from django.http import HttpRequest, HttpResponse, HttpResponseRedirect
-from django.utils.functional import cached_property
-from django.utils.html import conditional_escape, escape, format_html
+from django.http import HttpRequest
+from django.utils.html import escape, format_html
 from django.utils.safestring import SafeString
 from django.utils.text import Truncator
 from django.utils.timezone import localtime
 from django.utils.translation import gettext
-from django.utils.translation import gettext_lazy as _
 
-from django_durable.admin.base import ReadOnlyAdmin, may
+from django_durable.admin.base import may
 from django_durable.admin.display import (
     TONES,
     Links,
@@ -39,37 +34,24 @@ from django_durable.admin.display import (
     get_label,
     length,
     moment,
-    render_name,
     short,
     status_chip,
     undo_chip,
-    with_query,
 )
+from django_durable.admin.runs import pagination
+from django_durable.admin.runs.actions import COMMANDS, find_next_command
 from django_durable.admin.runs.filters import (
-    FILTERS,
     RANGE_FILTERS,
-    SPANS,
     STATUS_NAMES,
-    STATUSES_OF_LABELS,
     ChosenRuns,
     instant,
     is_sorted_by_end,
     may_search_payloads,
 )
 from django_durable.admin.runs.panel import RowPages
-from django_durable.admin.runs.search import list_workflow_names
 from django_durable.core.header_keys import ABOUT_HEADER, RESTARTS_HEADER
 from django_durable.core.record_names import WAITS
-from django_durable.core.states import (
-    ADMIN_STATUSES,
-    PARKED,
-    RETRYING,
-    SOURCES,
-    TIMED_OUT,
-    Status,
-    find_status,
-)
-from django_durable.database import routing, statements
+from django_durable.core.states import PARKED, RETRYING, TIMED_OUT, Status
 from django_durable.diagnostics.payloads import Payload, format_value
 from django_durable.diagnostics.reasons import (
     Cause,
@@ -77,18 +59,16 @@ from django_durable.diagnostics.reasons import (
     describe_crashes,
     format_error_type,
 )
-from django_durable.diagnostics.stats import Tally, count_statuses, list_failure_causes
+from django_durable.diagnostics.stats import Tally, count_statuses
 from django_durable.exceptions.messages import legible
+from django_durable.inspection.history import REPORTED_PROGRESS, describe_call, read_percent
 from django_durable.models import WorkflowStatus
 from django_durable.models.fields import ErrorCause
 from django_durable.models.history import APPROVAL_TOPIC
 from django_durable.models.subqueries import CurrentExecution, FirstStep
 from django_durable.payloads.errors import root_cause
 from django_durable.payloads.redaction import redacted_failure
-
-if TYPE_CHECKING:
-    from django_durable.admin.runs.actions import RunCommand
-    from django_durable.runs.refusals import RunFacts
+from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
 
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
@@ -109,53 +89,16 @@ ROW_EXCERPTS: dict[str, Any] = {
     "first_step": FirstStep("pk", column="name"),
     "execution": CurrentExecution("pk", "executor"),
     "last_event": F("activity__-1__event"),
+    "progress": REPORTED_PROGRESS,
 }
 MAX_LINKED = 2  # of the rows that a run is about
-INTERNAL = ("celery.", "django_durable.", "durable.")  # how the names of built-in workflows begin
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
     *(Status.SUCCESS, Status.ERROR, TIMED_OUT, Status.CANCELLED, PARKED),
 )
 
-if TYPE_CHECKING:
-    Pages = Paginator[Any]
-else:
-    Pages = Paginator
-
-# The maximum number of rows that pagination can reach. Users filter the list to find the others.
-MAX_ROWS = 1_000
-MAX_CHOICES = 100
 COUNTS_VAR = "counts"  # the URL parameter that asks for the counts of a filtered list
 FURTHER = 20  # Each click on the link to older runs multiplies the time range by this factor.
-
-
-class BoundedPaginator(Pages):
-    """A paginator that reads the ids of up to MAX_ROWS rows, which gives both the count and each page."""
-
-    @cached_property
-    def ids(self) -> list[str]:
-        ids: list[str] = []
-        for rows in self._split_by_age():
-            ids += rows.values_list("pk", flat=True)[: MAX_ROWS + 1 - len(ids)]
-        return ids
-
-    def _split_by_age(self) -> list[QuerySet[Any]]:
-        """Separate the recent runs of a limited scan from the older ones that it includes.
-
-        Asked for both at once, PostgreSQL may read all runs by age, in the hope of filling the list early.
-        """
-        rows: Any = self.object_list
-        if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):
-            return [rows]
-        return [rows.filter(is_recent=True), rows.filter(at_any_age=True, is_recent=False)]
-
-    @cached_property
-    def tally(self) -> Tally:
-        return Tally.capped(len(self.ids), MAX_ROWS)
-
-    @cached_property
-    def count(self) -> int:
-        return self.tally.number
 
 
 @dataclass(frozen=True, slots=True)
@@ -189,18 +132,11 @@ class BoundedList(RowLinks):
         return self.chosen.filter(rows)
 
     def load_page(self) -> list[Any]:
-        from django_durable.inspection.history import REPORTED_PROGRESS
-
         paginator: Any = self.paginator
         ids = paginator.ids[: self.result_count]
         if self.multi_page and not (self.show_all and self.can_show_all):
             ids = Paginator(ids, self.list_per_page).page(self.page_num).object_list
-        rows = (
-            self.root_queryset.order_by()
-            .defer(None)
-            .only(*ROW_FIELDS)
-            .annotate(**ROW_EXCERPTS, progress=REPORTED_PROGRESS)
-        )
+        rows = self.root_queryset.order_by().defer(None).only(*ROW_FIELDS).annotate(**ROW_EXCERPTS)
         runs = rows.in_bulk(ids)
         return [runs[pk] for pk in ids if pk in runs]
 
@@ -223,13 +159,13 @@ class BoundedList(RowLinks):
     def _count_tabs(self) -> dict[str, Tally]:
         using, filters = self.queryset.db, self.chosen.filters
         if filters.keys() <= {"status"}:
-            return count_statuses(using, MAX_ROWS)
+            return count_statuses(using, pagination.MAX_ROWS)
         counts = {}
         for status in () if self.counts_url else TABS:
             kept = {name: value for name, value in filters.items() if name not in _list_dropped(status)}
             chosen = ChosenRuns.limit_scan(kept | {"status": status}, self.chosen.at, using)
             rows = chosen.filter(WorkflowStatus.objects.using(using))
-            counts[status] = Tally.capped(rows[: MAX_ROWS + 1].count(), MAX_ROWS)
+            counts[status] = Tally.capped(rows[: pagination.MAX_ROWS + 1].count(), pagination.MAX_ROWS)
         return counts
 
     @property
@@ -286,69 +222,6 @@ def _list_dropped(status: str | None) -> list[str]:
     return [ORDER_VAR, COUNTS_VAR, "since", *(["error"] if status != Status.ERROR else [])]
 
 
-class RunFilter(admin.SimpleListFilter):
-    """Offers the choices of a filter. BoundedList applies the filter, and accepts other values too."""
-
-    offered: Callable[[HttpRequest], Iterable[tuple[str, Any]]] | None = None
-
-    def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
-        """Return the choices that are offered, and the current value if it is not among them."""
-        choices = [] if self.offered is None else list(islice(self.offered(request), MAX_CHOICES))
-        value = self.value()
-        return choices if value is None or value in dict(choices) else [*choices, (value, value)]
-
-    def choices(self, changelist: Any) -> Iterator[Any]:
-        """Encode the list's other parameters once. Django would do that again for each choice."""
-        yield next(super().choices(changelist))  # "All"
-        others = changelist.get_query_string({self.parameter_name: None})
-        start, current = f"{others}{'' if others == '?' else '&'}{self.parameter_name}=", self.value()
-        for value, label in self.lookup_choices:
-            yield {"selected": value == current, "query_string": start + quote_plus(value), "display": label}
-
-    def queryset(self, request: HttpRequest, queryset: QuerySet[Any]) -> QuerySet[Any]:
-        return queryset
-
-
-def _list_spans(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    return ((span, words) for span, (_length, words) in SPANS.items())
-
-
-def _list_queues(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    rows = statements.fetch("select_queue_names", {"most": MAX_CHOICES}, routing.current())
-    return ((name, name) for (name,) in rows)
-
-
-def _list_workflows(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    names = sorted(list_workflow_names(), key=lambda name: (name.startswith(INTERNAL), name))
-    return ((name, render_name(name)) for name in names)
-
-
-def _list_errors(request: HttpRequest) -> Iterable[tuple[str, Any]]:
-    is_failed = request.GET.get("status") == Status.ERROR
-    names = list_failure_causes(routing.current(), MAX_CHOICES) if is_failed else []
-    return ((name, render_name(name)) for name in names)
-
-
-def _build_filter(name: str, title: Any, offered: Any = None) -> type[RunFilter]:
-    attributes = {"parameter_name": name, "title": title, "offered": offered and staticmethod(offered)}
-    return type(f"{name.capitalize()}Filter", (RunFilter,), attributes)
-
-
-RUN_FILTERS: list[Any] = [
-    _build_filter("error", _("error"), _list_errors),
-    _build_filter("level", _("level"), lambda request: [("top", gettext("top-level runs"))]),
-    _build_filter("queue", _("queue"), _list_queues),
-    _build_filter("name", _("workflow"), _list_workflows),
-    _build_filter("ended", _("time finished"), _list_spans),
-    _build_filter("created", _("time created"), _list_spans),
-    _build_filter("version", _("version")),
-    _build_filter("schedule", _("schedule")),
-    _build_filter("parent", _("parent")),
-    _build_filter("about", _("row")),
-    _build_filter("executor", _("worker")),
-]
-
-
 def format_message(error: str | None, workflow: str) -> str:
     """Return the start of the redacted message of a failure's cause, or "" if the record is unreadable."""
     failure = root_cause(error or "")
@@ -366,8 +239,6 @@ class ListRows:
     """Loads the extra data for all rows of a page at once."""
 
     def __init__(self, request: HttpRequest, site: AdminSite, using: str) -> None:
-        from django_durable.admin.runs.actions import COMMANDS
-
         self.request, self.links, self.using = request, Links(site.name), using
         self.row_pages = RowPages(site, request)
         self.query = request.GET.urlencode()
@@ -378,8 +249,6 @@ class ListRows:
 
     def complete(self, runs: Sequence[Any]) -> None:
         """Set `reasons`, `state`, `summary`, `context`, `time` and `button` on each run."""
-        from django_durable.runs.refusals import read_facts
-
         explain(runs, self.using)
         facts = {each.id: each for each in read_facts([run.pk for run in runs], self.using)}
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
@@ -419,8 +288,6 @@ class ListRows:
 
     def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
         """Render the state of the run's undo, the run that it follows, and its progress."""
-        from django_durable.inspection.history import read_percent
-
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
         if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
@@ -447,8 +314,6 @@ class ListRows:
 
     def _summarize(self, run: Any, error: str | None, cause: str | None) -> SafeString | str:
         """Render the first reason why the run is waiting, or why it did not succeed."""
-        from django_durable.runs.refusals import STAND_IN
-
         if run.reasons:
             reason = run.reasons[0]
             has_next = reason.until and reason.cause == Cause.RETRY
@@ -474,8 +339,6 @@ class ListRows:
 
     def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
         """Name the worker and the step. `running` dates from the last heartbeat, so it may have ended."""
-        from django_durable.inspection.history import describe_call
-
         if running and (last is None or running[0] > last[0]):
             return gettext("Step %(step)s on %(worker)s") % {
                 "step": describe_call(running[1])[0],
@@ -502,8 +365,6 @@ class ListRows:
 
     def _render_button(self, run: Any, facts: RunFacts) -> SafeString | str:
         """Render the most likely next action. A command's view redirects back to this list."""
-        from django_durable.admin.runs.actions import find_next_command
-
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
         command = find_next_command(facts, self.commands) or self.commands.get("cancel")
@@ -529,115 +390,3 @@ def _measure_wait(run: Any, first_start: datetime) -> timedelta | None:
 def _render_link(address: str, label: str, run: Any) -> SafeString:
     link = '<a class="durable-button durable-small" href="{}" aria-label="{} {}">{}</a>'
     return format_html(link, address, label.rstrip("…"), run.pk, label)
-
-
-def _applies_to_list(command: RunCommand, status: str) -> bool:
-    """Return whether a list with this status filter can contain runs that the command applies to."""
-    if command.name == "retry_now":
-        return status == RETRYING
-    if command.name == "start_now" and status == RETRYING:
-        return False  # "Retry now" covers these runs too.
-    return not status or not SOURCES[command.verb].isdisjoint(STATUSES_OF_LABELS.get(status, [status]))
-
-
-class RunListAdmin(ReadOnlyAdmin):
-    """The part of RunAdmin that shows the list."""
-
-    list_display = ["run", "status_label", "summary", "created", "button"]
-    list_filter = RUN_FILTERS
-    ordering = ["-created_at", "-id"]
-    sortable_by = ["created", "finished"]
-    search_fields = ["id"]
-    paginator = BoundedPaginator
-    list_per_page = 25  # kept small, because explaining why each run waits is expensive
-    show_facets = admin.ShowFacets.NEVER
-    change_list_template = "admin/durable/workflowstatus/change_list.html"
-
-    def get_list_display(self, request: HttpRequest) -> Any:
-        """Show the time by which the list is sorted."""
-        time = "finished" if is_sorted_by_end(request.GET.dict()) else "created"
-        return [time if column == "created" else column for column in self.list_display]
-
-    def get_ordering(self, request: HttpRequest) -> Any:
-        return ["-completed_at", "-id"] if is_sorted_by_end(request.GET.dict()) else self.ordering
-
-    def lookup_allowed(self, lookup: str, value: str, request: HttpRequest | None = None) -> bool:
-        """Allow only known filters, because lookups on a payload could reveal it character by character."""
-        return lookup in FILTERS
-
-    def get_changelist(self, request: HttpRequest, **kwargs: Any) -> type[BoundedList]:
-        return BoundedList
-
-    def get_search_results(
-        self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
-    ) -> tuple[QuerySet[Any], bool]:
-        """Do nothing, because BoundedList applies the search as one of its filters."""
-        return queryset, False
-
-    def changelist_view(
-        self, request: HttpRequest, extra_context: dict[str, Any] | None = None
-    ) -> HttpResponse:
-        """Add links to the commands that can be applied to all matching runs.
-
-        A name such as `?status=failed` redirects to the value that the filters, tabs and commands use.
-        """
-        from django_durable.admin.runs.actions import COMMANDS
-
-        given = request.GET.get("status", "")
-        if (status := find_status(given, ADMIN_STATUSES) or given) != given:
-            query = request.GET.copy()
-            query["status"] = status
-            return HttpResponseRedirect(f"?{query.urlencode()}")
-        response = super().changelist_view(request, extra_context)
-        context = getattr(response, "context_data", None) or {}
-        if "cl" in context and context["cl"].chosen.filters:
-            context["durable_commands"] = [
-                (command.label, self.question_url(request, command, context["cl"].shown_search))
-                for command in COMMANDS.values()
-                if may(request, command.permission)
-                and _applies_to_list(command, request.GET.get("status", ""))
-            ]
-        return response
-
-    def question_url(self, request: HttpRequest, command: RunCommand, search: str | None) -> str:
-        """Return the URL of the confirmation page for applying a command to this list.
-
-        `search` is the search term as the list interpreted it, in the form `kind:text`.
-        """
-        filters = request.GET.copy()
-        if search:
-            filters["q"] = search
-        address = Links(self.admin_site.name).to("workflowstatus", command.name, page="ask")
-        return with_query(address, filters.urlencode())
-
-    def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        ListRows(request, self.admin_site, self.using).complete(rows)
-
-    @admin.display(description=_("run"))
-    def run(self, run: WorkflowStatus) -> SafeString:
-        return format_html(
-            '{}<code class="durable-below" title="{}">{}</code>',
-            render_name(run.name),
-            run.id,
-            short(run.id),
-        )
-
-    @admin.display(description=_("status"))
-    def status_label(self, run: Any) -> Any:
-        return run.state
-
-    @admin.display(description=_("details"))
-    def summary(self, run: Any) -> SafeString:
-        return SafeString(conditional_escape(run.summary) + run.context)
-
-    @admin.display(description=_("created"), ordering="created_at")
-    def created(self, run: Any) -> Any:
-        return run.time
-
-    @admin.display(description=_("finished"), ordering="completed_at")
-    def finished(self, run: Any) -> Any:
-        return run.time
-
-    @admin.display(description=_("action"), empty_value="")
-    def button(self, run: Any) -> Any:
-        return run.button

@@ -1,0 +1,48 @@
+"""Pages through the list of runs without counting the table."""
+
+from __future__ import annotations
+
+from typing import TYPE_CHECKING, Any
+
+from django.core.paginator import Paginator
+from django.db.models import QuerySet
+from django.utils.functional import cached_property
+
+from django_durable.diagnostics.stats import Tally
+
+if TYPE_CHECKING:
+    Pages = Paginator[Any]
+else:
+    Pages = Paginator
+
+# The maximum number of rows that pagination can reach. Users filter the list to find the others.
+MAX_ROWS = 1_000
+
+
+class BoundedPaginator(Pages):
+    """A paginator that reads the ids of up to MAX_ROWS rows, which gives both the count and each page."""
+
+    @cached_property
+    def ids(self) -> list[str]:
+        ids: list[str] = []
+        for rows in self._split_by_age():
+            ids += rows.values_list("pk", flat=True)[: MAX_ROWS + 1 - len(ids)]
+        return ids
+
+    def _split_by_age(self) -> list[QuerySet[Any]]:
+        """Separate the recent runs of a limited scan from the older ones that it includes.
+
+        Asked for both at once, PostgreSQL may read all runs by age, in the hope of filling the list early.
+        """
+        rows: Any = self.object_list
+        if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):
+            return [rows]
+        return [rows.filter(is_recent=True), rows.filter(at_any_age=True, is_recent=False)]
+
+    @cached_property
+    def tally(self) -> Tally:
+        return Tally.capped(len(self.ids), MAX_ROWS)
+
+    @cached_property
+    def count(self) -> int:
+        return self.tally.number
