@@ -203,7 +203,7 @@ def test_the_commands_for_runs_print_what_their_page_shows(request):
 
 @pytest.mark.django_db
 def test_the_commands_for_limits_print_what_their_page_shows():
-    Limit.objects.set("mail", max_running=5)
+    Limit.objects.set("github", max_running=5)
     WorkflowFactory.create_batch(3, status=Status.PENDING, limit_key="stripe")
     echo.using(limit_key="stripe").enqueue_many([((7,), {})] * 979)
     starts = [RateStart(bucket="limit\x1fstripe", started_at=ClockTimestamp()) for _ in range(41)]

@@ -159,7 +159,7 @@ def _list_active(node: Node, safe: bool = False, **_: Any) -> list[dict[str, Any
 
 
 def _list_reserved(node: Node, **_: Any) -> list[dict[str, Any]]:
-    """Workers don't prefetch, so only a task that waits for its rate limit has left the queue early."""
+    """List the tasks that wait for a rate limit. Those claimed ahead of a free slot count as active."""
     tasks = _read_tasks(node.build_filter("reserved"))
     return [_describe(node, run, message) for run, message in tasks]
 
