@@ -90,7 +90,7 @@ class Batch:
         self._readers.clear()  # They refer to this batch, which would leave it to the garbage collector.
 
     def confirm(self) -> None:
-        """Keep the evidence of the committed writes, for the next batch to check."""
+        """Remember the committed writes, so that the next batch can detect if a failover has lost them."""
         last_steps = {each.fence: write.step for each, write in self._checkpoints if each in self.answers}
         for fence, step in last_steps.items():
             self._witnesses.add_step(fence, step, self._checked.get(fence, ()))
@@ -110,7 +110,11 @@ class Batch:
 
 
 class CheckpointBatch(Batch):
-    """One statement that writes checkpoints. It is left out if there are other witnesses to check."""
+    """A faster batch for checkpoints, which needs only one statement.
+
+    That statement can verify only one earlier checkpoint per run. If there is more to verify, the batch stays
+    empty.
+    """
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses) -> None:
         super().__init__(receipts, witnesses)
@@ -130,14 +134,16 @@ class MixedBatch(Batch):
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool) -> None:
         super().__init__(receipts, witnesses)
         self._skipped: set[str] = set()
-        self._server = self._xid = 0
+        self._server = 0
+        self._xid = 0
         # A superseded execution and its successor can't share a batch, as its writes are keyed by run id.
         self._fences = {receipt.fence.workflow_id: receipt.fence for receipt in reversed(receipts)}
         self._receipts = [each for each in receipts if self._fences[each.fence.workflow_id] == each.fence]
         kinds: defaultdict[object, Pending] = defaultdict(list)
         for receipt in self._receipts:
             write = receipt.write.outcome if type(receipt.write) is Ending else receipt.write
-            kinds[SETTLE if type(write) in STATUSES else type(write)].append((receipt, write))
+            kind = SETTLE if type(write) in STATUSES else type(write)
+            kinds[kind].append((receipt, write))
         children = kinds[Children]
         changes = kinds[Change]
         outcomes = kinds[SETTLE]
@@ -159,7 +165,7 @@ class MixedBatch(Batch):
         # leave out a run whose wait they have ended. That run's poll comes next, and finds the value.
         self._suspend(kinds[Waiting])
         self._change([(receipt, change) for receipt, change in changes if change.is_poll])
-        # A start is found by its run's claim, which deferring or releasing the run ends.
+        # This must come first, because it needs the claim, and deferring or releasing a run clears that.
         self._uncount_starts([*kinds[Deferred], *kinds[Released]])
         self._defer(kinds[Deferred])
         self._release(kinds[Released])
@@ -180,7 +186,7 @@ class MixedBatch(Batch):
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
 
     def _answer(self, pending: Pending, answer: Any, verb: str | None = None) -> None:
-        """Answer the writes that were not skipped. `verb` names the transition that they made."""
+        """Store the answer for each write that wasn't skipped. `verb` names their status change, if any."""
         written = [
             each for each, _ in pending if not self._skipped or each.fence.workflow_id not in self._skipped
         ]
@@ -193,10 +199,14 @@ class MixedBatch(Batch):
 
         def read(rows: Rows) -> None:
             skipped, superseded, revoked, self._server, xid, *_ = rows[0]
-            self._skipped, self._xid, lost = set(skipped), int(xid), {*superseded, *revoked}
+            self._skipped = set(skipped)
+            self._xid = int(xid)
+            lost = {*superseded, *revoked}
             for run in revoked:
                 logger.warning(REVOKED, run, extra={"event": "commits_lost", "workflow_id": run})
-            for receipt in self._receipts if lost else ():
+            if not lost:
+                return
+            for receipt in self._receipts:
                 if receipt.fence.workflow_id in lost:
                     self.errors[receipt] = Superseded(receipt.fence)
 
@@ -305,9 +315,8 @@ class MixedBatch(Batch):
             self._answer([pair for pair in waits if pair[0].fence.workflow_id in suspended], True, "suspend")
             for receipt, _ in waits:
                 is_optional = isinstance(receipt.write, Ending) and receipt.write.is_optional
-                if receipt.fence.workflow_id not in suspended and (
-                    is_optional or receipt.fence.workflow_id in over
-                ):
+                run_id = receipt.fence.workflow_id
+                if run_id not in suspended and (is_optional or run_id in over):
                     self._answer([(receipt, None)], False)
 
         if waits:
@@ -324,7 +333,8 @@ class MixedBatch(Batch):
 
     def _defer(self, deferrals: Pending) -> None:
         def read(receipt: Receipt, rows: Rows) -> None:
-            self._answer([(receipt, None)] if rows else [], True, "defer")
+            deferred = [(receipt, None)] if rows else []
+            self._answer(deferred, True, "defer")
 
         for receipt, outcome in deferrals:
             params = {

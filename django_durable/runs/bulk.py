@@ -1,4 +1,7 @@
-"""Applies a command to a batch of runs, for the admin and `durable_runs`. A run that fails stops no other."""
+"""Applies a command to a batch of runs, for the admin and `durable_runs`.
+
+If the command fails for one run, it is still applied to the others.
+"""
 
 from __future__ import annotations
 
@@ -34,7 +37,8 @@ def apply_to_batch(
         except Exception as error:
             if is_unavailable(error) or is_conflict(error) or is_locked(error):
                 raise  # No run caused this error. In a bulk change, the worker retries the whole step.
-            if half := len(part) // 2:
+            if len(part) > 1:
+                half = len(part) // 2
                 parts += [part[half:], part[:half]]
                 continue
             result.failed.extend(part)

@@ -1,4 +1,4 @@
-"""Defines checkpoints, and finds those that a retry drops."""
+"""Defines checkpoints, and determines which ones to delete when a failed run is retried."""
 
 from __future__ import annotations
 
@@ -107,14 +107,14 @@ def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
 
 
 def _sparse_array(values: Sequence[str | None]) -> str:
-    """Return an empty array if all values are None, which unnest() then fills in."""
+    """Format an SQL array. If all values are None, leave it empty, because unnest() pads it with NULL."""
     return "{}" if values.count(None) == len(values) else text_array(values)
 
 
 class Cursor(NamedTuple):
-    """How far in_batches() has got. `total` rows matched at the start, and `rows` of them are done.
+    """The progress of an in_batches() call. `total` rows matched at the start, and `rows` are done.
 
-    Keys that JSON lacks, such as UUIDs, are stored as strings, which Django's lookups accept too.
+    Primary keys that JSON can't represent, such as UUIDs, are stored as strings.
     """
 
     total: int
@@ -142,7 +142,7 @@ class FailureOrigin(NamedTuple):
 
     @classmethod
     def read(cls, data: Any) -> FailureOrigin | None:
-        """Parse the output of `written`. Return None for anything else."""
+        """Parse a dict that `written()` has returned. Return None if the data is invalid."""
         try:
             return cls(tuple(int(step) for step in data["steps"]), int(data["then"]))
         except (KeyError, TypeError, ValueError):
@@ -183,11 +183,11 @@ class SeenFailures:
         If these are unknown, fall back to the failures after the last successful step. Return None if there
         are none.
         """
-        led = self._behind(error) or self._trailing(calls)
-        if not led:
+        causes = self._behind(error) or self._trailing(calls)
+        if not causes:
             return None
-        steps = sorted({step for met in led for step in met.steps})
-        return FailureOrigin(tuple(steps), min(met.then for met in led))
+        steps = sorted({step for failure in causes for step in failure.steps})
+        return FailureOrigin(tuple(steps), min(failure.then for failure in causes))
 
     def _behind(self, error: BaseException) -> list[SeenFailure]:
         """Find the nearest recorded failures among an error's group members, causes and contexts.
@@ -214,11 +214,11 @@ class SeenFailures:
 
     def _trailing(self, calls: int) -> list[SeenFailure]:
         found: list[SeenFailure] = []
-        for met in sorted(self._met.values(), key=lambda met: met.reach, reverse=True):
-            if met.reach < calls:
+        for failure in sorted(self._met.values(), key=lambda each: each.reach, reverse=True):
+            if failure.reach < calls:
                 break
-            found.append(met)
-            calls = min(calls, min(met.steps) - 1)
+            found.append(failure)
+            calls = min(calls, min(failure.steps) - 1)
         return found
 
 

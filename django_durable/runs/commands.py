@@ -103,7 +103,7 @@ def storable_ids(ids: Sequence[str]) -> list[str]:
 
 
 def lock_allowed(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> list[str]:
-    """Lock the runs, and return in the given order those to which `verb` may be applied."""
+    """Lock the runs, and return the ids of those that allow the command `verb`, in the given order."""
     if verb == "delete":
         rows = statements.fetch("lock_ended_runs", {"ids": storable_ids(ids), "ended": sources(verb)}, using)
     else:
@@ -156,7 +156,8 @@ def preview(
     if verb != "cancel":
         return Preview(allowed, refused)
     descendants = find_descendants(ids, using).difference(allowed) if cascade else set()
-    running = undone = 0
+    running = 0
+    undone = 0
     for run in refusals.read_facts([*allowed, *descendants], using):
         running += run.status == Status.PENDING
         undone += run.has_undo
@@ -191,7 +192,8 @@ def _update(
 
 def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
     """Cancel the runs that have not ended, and wake their waiters. Call this in a transaction."""
-    rows = _change("cancel", "update_cancelled", lock_allowed("cancel", ids, using), {"error": error}, using)
+    allowed = lock_allowed("cancel", ids, using)
+    rows = _change("cancel", "update_cancelled", allowed, {"error": error}, using)
     ended = [row[0] for row in rows]
     wake_waiters(ended, using)
     if ended:
@@ -220,7 +222,10 @@ def cancel(
     """
     changed = _cancel(ids, reason, using, own)
     seen = set(ids)
-    while cascade and (found := find_descendants(ids, using) - seen):
+    while cascade:
+        found = find_descendants(ids, using) - seen
+        if not found:
+            break
         seen |= found
         changed += _cancel(sorted(found), reason or PARENT_CANCELLED, using, own)
     return Changes.of("cancel", ids, changed)
@@ -270,7 +275,8 @@ def fork(
         allowed = lock_allowed("fork", ids, using, first)
         copies = [new_id or uuid7() for _ in allowed]
         given = {"copies": copies, "app_version": app_version, "step": first}
-        inserted = {copy for (copy,) in _change("fork", "insert_forks", allowed, given, using)}
+        rows = _change("fork", "insert_forks", allowed, given, using)
+        inserted = {copy for (copy,) in rows}
         created = [copy for copy in copies if copy in inserted]
         if new_id is not None and allowed and not created:
             raise WorkflowIDInUse(new_id)
@@ -293,16 +299,18 @@ def delete(ids: Sequence[str], *, using: str) -> Changes:
     """
 
     def write() -> list[str]:
-        params = {"ids": list(dict.fromkeys(lock_allowed("delete", ids, using)))}
+        allowed = lock_allowed("delete", ids, using)
+        params = {"ids": list(dict.fromkeys(allowed))}
         statements.change("update_to_stand_ins", params, using)
         statements.change("delete_runs", params, using)
         return params["ids"]
 
-    return Changes.of("delete", ids, run_in_transaction(write, using))
+    deleted = run_in_transaction(write, using)
+    return Changes.of("delete", ids, deleted)
 
 
 def postpone(ids: Sequence[str], *, options: Options, using: str) -> Changes:
-    """Move the start of runs, or the next attempt of their steps, to `run_at` or to `delay` from now."""
+    """Reschedule runs for `run_at`, or for `delay` from now. This also moves a step's pending retry."""
     if options.delay is None and options.run_at is None:
         raise InvalidOption("pass either delay or run_at")
     times = {"delay": options.delay, "run_at": options.run_at}
@@ -377,8 +385,10 @@ def _build_params(origins: Origins) -> dict[str, object]:
 def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> Origins:
     if not children:
         return {}
-    params = {"ids": lock_allowed("retry", children, using), "queue": None, "of_parents": True}
-    errors = _record_restarts("retry", statements.fetch("update_enqueued_again", params, using), using)
+    allowed = lock_allowed("retry", children, using)
+    params = {"ids": allowed, "queue": None, "of_parents": True}
+    rows = statements.fetch("update_enqueued_again", params, using)
+    errors = _record_restarts("retry", rows, using)
     announce("retry", errors, using)
     if delay is not None:
         _change("postpone", "update_start_time", list(errors), {"delay": delay, "run_at": None}, using)
@@ -386,7 +396,7 @@ def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> 
 
 
 def _record_restarts(verb: str, rows: Sequence[tuple[Any, ...]], using: str) -> dict[str, str | None]:
-    """Keep what a restart erases in the activity of each run. Return the runs' previous errors by id."""
+    """Copy each restarted run's previous times and error to its activity log. Return the errors by id."""
     entries = {}
     for workflow_id, error, status, started_at, ended_at in rows:
         entries[workflow_id] = {"event": verb, "started_at": started_at, "ended_at": ended_at}
@@ -424,8 +434,9 @@ def _check_duplicates(ids: Sequence[str], queue: str, using: str) -> None:
         moved = runs.filter(pk__in=storable_ids(ids))
         held = dict(runs.filter(queue=queue).values_list(column, "id"))
         for workflow_id, key in moved.order_by("id").values_list("id", column):
-            if held.setdefault(key, workflow_id) != workflow_id:
-                raise Deduplicated(queue, key, held[key])
+            holder = held.setdefault(key, workflow_id)
+            if holder != workflow_id:
+                raise Deduplicated(queue, key, holder)
 
 
 def retry(ids: Sequence[str], *, using: str) -> Changes:
@@ -436,7 +447,8 @@ def retry(ids: Sequence[str], *, using: str) -> Changes:
         reset_failed_steps({workflow_id: read_origin(error) for workflow_id, error in ended.items()}, using)
         return list(ended)
 
-    return Changes.of("retry", ids, run_in_transaction(write, using))
+    retried = run_in_transaction(write, using)
+    return Changes.of("retry", ids, retried)
 
 
 def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> Changes:
@@ -448,7 +460,8 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> Changes:
         reset_failed_steps(dict.fromkeys(changed, FailureOrigin((), first)), using, is_rewind=True)
         return changed
 
-    return Changes.of("rewind", ids, run_in_transaction(write, using), first)
+    rewound = run_in_transaction(write, using)
+    return Changes.of("rewind", ids, rewound, first)
 
 
 def _requeue(
@@ -457,7 +470,8 @@ def _requeue(
     """Enqueue runs again. Return the changed ids, each with its previous error."""
     allowed = lock_allowed(verb, ids, using, from_step)
     params = {"queue": queue, "of_parents": False}
-    changed = _record_restarts(verb, _change(verb, "update_enqueued_again", allowed, params, using), using)
+    rows = _change(verb, "update_enqueued_again", allowed, params, using)
+    changed = _record_restarts(verb, rows, using)
     statements.fetch("update_delayed_until_free", {"ids": list(changed)}, using)
     notify_workers(using)
     return changed

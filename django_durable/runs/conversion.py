@@ -1,4 +1,4 @@
-"""Rewrites the payloads that a new run has copied from an older one with the configured serializer."""
+"""Re-encodes the payloads of a copied run, such as a fork, with the project's current serializer."""
 
 from __future__ import annotations
 
@@ -45,7 +45,7 @@ def iter_payload_tables(
 
 
 def convert_runs(ids: Sequence[str], using: str) -> None:
-    """Convert runs that the open transaction has inserted."""
+    """Re-encode the payloads and errors of runs that were inserted in the current transaction."""
     if serializer.is_outdated(serializer.NATIVE):
         for rows, columns in iter_payload_tables(ids, using):
             for row in rows.filter(serialization=serializer.NATIVE).iterator():
@@ -57,7 +57,7 @@ def convert_runs(ids: Sequence[str], using: str) -> None:
 
 
 def _hide_hashes(row: Any) -> dict[str, Any]:
-    """Return new values for the columns whose plain hashes would let a reader guess the arguments."""
+    """Return column values that replace a row's unkeyed hashes, which could reveal its arguments."""
     match row:
         case WorkflowStatus():  # A copy has no deduplication id, so nothing looks it up by its call.
             return {"headers": {key: value for key, value in row.headers.items() if key != CALL_HEADER}}

@@ -1,4 +1,4 @@
-"""Cancels the runs that are about rows which the application deletes."""
+"""Cancels the runs that are linked to a row with `about=` when the application deletes that row."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ _spare: ContextVar[Spare | None] = ContextVar("durable_spared_runs", default=Non
 
 @contextmanager
 def sparing(spare: Spare) -> Iterator[None]:
-    """Keep the deletes in the block from cancelling some runs."""
+    """Within the block, deleting a row doesn't cancel the runs that `spare` returns."""
     token = _spare.set(spare)
     try:
         yield
@@ -32,10 +32,11 @@ def sparing(spare: Spare) -> Iterator[None]:
 
 
 def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) -> None:
-    """Cancel runs in the open transaction on `using`, and those in other databases once it has committed.
+    """Cancel the runs that are linked to these deleted rows.
 
-    `caller` is the run that deletes the rows. It continues, and so does its family, whose runs may be waiting
-    for each other.
+    Runs in the database `using` are cancelled in the current transaction, and those in other databases after
+    it commits. `caller` is the run that deletes the rows. It isn't cancelled, and neither is any run in its
+    tree of parents and children, because those may be waiting for each other.
     """
     reason = f"{keys[0]} was deleted" if len(keys) == 1 else "a row that it is about was deleted"
     # The keys include those of parent rows, unless the delete keeps them.
@@ -53,7 +54,7 @@ def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) ->
 def cancel_runs(
     condition: Q, reason: str, using: str, caller: str | None, spare: Spare | None = None
 ) -> None:
-    """Cancel the matching runs, except for follow-ups and for the family of the run `caller`."""
+    """Cancel the matching runs, except for undos, failure handlers, and runs in the caller's own tree."""
     runs = WorkflowStatus.objects.using(using).filter(condition, status__in=sources("cancel"))
     seen: set[str] = set()
     # A run may start a child until it is cancelled, so look again afterwards.

@@ -110,8 +110,9 @@ def find_existing(
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input", "serialization").first()
     if taken is not None:
-        _check_same_id(name, taken[0], workflow_id, options)
-        if not serializer.is_same(taken[1], taken[2], given, serializer.own().tag):
+        stored_name, stored_input, stored_tag = taken
+        _check_same_id(name, stored_name, workflow_id, options)
+        if not serializer.is_same(stored_input, stored_tag, given, serializer.own().tag):
             _keep_dropped_arguments(workflow_id, given, using)
         return workflow_id
     live = runs.filter(queue=queue, deduplication_id__isnull=False, status__in=ACTIVE)
@@ -122,14 +123,15 @@ def find_existing(
     holder: str | None = next(iter(holders), None)
     for turn_id in (options.deduplication_id, call_hash):
         if holder is None and turn_id is not None:
-            holder = next(iter(list_runs_in_turn(build_turn_key(queue, turn_id), using)), None)
+            in_turn = list_runs_in_turn(build_turn_key(queue, turn_id), using)
+            holder = next(iter(in_turn), None)
     if holder is not None and options.on_duplicate != "return_existing":
         raise Deduplicated(queue, str(options.deduplication_id), holder)
     return holder
 
 
 def list_runs_in_turn(key: str, using: str) -> list[str]:
-    """Return the ids of the unfinished runs of a key, except for those that clean up after another."""
+    """Return the ids of the unfinished runs that take turns on this key, except undos and handlers."""
     places = Turn.objects.using(using).filter(key=key).exclude(state="left")
     ids = list(places.values_list("workflow_id", flat=True))
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("id", "status", "headers")
@@ -149,9 +151,9 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
 
 
 def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
-    """Return the headers that put a new run at the back of the key that a run with these headers has.
+    """Given an existing run's headers, return those that make a new run take turns on the same key.
 
-    They are empty if that run takes turns only for the sake of a failure handler or an undo.
+    Return no headers if the existing run takes turns only because of a failure handler or an undo.
     """
     key = headers.get(TURN_HEADER, "")
     if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
@@ -170,10 +172,11 @@ def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
 
 
 def hold_until_commit(workflow_id: str, using: str) -> None:
-    """Keep a run that has not started from starting until the caller's transaction ends.
+    """Lock a queued run, so that it can't start until the caller's transaction ends.
 
-    The run stands in for a new one, so it must see what the caller has written. Overlapping callers could
-    hold it forever, so once it is overdue, only a caller who finds it unlocked holds it.
+    The caller's enqueue has returned this run instead of creating one, so the run must see the caller's
+    writes. Overlapping transactions could block it forever, so an overdue run is locked only if no other
+    transaction has locked it.
     """
 
     def hold(*, even_if_overdue: bool) -> Rows:
@@ -181,10 +184,15 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
             "lock_unstarted_run", {"id": workflow_id, "even_if_overdue": even_if_overdue}, using
         )
 
-    if connections[using].get_autocommit() or not (rows := hold(even_if_overdue=False)):
+    if connections[using].get_autocommit():
+        return
+    rows = hold(even_if_overdue=False)
+    if not rows:
         return
     ((is_held,),) = rows
-    if is_held or (_is_unlocked(workflow_id, using) and hold(even_if_overdue=True)):
+    if not is_held and _is_unlocked(workflow_id, using):
+        is_held = bool(hold(even_if_overdue=True))
+    if is_held:
         notify_workers(using)  # Workers skip the run while it is held, so notify them after the commit.
 
 
@@ -358,17 +366,17 @@ def build_children(
     shared = run_params(name, options, parent)
     if not is_many:
         return [{**shared, "id": build_child_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
-    own = _build_columns(name, options, calls, shared["headers"])
-    headers = own.pop("own_headers", ())
-    return [
-        {
-            **shared,
-            **{column.removesuffix("s"): values[index] for column, values in own.items()},
-            "headers": headers[index] if headers else shared["headers"],
-            "id": build_child_id(parent, index + 1, time=restarts + 1),
-        }
-        for index in range(len(calls))
-    ]
+    columns = _build_columns(name, options, calls, shared["headers"])
+    children = []
+    for index, text in enumerate(columns["inputs"]):
+        child = {**shared, "input": text, "id": build_child_id(parent, index + 1, time=restarts + 1)}
+        if "limit_keys" in columns:
+            child["limit_key"] = columns["limit_keys"][index]
+            child["partition_key"] = columns["partition_keys"][index]
+        if "own_headers" in columns:
+            child["headers"] = columns["own_headers"][index]
+        children.append(child)
+    return children
 
 
 def _build_columns(
@@ -410,8 +418,10 @@ def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
         answer = statements.fetch("insert_runs_with_new_ids", params, using)
         notify_workers(using, _choose_subject(params))
         _announce(ids, params, using, queue_exists=answer[0][0])
-    elif taken := set(ids) - _insert("insert_runs", params, using).keys():
-        raise WorkflowIDInUse(min(taken))
+    else:
+        inserted = _insert("insert_runs", params, using)
+        if taken := set(ids) - inserted.keys():
+            raise WorkflowIDInUse(min(taken))
 
 
 def encoded(name: str, call: Call) -> str:
@@ -447,7 +457,7 @@ def _belongs_to_adapter(name: str) -> bool:
 
 
 def _choose_subject(params: dict[str, Any]) -> str:
-    """Return what workers have to read because of these new runs."""
+    """Return the notification for these new runs, which tells workers to check queues, timers or both."""
     has_time = any(params[name] is not None for name in ("run_at", "expires_at", "expires_in", "deadline"))
     if not has_time and params["delay"] is not None and params["delay"] != _in_seconds(0):
         return TIMERS

@@ -62,7 +62,7 @@ class Fingerprints:
 
 
 def build_publisher_mark(publisher: str) -> str:
-    """Return the `fingerprints` of a checkpoint that holds an event of this run. An erasure looks for it."""
+    """Return the value that marks a checkpoint as a copy of this run's event, so `erase()` finds it."""
     return json.dumps({"event_of": publisher})
 
 
@@ -72,7 +72,7 @@ def must_hide_arguments() -> bool:
 
 
 def iter_secrets() -> Iterator[Secret]:
-    """Yield the key of new hashes, and then those that stored hashes may have."""
+    """Yield the secret for new hashes, followed by the secrets that older hashes may have used."""
     if must_hide_arguments():
         yield from (settings.SECRET_KEY, None)
     else:
@@ -97,7 +97,7 @@ def dump_call(call: Call) -> str:
 
 
 def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator[str]:
-    """Yield the fingerprint to store for one or more encoded calls, and then any that they may have had."""
+    """Yield the current fingerprint of the encoded calls, followed by their possible older ones."""
     if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
     for calls in _iter_equal_calls(texts):
@@ -108,19 +108,19 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
 
 
 def add_key(fingerprint: str, secret: Secret = None) -> str:
-    """Hash a stored fingerprint again, for a copy of its run whose arguments are encrypted."""
+    """Hash a fingerprint again with a secret. This is needed when a copy of its run is encrypted."""
     return hash_text(fingerprint[:LENGTH], secret or settings.SECRET_KEY)[:LENGTH] + fingerprint[LENGTH:]
 
 
 def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
-    """Yield each fingerprint, and what `add_key()` may have made of it."""
+    """Yield each fingerprint, followed by the result of `add_key()` for each known secret."""
     for fingerprint in fingerprints:
         yield fingerprint
         yield from (add_key(fingerprint, secret) for secret in iter_secrets() if secret)
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
-    """Parse the calls as they are written, and then with each other spelling of their rows."""
+    """Yield the parsed calls, followed by variants that refer to the same model instances differently."""
     spellings: dict[Spelling, Spelling] = {}
 
     def normalize(value: dict[str, Any]) -> dict[str, Any]:
@@ -149,7 +149,7 @@ def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
 
 
 def _list_spellings(tag: str, label: str, using: str) -> list[Spelling]:
-    """List the ways to write the same row, starting with the given one."""
+    """List the equivalent ways to encode a reference to a row, starting with the given one."""
     spellings = [(tag, label, using)]
     if (model := find_model(label)) is not None:
         primary = find_primary(model, using)

@@ -1,4 +1,4 @@
-"""Builds the headers of a run: its follow-ups, and the context that is captured at enqueue and restored."""
+"""Builds the headers of a run, and restores the caller's context from them when the run executes."""
 
 from __future__ import annotations
 
@@ -80,7 +80,8 @@ def capture() -> dict[str, Any]:
     if (inherited := _inherited.get()) is not None:
         return inherited
     headers: dict[str, Any] = {}
-    language, zone = translation.get_language(), timezone.get_current_timezone()
+    language = translation.get_language()
+    zone = timezone.get_current_timezone()
     if language is not None and language != django_settings.LANGUAGE_CODE:
         headers[LANGUAGE_HEADER] = language
     default = timezone.get_default_timezone()
@@ -108,7 +109,7 @@ def _capture_hooks() -> dict[str, Any]:
 
 @contextmanager
 def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
-    """Give the runs that the block enqueues the context in these headers, and none of the caller's."""
+    """Within the block, new runs take their context from these headers instead of from the caller."""
     # The keys of hooks are dotted paths.
     context = {
         key: value
@@ -150,7 +151,7 @@ def build_serializer_headers() -> dict[str, Any]:
 
 
 def merge_headers(*parts: Mapping[str, Any]) -> dict[str, Any]:
-    """Merge the headers of a new run. It requires the highest format that any of the parts does."""
+    """Merge the headers of a new run, keeping the highest format version among the parts."""
     headers = {key: value for part in parts for key, value in part.items()}
     formats = [part[FORMAT_HEADER] for part in parts if part.get(FORMAT_HEADER)]
     if TENANT_HOOK in headers:
@@ -161,7 +162,7 @@ def merge_headers(*parts: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
-    """Return the keys of the rows that a run with these headers is about."""
+    """Return the keys of the rows that a run is linked to with `about=`, given its headers."""
     if ABOUT_HEADER not in headers:
         return ()
     given = json.loads(headers) if isinstance(headers, str) else headers
@@ -169,9 +170,12 @@ def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
 
 
 def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...]:
-    """Return the rows that a run is about, with those in its arguments replaced by those in `call`."""
+    """Return the keys of the rows that a run will be linked to once `call` replaces its arguments."""
     keys = read_row_keys(run.headers)
-    if not workflows.knows(run.name) or not (known := workflows.get(run.name)).about:
+    if not workflows.knows(run.name):
+        return keys
+    known = workflows.get(run.name)
+    if not known.about:
         return keys
     if keys:
         stored = serializer.decode_call(run.input, run.serialization)
@@ -188,7 +192,7 @@ def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
-    """Build the headers that make a bad end enqueue the workflow `name`. See `workflows.follow_ups`."""
+    """Build the headers that enqueue the workflow `name` as a run's undo or failure handler."""
     # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
     empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
     given = {column: value for column, value in columns.items() if value}
@@ -255,7 +259,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
 
 
 def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:
-    """Pass on the schema of a run that was enqueued before the project switched to the package's hook.
+    """Copy the schema that a project's own tenant hook has stored to the header of the package's hook.
 
     Up to version 0.5.0, projects copied a class named Tenant from the manual.
     """

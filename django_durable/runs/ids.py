@@ -55,8 +55,11 @@ def _generate_batch(size: int) -> list[str]:
 def _next_stamp() -> int:
     milliseconds, rest = divmod(time.time_ns(), NANOSECONDS)
     stamp = milliseconds * STEPS + rest * STEPS // NANOSECONDS
-    # `heappushpop` returns the new timestamp if it isn't higher than the stored one.
-    while heappushpop(_highest, stamp) == stamp:
+    while True:
+        # `heappushpop` returns the new timestamp if it isn't higher than the stored one.
+        lower = heappushpop(_highest, stamp)
+        if lower != stamp:
+            break
         stamp = _highest[0] + 1
     return stamp
 
@@ -78,7 +81,7 @@ def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: i
 def find_free_ids(
     parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1
 ) -> list[str]:
-    """Return an id for each index, using the lowest suffix from `time` upward that makes them all free."""
+    """Return an unused child id for each index. All get the same suffix, the lowest free one from `time`."""
     while True:
         ids = [build_child_id(parent, index, time=time) for index in indexes]
         if not _find_taken(ids, using):
@@ -87,7 +90,7 @@ def find_free_ids(
 
 
 def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
-    """Return the next `time` whose first id is free, checking many in each query."""
+    """Return the next suffix after `time` for which the first child's id is unused."""
     for start in count(time + 1, TIMES_PER_QUERY):
         ids = {
             build_child_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)

@@ -39,7 +39,7 @@ class Witness(NamedTuple):
 
 
 class Witnesses:
-    """The witnesses of the executions that use one writer. Atomic steps add theirs from any thread."""
+    """Stores the evidence of each execution's commits for one writer. Any thread may add to it."""
 
     def __init__(self) -> None:
         self._witnesses: dict[Fence, tuple[Witness, ...]] = {}
@@ -51,13 +51,13 @@ class Witnesses:
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
 
     def add_step(self, fence: Fence, step: int, checked: Sequence[Witness]) -> None:
-        """Add a committed checkpoint, in place of the witnesses that its write checked."""
+        """Remember a committed checkpoint, and forget the older witnesses that its write has verified."""
         with self._lock:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness not in checked]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), step))
 
     def add_write(self, fence: Fence, server: int, xid: int) -> None:
-        """Add a committed write that left no checkpoint, in place of earlier ones on the same server."""
+        """Remember a committed write that has no checkpoint, replacing earlier ones on the same server."""
         with self._lock:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server != server]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), None, server, xid))
@@ -73,7 +73,10 @@ def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
 
 
 def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages: bool) -> dict[str, str]:
-    """Build the parameters of the fragment lost_commits. Ages matter only in a longer transaction."""
+    """Build the parameters of the SQL fragment `lost_commits`.
+
+    Pass `with_ages` inside a longer transaction, whose snapshot may be older than some of the witnesses.
+    """
     rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]
     ids, times, steps, servers, xids = zip(*rows, strict=True) if rows else [()] * 5
     now = time.monotonic()

@@ -65,11 +65,15 @@ class StoredPayload(NamedTuple):
 
 
 class PersonalRuns:
-    """A snapshot of one database: the runs about a person, the runs `ids`, and those that continue them."""
+    """A snapshot of the runs in one database that hold a person's data.
+
+    It has the runs that are linked to `keys` or listed in `ids`, with their children, forks and follow-ups.
+    """
 
     def __init__(self, keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
         self.caller = caller  # the run that has asked for the erasure
-        self.using, self.keys = using, set(expand_row_keys(keys))
+        self.using = using
+        self.keys = set(expand_row_keys(keys))
         self.rows = (
             WorkflowStatus.objects.using(using).exclude(name=ERASE_WORKFLOW).defer("input", "output", "error")
         )
@@ -91,7 +95,7 @@ class PersonalRuns:
         self._keep_needed(self.kept)
 
     def _collect(self, found: list[WorkflowStatus]) -> None:
-        """Add runs with their children, forks and follow-ups, which may not be about the same rows."""
+        """Add these runs to the snapshot, along with their children, forks and follow-ups."""
         while new := {run.pk: run for run in found if run.pk not in self.runs}:
             self.runs |= new
             successors = set[str]()
@@ -128,13 +132,14 @@ class PersonalRuns:
         if _get_label(key) in self._labels:
             return {key}
         if key not in self._owners:
-            owners = self._owners[key] = set()  # Store it first, because foreign keys may form a cycle.
+            owners: set[str] = set()
+            self._owners[key] = owners  # Store it first, because foreign keys may form a cycle.
             if (row := find_row(key)) is not None:
                 owners.update(*map(self._find_owners, build_row_keys(_iter_required_rows(row))))
         return self._owners[key]
 
     def _find_users(self) -> set[str]:
-        """Fill in `needs`. Return the ids of the other runs that need one of the snapshot."""
+        """Record in `needs` which runs depend on which. Return the dependent runs outside the snapshot."""
         if not self.runs:
             return set()
         uses: defaultdict[str, set[str]] = defaultdict(set)
@@ -158,7 +163,7 @@ class PersonalRuns:
         return users - self.runs.keys()
 
     def _iter_waits(self) -> Iterator[tuple[str, str]]:
-        """Yield each run that waits for the end or for an event of one in the snapshot, and that one."""
+        """Yield (waiter, run) for each wait for the result or an event of a run in the snapshot."""
         is_for_run = Q(wait_topic__in=["any", *(f"run {run}" for run in self.runs)])
         waiters = self.rows.filter(is_for_run | Q(wait_topic__startswith="event "), status=Status.WAITING)
         for waiter, topic, several in waiters.values_list("pk", "wait_topic", "wait_topics"):
@@ -170,7 +175,7 @@ class PersonalRuns:
                     yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
 
     def _iter_mentions(self) -> Iterator[tuple[str, str]]:
-        """Yield each unfinished run that has the id of one in the snapshot, and so may ask for it later."""
+        """Yield (holder, run) for each unfinished run whose payloads contain an id from the snapshot."""
         # The caller may have the ids only to pass them to erase(), and may be waiting for the erasure.
         unfinished = (
             self.rows.filter(status__in=ACTIVE).exclude(pk__in=[*self.runs, self.caller]).values("pk")
@@ -183,9 +188,9 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the runs that are about one of these rows, and may still load it by its primary key.
+        """Return the runs that are linked to one of these rows, and may still load it by primary key.
 
-        A run that isn't spared is cancelled, so only its undo counts.
+        For a run that the erasure cancels, only the payloads of its undo are considered.
         """
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _is_unpaid(run)]
         # An undo or a handler reads the payloads of the run that it follows.
@@ -202,7 +207,10 @@ class PersonalRuns:
         return holders
 
     def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
-        """Return whether the parent still knows the child. After continue_as_new(), only a payload can."""
+        """Return whether the parent can still refer to the child.
+
+        After continue_as_new(), that requires the child's id to be in one of the parent's payloads.
+        """
         restarted_at = parent.headers.get(RESTARTED_AT_HEADER)
         if restarted_at is None or aware(child.created_at) >= datetime.fromisoformat(restarted_at):
             return True
@@ -214,10 +222,10 @@ class PersonalRuns:
         self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != Kept.SHARED), reason)
 
     def _keep_needed(self, users: Collection[str]) -> None:
-        while (
-            users := {each for user in users for each in self.needs[user] if each in self.runs}
-            - self.kept.keys()
-        ):
+        """Keep the runs that these runs depend on, directly or indirectly."""
+        while users:
+            needed = {each for user in users for each in self.needs[user] if each in self.runs}
+            users = needed - self.kept.keys()
             self._keep(users, Kept.NEEDED)
 
     def erase(self) -> int:
@@ -265,7 +273,7 @@ def find_row(key: str) -> Model | None:
 
 
 def _iter_required_rows(row: Any) -> Iterator[Model]:
-    """Yield the rows that this one can't outlive."""
+    """Yield the rows that this row refers to with a cascading or protecting foreign key."""
     for field in row._meta.concrete_fields:
         if field.is_relation and field.remote_field.on_delete in DEPENDENT:
             with suppress(ObjectDoesNotExist):  # It has just been deleted.
@@ -274,9 +282,9 @@ def _iter_required_rows(row: Any) -> Iterator[Model]:
 
 
 def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
-    """Return the runs that may still load one of these rows, and those of them whose undo may.
+    """Return two sets: all runs that may still load one of these rows, and the runs whose undo may.
 
-    A run can hold an instance without being about it, so this reads the payloads of all unfinished runs.
+    A run can hold an instance without `about=`, so this reads the payloads of all unfinished runs.
     """
     runs = WorkflowStatus.objects.using(using)
     unfinished = runs.filter(status__in=[*ACTIVE, PARKED])
@@ -307,7 +315,7 @@ def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[StoredPayload]:
 
 
 def _as_scalar(value: object) -> str:
-    """Return an id as `SCALAR` captures it."""
+    """Format an id as it appears in JSON, without the quotes."""
     return json.dumps(str(value), ensure_ascii=False)[1:-1]
 
 
@@ -341,7 +349,7 @@ def _may_continue(run: WorkflowStatus) -> bool:
 
 
 def _is_unpaid(run: WorkflowStatus) -> bool:
-    """Return whether the run has ended, and is all that shows that some steps have yet to be undone."""
+    """Return whether this is an unsuccessful undo, or a quarantined run with steps left to undo."""
     if run.name == UNDO_WORKFLOW:
         return run.status not in (*ACTIVE, Status.SUCCESS)
     return run.status == PARKED and _has_undo(run)

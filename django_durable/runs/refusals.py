@@ -22,7 +22,10 @@ STARTING_OVER = frozenset({"fork", "again", "rewind"})
 
 
 class RunFacts(NamedTuple):
-    """What a refusal depends on. The last three fields are read only for a command that starts over."""
+    """The facts about a run that decide which commands it allows.
+
+    The last three fields are read only for the commands in STARTING_OVER.
+    """
 
     id: str
     name: str
@@ -38,7 +41,7 @@ class RunFacts(NamedTuple):
 
     @property
     def is_undone(self) -> bool:
-        """Whether the undo of its steps has been enqueued, whatever has become of it."""
+        """Whether an undo has been enqueued for the run, regardless of the undo's status."""
         return self.has_undo and self.status in (Status.ERROR, Status.CANCELLED)
 
     @property
@@ -52,7 +55,7 @@ class RunFacts(NamedTuple):
 
 
 class RefusalCause(StrEnum):
-    """Something other than its status that keeps a command from being applied to a run."""
+    """A reason for refusing a command, other than the run's status."""
 
     DELETED = "deleted"
     UNDONE = "undone"
@@ -70,7 +73,7 @@ Refusal = Status | RefusalCause
 
 
 class Wording(NamedTuple):
-    """The texts for a refusal, which the admin translates. `label` follows a number of runs."""
+    """The translatable texts for a refusal. `label` is shown after a count, as in "3 deleted"."""
 
     label: str
     reason: str
@@ -152,14 +155,14 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
 
 
 def read_facts(ids: Sequence[str], using: str, *, starts_over: bool = False) -> Iterator[RunFacts]:
-    """Yield the facts about those of the runs that exist."""
+    """Yield the facts about each of these runs, skipping those that don't exist."""
     if storable := list(filter(statements.is_storable, ids)):
         params = {"ids": statements.text_array(storable), "starts_over": starts_over, "selection": SELECTION}
         yield from map(RunFacts._make, statements.fetch("select_run_facts", params, using))
 
 
 def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> dict[str, Refusal | None]:
-    """Map the id of each of the runs that exists to why `verb` may not be applied to it, or to None."""
+    """Map each existing run's id to the reason for refusing `verb`, or to None if it is allowed."""
     runs = read_facts(ids, using, starts_over=verb in STARTING_OVER)
     return {run.id: find_refusal(verb, run, from_step) for run in runs}
 
@@ -172,7 +175,7 @@ def summarize(counts: Mapping[Any, int], translate: Callable[[str], str] = str) 
 
 
 def explain(refusal: Refusal, run: RunFacts, translate: Callable[[str], str] = str) -> str:
-    """Return the reason for a refusal, and what to do about it, as the rest of a sentence."""
+    """Return a clause for an error message that says why a command was refused and what to do."""
     if isinstance(refusal, Status):
         text = translate(gettext_noop("its status is %(label)s (%(status)s)"))
         return text % {"label": translate(LABELS[refusal]).lower(), "status": refusal}

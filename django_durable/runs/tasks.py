@@ -44,7 +44,7 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
 
     @abstractmethod
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
-        """Return whether `log_finished` is enough for this outcome.
+        """Return whether `log_finished()` can be called instead of `send_finished()` for this outcome.
 
         That method neither blocks nor runs any of the project's code.
         """

@@ -72,7 +72,8 @@ def resolve_duplicate(
                     return None
                 if holder.headers.get(TURN_HEADER, key) != key:
                     raise
-                if options.on_duplicate == "follow" and not (holder.executor_id or holder.last_executor):
+                has_started = holder.executor_id or holder.last_executor
+                if options.on_duplicate == "follow" and not has_started:
                     if enqueue.resolve_alias(holder.name) != enqueue.resolve_alias(name):
                         raise
                     params = enqueue.run_params(name, options, enqueue.NO_PARENT, headers)
@@ -83,12 +84,16 @@ def resolve_duplicate(
                 statements.change("update_deduplication_id_freed", {"id": holder.pk, "key": key}, using)
 
     while True:  # Each repetition means that another caller or a worker has made progress.
-        if (result := run_in_transaction(write, using)) is not None:
+        result = run_in_transaction(write, using)
+        if result is not None:
             return result
 
 
 def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> tuple[str | None, str | None]:
-    """Choose one of a call's deduplication ids and one of its hashes: those in use, or else the first."""
+    """Choose among a call's equivalent deduplication ids and hashes.
+
+    Prefer the id and the hash that an unfinished run is using. Otherwise, return the first of each.
+    """
     used: set[str] = set()
     if len(ids) > 1:
         using = routing.for_enqueue(queue)
@@ -106,7 +111,9 @@ def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> t
             )
         )
         used = {turns.get(key, key) for (key,) in found}
-    return max(ids, key=used.__contains__, default=None), max(hashes, key=used.__contains__, default=None)
+    chosen_id = max(ids, key=lambda each: each in used, default=None)
+    chosen_hash = max(hashes, key=lambda each: each in used, default=None)
+    return chosen_id, chosen_hash
 
 
 def _lock_holder(workflow_id: str, using: str, *, skip_locked: bool = False) -> WorkflowStatus | None:
@@ -123,4 +130,5 @@ def _cancel_others(new_id: str, key: str, caller: str | None, using: str) -> Non
     others = [each for each in enqueue.list_runs_in_turn(key, using) if each not in (new_id, caller)]
     if others:
         error = describe(WorkflowCancelled("", f"replaced by run {new_id}"))
-        send_finished_on_commit(commands.end_runs(others, error, using), using)
+        cancelled = commands.end_runs(others, error, using)
+        send_finished_on_commit(cancelled, using)

@@ -1,4 +1,4 @@
-"""Names what suspended runs wait for, and wakes them from outside a batch.
+"""Builds the SQL parameters for suspending and waking runs, and wakes runs outside a batch.
 
 Before a run is suspended, it locks out the writes that would end its wait, and checks once more whether the
 wait is over. Either the writer sees the run waiting, or the run sees what was written, so no wake-up is lost.
@@ -18,8 +18,14 @@ Topic = tuple[str | None, str]  # the only run that the topic concerns, if any, 
 
 
 def wake_waiters(ended: Sequence[str], using: str, topics: Sequence[Topic] = ()) -> None:
-    """Wake the runs that wait for these runs, which ended in the open transaction, or for these topics."""
-    if (ended or topics) and statements.fetch("update_woken", build_wake_params(ended, topics), using):
+    """Wake the runs that are waiting for one of the `ended` runs, or for one of the `topics`.
+
+    Call this in the transaction that has ended those runs.
+    """
+    if not (ended or topics):
+        return
+    woken = statements.fetch("update_woken", build_wake_params(ended, topics), using)
+    if woken:
         notify_workers(using)
 
 

@@ -43,7 +43,7 @@ class Writer:
         self.blocked: set[Fence] = set()  # executions whose writes are set aside because a row stays locked
 
     def submit(self, *receipts: Receipt) -> None:
-        """Write in the given order, and finish the receipts. A superseded execution gets Superseded."""
+        """Send the writes in order, and store each one's answer or error in its receipt."""
         for rows in batch_slices([receipt.write.size for receipt in receipts]):
             left = receipts[rows]
             attempts = 0
@@ -58,10 +58,10 @@ class Writer:
                         raise ChildrenRejected(error) from error
                     raise
                 left = tuple(receipt for receipt in left if not receipt.is_done)
-                attempts = attempts + 1
+                attempts += 1
 
     def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
-        """Write an outcome after the execution's other writes. Tell `then` whether it still owned the run."""
+        """Write an execution's outcome after its other writes, and then call `then(was_owned)`."""
         receipt = Receipt(ending)
         if isinstance(ending.outcome, NoLongerOwned):
             self.submit(receipt)  # If the run was cancelled, this stops it counting toward limits.
@@ -73,15 +73,15 @@ class Writer:
     def release(self, runs: Iterable[Run], *, is_unstarted: bool = True) -> None:
         """Return runs to their old positions in the queue, without counting their claims.
 
-        Like any other write, this may not have committed on return in a worker.
+        In a worker, this method may return before the write has committed.
         """
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
 
     def exit_if_forked(self) -> None:
-        """Exit if a body has forked this process, and the child would wait for a thread that it lacks."""
+        """Do nothing. A worker's writer overrides this to exit a forked child, which has no writer thread."""
 
     def resume(self, fence: Fence) -> None:
-        """Accept the writes of an execution again after one has failed, because its body starts over."""
+        """Accept an execution's writes again after a failed write. Call this before its body restarts."""
 
     @contextmanager
     def joining(self) -> Iterator[Callable[[Write], Any]]:
@@ -117,7 +117,7 @@ class Writer:
             self.end(Ending(receipt.fence, NoLongerOwned()), then)
 
     def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
-        """Try each write once. A receipt that isn't done afterwards needs a row that is locked.
+        """Try each write once. A write that needs a locked row is left unfinished.
 
         Raise Refused if a receiver of `transition` rejects a change.
         """
@@ -137,7 +137,8 @@ class Writer:
                 if not is_nested:
                     isolate_commit_hooks(self.using)
         else:
-            batch.read(send(batch.statements) if send else statements.fetch_all(batch.statements, self.using))
+            results = send(batch.statements) if send else statements.fetch_all(batch.statements, self.using)
+            batch.read(results)
         batch.confirm()
         self._report_ready(batch)
         for receipt, answer in batch.answers.items():

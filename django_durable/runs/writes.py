@@ -48,7 +48,7 @@ class CommittedBefore(Exception):
 
 
 class Evidence(Enum):
-    """What a `Change` leaves behind to show that a failover has not lost it. See `runs.ownership`."""
+    """How to verify later that a failover hasn't lost a `Change`. See `runs.ownership`."""
 
     CHECKPOINT = auto()  # It records the step in its parameter `step`, if it returns a row.
     SERVER = auto()  # It records nothing, so only the server that committed it is known.
@@ -57,7 +57,7 @@ class Evidence(Enum):
 
 
 class Change(NamedTuple):
-    """One statement of sql/batch/, which is also given the run's `id`. Its answer is its rows.
+    """A write that runs one statement from sql/batch/. Its answer is the rows that are returned.
 
     Without a statement, the change only checks that the execution still owns its run.
     """
@@ -78,11 +78,13 @@ class Change(NamedTuple):
 
 
 class Ending(NamedTuple):
-    """The outcome of an execution. Its answer is False if the run was to wait, but was not suspended.
+    """A write that stores the outcome of an execution.
 
-    That happens if the wait is already over. If `is_optional`, it also happens when a row is locked.
-    `step` is the number of the call that waits. If that is recorded, an earlier attempt whose response was
-    lost has already received the message, so the wait is over too.
+    For a suspension, the answer is False if the run was not suspended because its wait is already over. With
+    `is_optional`, the suspension is also skipped if it needs a locked row.
+
+    `step` is the number of the waiting call. If that call already has a checkpoint, the wait is over: an
+    earlier try has received the message, but the server's response was lost.
     """
 
     fence: Fence
@@ -144,7 +146,7 @@ class Receipt:
         return self.answer
 
     def then(self, function: Callable[[], object]) -> None:
-        """Call `function` once `wait` would not block. It may be called twice, and on any thread."""
+        """Call `function` when the write is done. It may be called twice, and on any thread."""
         self._callbacks.append(function)
         if self.is_done:
             function()
@@ -153,6 +155,7 @@ class Receipt:
         self.answer = answer
         self.error = error
         self.is_done = True
-        callbacks, self._callbacks = self._callbacks, []
+        callbacks = self._callbacks
+        self._callbacks = []
         for function in callbacks:
             function()

@@ -95,7 +95,9 @@ class Body:
             try:
                 with tasks_as_branches(context):
                     body = self._await_body(args, kwargs)
-                    return await (body if context.due is None else _await_until(context.due, body, run.id))
+                    if context.due is None:
+                        return await body
+                    return await _await_until(context.due, body, run.id)
             except Exception as error:
                 if self.declaration.may_do_without_steps:
                     await threads.in_thread(partial(self._choose_retry_delay, error))
@@ -198,15 +200,15 @@ class Body:
             before = set(self.context.branches.tasks)
             traceback.clear_frames(error.__traceback__)
             await asyncio.sleep(0)  # Let the loop start the tasks that close the generators, in order.
-            if closing := set(
-                filter(compat.is_closing_generator, self.context.branches.tasks.keys() - before)
-            ):
+            new_tasks = self.context.branches.tasks.keys() - before
+            closing = set(filter(compat.is_closing_generator, new_tasks))
+            if closing:
                 await asyncio.wait(closing)
             raise
 
 
 def _unwrap_control_flow(error: BaseException) -> BaseException:
-    """Return the ControlFlow exception that is alone in an exception group, or else the error itself."""
+    """Unwrap an exception group that holds only one ControlFlow exception. Return other errors as is."""
     inner = error
     while isinstance(inner, BaseExceptionGroup) and len(inner.exceptions) == 1:
         inner = inner.exceptions[0]

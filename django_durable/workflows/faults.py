@@ -38,7 +38,7 @@ CLASS_IS_MISSING = (
 
 
 class Fault(Enum):
-    """The cause of an error, which determines what the error costs the run."""
+    """The cause of an error, which determines whether it counts as a failed attempt."""
 
     CODE = auto()  # It uses an attempt.
     INFRASTRUCTURE = auto()  # The work is repeated without using an attempt.
@@ -75,31 +75,32 @@ def blame(
             not is_recorded(cause) and is_outage(cause, using)
         ):
             return Verdict(Fault.INFRASTRUCTURE, cause)
-    # The worker itself is behind these two, so they overrule even Fail.
+    # The worker itself causes the next two kinds of error, so they count even if wrapped in Fail.
     for cause in filter(is_stale, walk_causes(error)):
         return Verdict(Fault.INFRASTRUCTURE, cause)  # The code would not have seen it on a new connection.
     if stopping is not None and _was_stopped_with_worker(error, stopping):
         return Verdict(Fault.INFRASTRUCTURE, error)  # Platforms such as Heroku send TERM to every process.
-    for cause in causes if is_atomic else ():
-        if is_conflict(cause) or is_own_timeout(cause):
-            return Verdict(Fault.CONFLICT, cause)
+    if is_atomic:
+        for cause in causes:
+            if is_conflict(cause) or is_own_timeout(cause):
+                return Verdict(Fault.CONFLICT, cause)
     return Verdict(Fault.CODE, error)
 
 
 def report_outage(error: BaseException, cause: BaseException) -> None:
-    """Attach to the error of an isolated call the outage that `blame()` has found in its process."""
+    """Mark the error of an isolated call as caused by an outage that its process has detected."""
     vars(error)[REPORTED_OUTAGE] = cause
 
 
 def blame_process(*, has_started: bool, was_signalled: bool) -> Fault:
-    """Return whether the worker or the code is at fault for how the process of a failed call has ended."""
+    """Return whose fault it is that the process of an isolated call has failed."""
     if not has_started or was_signalled:  # The programs of the code have probably died of the stop signal.
         return Fault.INFRASTRUCTURE
     return Fault.CODE
 
 
 def find_deploy_error(error: BaseException, run: Run) -> BaseException | None:
-    """The part of `blame()` that needs no connection, and is safe on an event loop."""
+    """Return the cause of this error that comes from a deploy, or None. This never blocks."""
     return next((cause for cause in _list_causes(error) if _comes_from_deploy(cause, run)), None)
 
 
@@ -118,7 +119,11 @@ def _comes_from_deploy(error: BaseException, run: Run) -> bool:
 
 
 def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: bool) -> Exception | None:
-    """Blame the deploy for an error that would fail the run at a point that its body had passed before."""
+    """Return a deploy error to raise instead of `error` if the code seems to have changed, or None.
+
+    That is the case if a replay fails at a point that an earlier execution has passed, or if the class of a
+    recorded error no longer exists.
+    """
     if not isinstance(error, Exception) or is_row_missing(error):
         return None
     if is_from_history and is_class_missing(error):
@@ -138,10 +143,10 @@ def is_row_missing(error: BaseException) -> bool:
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
-    """Return whether a deploy's error defers the run instead of failing it.
+    """Return whether an error that a deploy has caused should defer the run instead of failing it.
 
-    A mismatch may also come from a body that isn't deterministic, which no deploy would cure. It therefore
-    fails the run, unless that could start an undo. With `may_fail`, so does any other error.
+    Most such errors defer the run. A mismatch fails it, because the body may just not be deterministic, and
+    `may_fail` treats any error that way. But a run is always deferred if failing could start an undo.
     """
     if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
         return _has_undos(run.id, using)
@@ -171,10 +176,10 @@ def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) ->
 
 
 def _list_causes(error: BaseException) -> list[BaseException]:
-    """List the error and those of its causes that may excuse it.
+    """List the error and the causes that `blame()` should inspect.
 
-    With Fail, Cancel or Snooze, the code has decided for itself. A recorded error was judged when it
-    happened, so it excuses nothing that goes wrong while the body handles it.
+    The search stops at Fail, Cancel and Snooze, which the code has raised on purpose. It also stops at a
+    recorded error, which was already classified when it happened.
     """
     causes = walk_causes(error, lambda each: isinstance(each, exceptions.ControlFlow) or is_recorded(each))
     return [
@@ -183,7 +188,7 @@ def _list_causes(error: BaseException) -> list[BaseException]:
 
 
 def _has_undos(workflow_id: str, using: str) -> bool:
-    """Return whether the run has steps to undo, or an unfinished ancestor that may fail with it does."""
+    """Return whether the run or one of its unfinished ancestors has steps to undo."""
     # Steps can be declared before Django has loaded the models.
     from django_durable.models import WorkflowStatus
 

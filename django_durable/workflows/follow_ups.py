@@ -1,4 +1,4 @@
-"""Prepares and executes the runs that follow a bad end: the undo of a run's steps, and its failure handler.
+"""Prepares and executes a run's follow-ups: the undo of its steps, and its failure handler.
 
 A run can end in any process, including one without its code. Everything that a follow-up needs is therefore
 stored beforehand, in the run's headers `undo` and `on_failure` and in its `Undo` rows. A trigger inserts the
@@ -47,7 +47,7 @@ def is_outdated(context: WorkflowContext, declaration: WorkflowDeclaration) -> b
 
 
 def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-    """Give a run what its enqueue couldn't know: its failure handler, and the configured serializer."""
+    """Add the failure handler and the current serializer to a run that was enqueued without them."""
     if _lacks_handler(context, declaration):
         add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
     if _has_old_serializer(context):
@@ -109,19 +109,25 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
 
 
 def build_owner_mark(context: WorkflowContext) -> str:
-    """Return the `fingerprints` of a checkpoint whose step this run would undo."""
+    """Return the value that marks a checkpoint's step as one that this run is responsible for undoing."""
     return json.dumps({"undone_with": context.run.id})
 
 
 def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> None:
-    """Fail a run that replays a step which another run may undo. Imports and older releases copy them."""
+    """Fail the run if this checkpoint was copied from another run, which may undo its step.
+
+    Imports and the forks of older releases make such copies.
+    """
     if recorded.fingerprints not in (None, build_owner_mark(context)) and not context.is_dry_run:
         context.broken_by = Fail(COPIED.format(step=recorded.step, name=recorded.name))
         raise context.broken_by
 
 
 def undo_steps(run: Handle) -> None:
-    """Undo the steps of a run, the latest first. The rows cannot change, because that run cannot restart."""
+    """Undo the steps of a run in reverse order.
+
+    It is safe to read the `Undo` rows outside a step, because an undone run can't restart and change them.
+    """
     context = required(UNDO_WORKFLOW)
     # The id alone could belong to a new run, if the one that this run follows has been deleted.
     undos = Undo.objects.using(context.using).filter(workflow_id=run.id).order_by("-id")
@@ -182,7 +188,12 @@ class UndoneRun:
             if number > 0 and recorded.error is None
         }
         # If a retry of the run has repeated a call, the checkpoint belongs to the latest one.
-        return {row.id: found for row in self.undos if (found := by_key.pop(self.get_key(row), None))}
+        results = {}
+        for row in self.undos:
+            checkpoint = by_key.pop(self.get_key(row), None)
+            if checkpoint is not None:
+                results[row.id] = checkpoint
+        return results
 
     @cached_property
     def _history(self) -> dict[int, StoredCheckpoint]:
@@ -198,7 +209,7 @@ class UndoneRun:
 
 
 def _find_step(path: str) -> StepDeclaration:
-    """Return the step with this path, importing its module if necessary. That module may just import it."""
+    """Return the step at this path, importing its module if necessary. The path may be a re-export."""
     if path not in registry.steps:
         with suppress(ImportError):
             declaration = getattr(find_stored(*path.split(":", 1)), "declaration", None)

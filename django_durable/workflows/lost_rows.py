@@ -24,7 +24,8 @@ def mark_lost_rows(context: WorkflowContext, references: Sequence[Reference]) ->
     lost = json.loads(run.headers).get(LOST_ROWS_HEADER, {}).get(round_key, [])
     if not (run.has_history or context.is_dry_run):
         with outside_body(context):
-            if (missing := find_missing(references)) or lost:
+            missing = find_missing(references)
+            if missing or lost:
                 stored = WorkflowStatus.objects.using(context.using).filter(pk=run.id)
                 headers, executor, error = stored.values_list("headers", "last_executor", "error").get()
                 lost = headers.get(LOST_ROWS_HEADER, {}).get(round_key, [])

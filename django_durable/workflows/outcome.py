@@ -97,7 +97,10 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
 
 
 def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
-    """Act on whose fault the error is. An outage that the body keeps causing ends up as its own error."""
+    """Return the outcome for an error, depending on whose fault it is, or None to call the body again.
+
+    If the body causes the same outage again and again, that counts as its own error.
+    """
     context = body.context
     run = body.context.run
     is_in_arguments = error is body.argument_error
@@ -125,7 +128,7 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
 
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
-    """Raise the error to leave the run to other code, or fail the run if that may never help."""
+    """Raise the error, so that the run waits for a deploy. Return `Failed` if a deploy may not help."""
     run = context.run
     origin = context.get_failure_origin(error)
     # Another program may have enqueued the run with JSON that no code can read.
@@ -146,8 +149,10 @@ def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outco
     mark_suspended(context)
     if wait.is_sleep and not get_waiting_calls(context):
         return Waiting(wait)
-    if not (suspended.is_written or context.commit(Ending(context.fence, Waiting(wait)))):
-        return None
+    if not suspended.is_written:
+        is_suspended = context.commit(Ending(context.fence, Waiting(wait)))
+        if not is_suspended:
+            return None
     recheck_limits(context)
     retry_on_outage(lambda: warn_about_starvation(context.run, wait.runs, context.using), context.using)
     return Waiting(wait, is_written=True)
@@ -187,7 +192,8 @@ def _classify(error: BaseException, body: Body, origin: FailureOrigin | None) ->
             return Cancelled(serializer.encode_error(exceptions.WorkflowCancelled(run.id, error.reason)))
         case exceptions.Fail() | exceptions.NotSerializable() | exceptions.PayloadTooLarge():
             return Failed(_encode(error, origin), error)
-    if (delay := body.get_retry_delay(error)) is not None:
+    delay = body.get_retry_delay(error)
+    if delay is not None:
         return Deferred(delay, failures=1, forgiven=1, error=_encode(error, origin), cause=error)
     return Failed(_encode(error, origin), error)
 

@@ -66,7 +66,9 @@ worker_logger = logging.getLogger("django_durable.worker")
 
 
 class Execution:
-    """One claim of a run. As a context manager, it lets `stop()` reach the body of its current `context`.
+    """The execution of a run, from its claim until its outcome is written.
+
+    Use it as a context manager around the body, so that `stop()` can interrupt the body.
 
     After the outcome's write, `on_written` is called with the execution and whether it still owned the run.
     """
@@ -89,7 +91,9 @@ class Execution:
         if run.deadline_us is not None:
             self.due = time.monotonic() + (run.deadline_us - run.started_us) / 1_000_000
         self.started_at: float | None = None  # on the monotonic clock; None if it isn't running
-        self.is_stopped = self._is_cancelled = self._has_crashed = False
+        self.is_stopped = False
+        self._is_cancelled = False
+        self._has_crashed = False
         self.context: WorkflowContext | None = None
         self.last_context: WorkflowContext | None = None  # outlasts its body, for the wait after an outage
         self._task: asyncio.Task[Any] | None = None
@@ -126,7 +130,8 @@ class Execution:
         """Stop the clock. If the execution crashed without an outcome, report that at once."""
         self.last_context = None
         if self.started_at is not None:
-            self._seconds, self.started_at = time.monotonic() - self.started_at, None
+            self._seconds = time.monotonic() - self.started_at
+            self.started_at = None
         if crash is not None:
             self._has_crashed = True
             self._report(None, crash)
@@ -183,10 +188,13 @@ class Runner:
         The run's database must be the current one.
         """
         try:
-            outcome = self._begin(execution) or self._call(execution)
+            outcome: Outcome | None = self._begin(execution)
+            if outcome is None:
+                outcome = self._call(execution)
         except BaseException as error:
             outcome = self._defer_or_raise(execution, error)
-        if written := self._end(execution, outcome):
+        written = self._end(execution, outcome)
+        if written is not None:
             wait_for_write(
                 lambda seconds: wait([written], seconds).done, lambda: execution.fence in self.writer.blocked
             )
@@ -196,10 +204,13 @@ class Runner:
     async def aexecute(self, execution: Execution) -> Outcome:
         """Execute an async run on the shared event loop; see `execute`."""
         try:
-            outcome = self._begin(execution) or await self._acall(execution)
+            outcome: Outcome | None = self._begin(execution)
+            if outcome is None:
+                outcome = await self._acall(execution)
         except BaseException as error:
             outcome = self._defer_or_raise(execution, error)
-        if written := self._end(execution, outcome):
+        written = self._end(execution, outcome)
+        if written is not None:
             was_owned = await asyncio.wrap_future(written)
             await in_thread(partial(self._send_task_finished, execution, was_owned))
         return outcome
@@ -263,12 +274,16 @@ class Runner:
         run = execution.run
         declaration = workflows.get(execution.run.name)
         read = partial(self._read_history_and_topics, run)
-        history, topics = await in_thread(partial(read, execution.history)) if run.has_history else ({}, None)
+        history: Checkpoints = {}
+        topics = None
+        if run.has_history:
+            history, topics = await in_thread(partial(read, execution.history))
         context = None
         while not execution.is_stopped:
             context = self._create_context(execution, history, context)
             context.is_async = True
-            context.topics = topics
+            if topics is not None:
+                context.mailbox.topics = topics
             body = Body(context, declaration)
             value = None
             error = None
@@ -311,10 +326,13 @@ class Runner:
             context.lost_connections = previous.lost_connections
             is_rejected = isinstance(previous.broken_by, ChildrenRejected)
             context.batches_children = previous.batches_children and not is_rejected
-        context.due, context.stopping, context.in_worker = execution.due, self.stopping, self.in_worker
+        context.due = execution.due
+        context.stopping = self.stopping
+        context.in_worker = self.in_worker
         context.get_paused_names = lambda: self.paused_names
         context.endings = self._endings if execution.has_spare_slot else None
-        execution.context = execution.last_context = context
+        execution.context = context
+        execution.last_context = context
         return context
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
@@ -335,7 +353,8 @@ class Runner:
     def _end(self, execution: Execution, outcome: Outcome) -> Future[bool] | None:
         """Hand the outcome to the writer. Return a future for the write if `task_finished` must follow."""
         execution.end()
-        execution.outcome, ending = outcome, Ending(execution.fence, outcome)
+        execution.outcome = outcome
+        ending = Ending(execution.fence, outcome)
         task = find_task(execution.run.name) if isinstance(outcome, FINAL) else None
         written: Future[bool] | None = None
         if isinstance(outcome, Waiting) and outcome.is_written:
@@ -348,7 +367,8 @@ class Runner:
             written = Future()
             written.set_running_or_notify_cancel()  # Now a waiter that is cancelled can't cancel the future.
             self.writer.end(ending, written.set_result)
-        if (ended := self._endings.pop(execution.run.id, None)) is not None:
+        ended = self._endings.pop(execution.run.id, None)
+        if ended is not None:
             ended.set_result(None)
         return written
 
@@ -356,7 +376,10 @@ class Runner:
         """Send the signal, then report the run as done, so that an exiting worker waits for receivers."""
         stored = WorkflowStatus.objects.using(self.using).filter(pk=execution.run.id)
         try:
-            if was_owned and (row := retry_on_outage(stored.first, self.using)) is not None:
+            if not was_owned:
+                return
+            row = retry_on_outage(stored.first, self.using)
+            if row is not None:
                 cause = execution.outcome.cause if isinstance(execution.outcome, Failed) else None
                 send_finished_for_row(row, cause)
         except LockedOut:

@@ -243,7 +243,9 @@ MUTANTS = {
         ("task",),
     ),
     "task-finished-unwritten": Mutant(
-        in_source(Runner._send_task_finished, "was_owned and ", ""), "task_finished was sent", ("task",)
+        in_source(Runner._send_task_finished, "if not was_owned:", "if False:"),
+        "task_finished was sent",
+        ("task",),
     ),
     "schedule-skips-missed": Mutant(
         in_source(firing._find_due, "row.catch_up == Schedule.CatchUp.ALL", "False"),

@@ -48,15 +48,19 @@ def commit(
     writes: list[Callable[[], object]] | None = None,
 ) -> None:
     """Record the outcome, in one transaction with the row of a `result` and with other `writes`."""
-    context, seconds = integration.get_run_context(), time.monotonic() - attempt.started
-    value, error = (None, outcome) if isinstance(outcome, BaseException) else (outcome, None)
+    context = integration.get_run_context()
+    seconds = time.monotonic() - attempt.started
+    error = outcome if isinstance(outcome, BaseException) else None
+    value = outcome if error is None else None
     checkpoint = integration.OwnCheckpoint(value, error, seconds)
 
     def write() -> None:
         if not attempt.began_in_transaction and integration.is_in_transaction(context.using):
             attempt.uncommitted = write_when_unlocked
         with result_transaction(context.using) if writes else nullcontext():
-            if checkpoint.write("insert_own_step_and_result", result) if result else checkpoint.write():
+            statement = "insert_own_step_and_result" if result else "insert_own_step"
+            is_new = checkpoint.write(statement, result or {})
+            if is_new:
                 for each in writes or ():
                     each()
         attempt.outcome = outcome

@@ -100,7 +100,7 @@ def _unchanged(checkpoint: Checkpoint) -> Write:
 
 
 def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]) -> Operation:
-    """Replay the next call, or call `write` with its step number. That must record its value.
+    """Replay the next call if it is recorded. Otherwise call `write(number)`, which must record it.
 
     An error that `write` raises is recorded as the result of the call.
     """
@@ -126,9 +126,12 @@ def recording_errors(
             raise
         error = add_database_hint(failure, context.using)
         text = serializer.encode_error(error)
-        if context.commit(to_write(Checkpoint.of(context.run, number, name, error=text))):
+        checkpoint = Checkpoint.of(context.run, number, name, error=text)
+        is_new = context.commit(to_write(checkpoint))
+        if is_new:
             return raised(error, text, number)
-    return replayed(retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using))
+    recorded = retry_on_outage(lambda: read_step(context.run.id, number, context.using), context.using)
+    return replayed(recorded)
 
 
 def build_checkpoint(
@@ -139,7 +142,7 @@ def build_checkpoint(
 
 
 def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:
-    """Record and return a value or a `Raised` that has no effect to commit with it."""
+    """Record and return the result of a call that has no side effect. It is a value or a `Raised`."""
     if not isinstance(result, Raised):
         context.record(build_checkpoint(context, number, name, result))
         return result
@@ -161,7 +164,7 @@ def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Ope
 def build_change(
     context: WorkflowContext, number: int, name: str | None, statement: str, params: Mapping[str, Any]
 ) -> Change:
-    """Build the write for a statement that records its own call, unless `name` is None."""
+    """Build a write whose statement also inserts the call's checkpoint, unless `name` is None."""
     call = {
         "step": number,
         "name": name,
@@ -173,7 +176,7 @@ def build_change(
 
 
 def build_unrecorded_change(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
-    """Build the write of a step, or of a body that reports its progress."""
+    """Build a write without a checkpoint, for a call inside a step or for a progress report."""
     change = build_change(context, step_number() or context.numbering.last, None, statement, params)
     # No record depends on the progress that a body reports.
     return change._replace(evidence=Evidence.SERVER if current() is None else Evidence.NONE)
@@ -190,7 +193,7 @@ def add_headers(context: WorkflowContext, headers: Mapping[str, Any]) -> None:
 
 @contextmanager
 def outside_body(context: WorkflowContext) -> Iterator[None]:
-    """Leave the body within the block, because signal receivers and other hooks are not part of it."""
+    """Run the block as if outside the workflow, so that calls by signal receivers aren't recorded."""
     with running_workflow(None), routing.DatabaseScope(context.using, pinned=True):
         yield
 
@@ -217,7 +220,8 @@ def transact(
         with outside_body(context) if record else nullcontext():
             value = act()
         if record is not None:
-            if not write(record(value)):
+            is_new = write(record(value))
+            if not is_new:
                 raise CommittedBefore
         elif not own_row_first:
             # What `act` has committed in another database would be repeated after a timeout.
@@ -241,7 +245,7 @@ def transact(
 
 
 def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
-    """Call `act`, which views and steps share. A step does so through `transact()`."""
+    """Call `act`. Inside a step, do so in a transaction that commits only if the run is still owned."""
     context = enclosing_workflow()
     if context is None or current() is not None:
         return act()

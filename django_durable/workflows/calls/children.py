@@ -86,7 +86,7 @@ def _enqueue(name: str, options: Options, call: Call) -> Handle:
 def enqueue_unrecorded(
     name: str, options: Options, call: Call, headers: Mapping[str, Any] = NO_HEADERS, **kept: Any
 ) -> EnqueueResult:
-    """Enqueue a run that is not a child. `kept` is passed to `enqueue_one`."""
+    """Enqueue a run that is not a child. Extra keyword arguments are passed to `enqueue_one()`."""
     given = enqueue_runs.encoded(name, call)
     context = enclosing_workflow()
     insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
@@ -108,9 +108,10 @@ def enqueue_from_body(
     headers: Mapping[str, Any] = NO_HEADERS,
     **kept: Any,
 ) -> EnqueueResult:
-    """Enqueue the run of the body's call `number`.
+    """Enqueue a run for the body's call with this step number.
 
-    It is a child, unless it follows: such a run stands in for many callers, so it must not end with one.
+    The run is a child, except with on_duplicate="follow". Such a run is shared by many callers, so it must
+    not be cancelled along with one of them.
     """
     given = enqueue_runs.encoded(name, call)
     run = context.run
@@ -177,7 +178,7 @@ def _start(
 
 
 def inherit_rows(context: WorkflowContext, options: Options) -> Options:
-    """Make a child be about its parent's rows as well as its own. A run that follows is not a child."""
+    """Add the parent's `about` rows to a child's options, except with on_duplicate="follow"."""
     keys = read_row_keys(context.run.headers)
     if not keys or options.on_duplicate == "follow":
         return options
@@ -185,7 +186,10 @@ def inherit_rows(context: WorkflowContext, options: Options) -> Options:
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:
-    """Give a child its parent's rows, and its deadline unless `timeout=None` opted out or it is no child."""
+    """Add the parent's `about` rows and deadline to a child's options.
+
+    A child opts out of the deadline with `timeout=None`. A run with on_duplicate="follow" inherits nothing.
+    """
     options = inherit_rows(context, options)
     if context.run.deadline is None or not options.inherits_deadline or options.on_duplicate == "follow":
         return options

@@ -176,8 +176,10 @@ def _start_children(
             )
         ids = [child["id"] for child in runs]
         children = Children(to_write(enqueue.build_checkpoint(context, number, ids)), runs)
-        if children.size <= CHARACTERS_PER_STATEMENT and _submit(context, children):
-            return enqueue.get_value(ids)
+        if children.size <= CHARACTERS_PER_STATEMENT:
+            is_accepted = _submit(context, children)
+            if is_accepted:
+                return enqueue.get_value(ids)
     return _insert_alone(context, enqueue, number, lambda: enqueue.insert(number, calls), to_write)
 
 
@@ -216,7 +218,8 @@ def _insert_alone(
     # These calls lock the run that they change first.
     takes_over = enqueue.options is not None and enqueue.options.follows_or_replaces
     own_row_first = enqueue.step_name != DEBOUNCE and not takes_over
-    return enqueue.get_value(base.transact(context, insert, record, own_row_first=own_row_first))
+    ids = base.transact(context, insert, record, own_row_first=own_row_first)
+    return enqueue.get_value(ids)
 
 
 def _enqueue_in_task(
@@ -300,7 +303,10 @@ class TaskState:
             return number_repeats(fingerprints, self._seen)
 
     def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Return whether the task depends on this enqueue: it waited after it, or has its run's result."""
+        """Return whether this enqueue must be replayed even if its arguments have changed.
+
+        That is the case if the task was suspended after it, or has recorded the result of its run.
+        """
         if row.fingerprints is None and self._seems_woken:
             return True
         return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
@@ -317,7 +323,7 @@ class TaskState:
 
     @cached_property
     def _seems_woken(self) -> bool:
-        """Whether the task seems to be resuming from a wait that an earlier release began without marking it.
+        """Whether the task seems to be resuming from a wait. Older releases didn't record that.
 
         The run's counters reveal retries after errors and crashes, but not after a deploy, a Snooze or a
         manual retry. There must therefore also be a trace of a wait: its checkpoint, a message, or an awaited

@@ -76,8 +76,10 @@ def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> D
     if context is None:
         return _get_outside(run, key, seconds or 0)
     context.check_no_transaction("get_event()")
-    numbers = context.take_number(), context.take_number()
-    return context.on_loop_if_recorded(_get(context, numbers, run.id, key, seconds), numbers[0])
+    number = context.take_number()
+    timer_number = context.take_number()
+    waiting = _get(context, (number, timer_number), run.id, key, seconds)
+    return context.on_loop_if_recorded(waiting, number)
 
 
 def _get_outside(run: RunAddress, key: str, seconds: float) -> Operation:
@@ -115,12 +117,15 @@ def _get(
         )
         if ends_with_run and not rows:
             raise WorkflowNotFound(publisher)
-        return _decode(rows, None if ends_with_run and rows[0][0] else wait)
+        is_over = ends_with_run and rows[0][0]
+        return _decode(rows, default=None if is_over else wait)
 
     if seconds is not None:
         # The timer is recorded only if the run has to wait.
-        if timer_number not in context.history and (found := poll(None)) is not wait:
-            return _record_copy(context, number, found, publisher)
+        if timer_number not in context.history:
+            found = poll(None)
+            if found is not wait:
+                return _record_copy(context, number, found, publisher)
         until = start_timer(context, timer_number, GET_EVENT_TIMER, seconds)
     try:
         found = yield from wait_for(context, poll, until, wait)
@@ -155,8 +160,8 @@ def _report(done: float | str) -> None:
     if context is None or context.is_dry_run:
         return
     now = time.monotonic()
-    if isinstance(done, str) or done >= 1 or now - context.reported_at >= INTERVAL:
-        context.reported_at = now
+    if isinstance(done, str) or done >= 1 or now - context.throttles.progress_written_at >= INTERVAL:
+        context.throttles.progress_written_at = now
         if context.is_isolated and connections[context.using].in_atomic_block:
             # The write locks the run, which would block a cancel until this transaction ends.
             transaction.on_commit(lambda: set_from_step(PROGRESS, done), using=context.using)
@@ -183,7 +188,8 @@ def is_cancelled() -> bool:
 
 def _ask(context: WorkflowContext) -> None:
     now = time.monotonic()
-    if now - context.cancel_checked_at >= INTERVAL:
-        context.cancel_checked_at = now
-        if not retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using):
+    if now - context.throttles.cancel_checked_at >= INTERVAL:
+        context.throttles.cancel_checked_at = now
+        owned = retry_on_outage(lambda: still_owned({context.fence}, context.using), context.using)
+        if not owned:
             context.broken_by = context.broken_by or Superseded(context.fence)

@@ -95,9 +95,8 @@ def _gather(
         found = yield from wait_for(context, poll, None)
     except exceptions.WorkflowNotFound as missing:
         number = numbers[ids.index(missing.workflow_id)]
-        return results.record_results(
-            context, [results.result_checkpoint(context, number, Raised(missing), missing.workflow_id)]
-        )[0]
+        checkpoint = results.result_checkpoint(context, number, Raised(missing), missing.workflow_id)
+        return results.record_results(context, [checkpoint])[0]
     except exceptions.PayloadTooLarge as error:
         found = dict.fromkeys(ids, Raised(error))
     checkpoints = [
@@ -109,7 +108,8 @@ def _gather(
         )
         for number, run in zip(numbers, ids, strict=True)
     ]
-    return _all(results.record_results(context, checkpoints), return_exceptions, context)
+    values = results.record_results(context, checkpoints)
+    return _all(values, return_exceptions, context)
 
 
 def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContext | None = None) -> Any:
@@ -123,7 +123,10 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
 
 
 def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta | float | None) -> Operation:
-    """Return the handle of a run, the topic of a message, or None for the timeout. A body records it."""
+    """Wait for the first run to end or message to arrive, and return the handle or the topic.
+
+    Return None on timeout. Inside a body, the result is recorded.
+    """
     ids = _ids("wait_first()", runs)
     seconds = check_timeout("wait_first()", timeout)
     topics = tuple(dict.fromkeys(check_identifier("topic", each) for each in several("topics", topics)))
@@ -139,7 +142,10 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     known = None if topics else context.awaited.find_first(ids)
     number = context.take_number(waits=known is None)
     # Without a timeout, the call takes a single number, as it did in earlier releases.
-    timer = None if seconds is None else (context.take_number(waits=known is None), seconds)
+    timer = None
+    if seconds is not None:
+        timer_number = context.take_number(waits=known is None)
+        timer = (timer_number, seconds)
     waiting = _wait_first(context, number, ids, topics, timer, known)
     return converted(
         waiting, lambda first: Handle(first) if isinstance(first, str) else first and first["topic"]
@@ -154,9 +160,9 @@ def _wait_first(
     timer: tuple[int, float] | None,
     known: str | None,
 ) -> Operation:
-    """Return the winner as it is recorded: the id of a run, {"topic": …} or None.
+    """Wait, and return what came first in its recorded form: a run's id, {"topic": …} or None.
 
-    `known` is the winner if an earlier reading shows it.
+    `known` is the id of the first run to end, if an earlier poll has already shown that.
     """
     recorded = context.find(number, WAIT_FIRST)
     if recorded is not None:
@@ -168,15 +174,18 @@ def _wait_first(
             )
             raise context.broken_by
         return winner
-    if not (topics or timer or known) and len(behind := results.find_runs_behind(context, ids)) == len(ids):
-        return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
+    if not (topics or timer or known):
+        behind = results.find_runs_behind(context, ids)
+        if len(behind) == len(ids):
+            return record_result(context, number, WAIT_FIRST, Raised(behind[ids[0]]))
     until = None if timer is None else start_timer(context, timer[0], WAIT_FIRST_TIMER, timer[1])
     patience = Patience(context)
 
     def poll(_: Wait | None) -> str | dict[str, str] | Wait | Pause:
         found = results.poll_statuses(context, ids) if ids else {}
         ended = _find_first(ids, found)
-        if topics and (topic := _find_oldest_topic(context, topics, ended)):
+        topic = _find_oldest_topic(context, topics, ended) if topics else None
+        if topic:
             return {"topic": topic}
         if ended:
             results.remember_reading(context, found)
@@ -195,23 +204,27 @@ def _wait_first(
 
 
 def _find_oldest_topic(context: WorkflowContext, topics: Sequence[str], ended: str | None) -> str | None:
-    """Return the topic of the oldest pending message, unless it was sent after the run `ended` had ended."""
+    """Return the topic of the oldest pending message, or None.
+
+    If `ended` is the id of a finished run, ignore the messages that were sent after it finished.
+    """
     params = {"id": context.run.id, "topics": statements.text_array(topics), "ended": ended}
     rows = retry_on_outage(
         lambda: statements.fetch("select_oldest_message", params, context.using), context.using
     )
     if not rows:
         return None
-    context.topics_until, context.topics = 0.0, None  # The next recv() must not take the mailbox for empty.
+    context.mailbox.forget_topics()  # The next recv() must not assume that the mailbox is empty.
     topic, message_id = rows[0]
-    if next(_get_win_counter(context.run.id, message_id)) == WARN_AFTER_WINS:
+    wins = next(_get_win_counter(context.run.id, message_id))
+    if wins == WARN_AFTER_WINS:
         warn_once(context.run, "message_never_received", NEVER_RECEIVED, topic)
     return str(topic)
 
 
 @lru_cache(maxsize=1024)
 def _get_win_counter(workflow_id: str, message_id: int) -> Iterator[int]:
-    """Count how often a message ends a wait in this process. A loop may be suspended between its calls."""
+    """Return a counter of how often wait_first() has reported this message in this process."""
     return count(1)
 
 
@@ -233,7 +246,9 @@ def _wait_first_outside(runs: Sequence[RunAddress], seconds: float | None) -> Op
         ended = [Handle(first, using) for using, first in firsts.items() if first is not None]
         if len(ended) > 1:
             ended.sort(key=lambda run: run.record.completed_at or timezone.now())
-        return ended[0] if ended else Wait() if seconds == 0 else _keep_waiting(groups)
+        if ended:
+            return ended[0]
+        return Wait() if seconds == 0 else _keep_waiting(groups)
 
     first = yield from wait_for(None, poll, None if seconds is None else time.monotonic() + seconds)
     return None if first is TIMED_OUT else first
@@ -246,8 +261,9 @@ def _gather_outside(runs: Sequence[RunAddress], return_exceptions: bool) -> Oper
 
     def poll(_: Wait | None) -> list[RunResult | None] | Wait:
         found = {using: results.read_results(ids, using) for using, ids in groups.items()}
-        for using, ids in () if return_exceptions else groups.items():
-            results.check_found(ids, found[using], HINT)
+        if not return_exceptions:
+            for using, ids in groups.items():
+                results.check_found(ids, found[using], HINT)
         ordered = [found.get(run.using or "", {}).get(run.id) for run in located]
         return ordered if all(run is None or run.has_ended for run in ordered) else _keep_waiting(groups)
 

@@ -117,7 +117,7 @@ def to_list(kind: str, given: Any) -> list[Any]:
 
 
 class Handle(Generic[R]):
-    """A reference to a run with a result of type `R`. It queries on each access and caches only the alias."""
+    """A reference to a run whose result has the type `R`. Each access queries the database."""
 
     def __init__(self, id: AnyRun, using: str | None = None) -> None:
         self.id = get_run_id(id)
@@ -290,7 +290,7 @@ mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork"
 
 
 def decode_arguments(text: str, serialization: str, follows: str | None, using: str) -> Call:
-    """Return the arguments of a run. A failure handler or an undo gets the run that it follows."""
+    """Decode a run's arguments. A failure handler or an undo gets the handle of the original run."""
     args, kwargs = serializer.decode_call(text, serialization)
     if follows is not None and not args and not kwargs:
         args = (Handle(follows, using),)

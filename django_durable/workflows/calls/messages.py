@@ -62,7 +62,7 @@ def send(
         receivers = context.commit(change._replace(topic=wakes, receivers=ids, queue=context.run.queue))
         _warn_about_ended(receivers, row["topic"])
         if not context.is_async:
-            context.sent_at_call = context.calls
+            context.mailbox.sent_at_call = context.calls
 
     return context.on_loop_if_recorded(base.record_call(context, SEND, write))
 
@@ -95,17 +95,13 @@ def recv(topic: str | None, timeout: timedelta | float | None) -> Operation | No
     check_identifier("topic", topic, optional=True)
     seconds = check_timeout("recv()", timeout)
     context.check_no_transaction("recv()")
-    numbers = context.take_number(), context.take_number()
-    receiving = _recv(context, numbers, topic or "", seconds)
-    recorded = context.history.get(numbers[0])
-    is_empty = seconds is None and _is_empty(context, topic or "")
+    number = context.take_number()
+    timer_number = context.take_number()
+    receiving = _recv(context, (number, timer_number), topic or "", seconds)
+    recorded = context.history.get(number)
+    is_empty = seconds is None and context.mailbox.is_empty(topic or "")
     is_known = is_empty if recorded is None else records.is_light(recorded)
     return NonBlocking(receiving) if is_known else receiving
-
-
-def _is_empty(context: WorkflowContext, topic: str) -> bool:
-    """Return whether the topic had no message at the last read. Any message sent since wakes the run."""
-    return context.topics is not None and topic not in context.topics
 
 
 def _recv(
@@ -118,30 +114,37 @@ def _recv(
     wait = Wait(mailboxes=(topic,))
     until = None
     poll = partial(_poll, context, number, wait)
-    if seconds is None and _is_empty(context, topic):
+    if seconds is None and context.mailbox.is_empty(topic):
         yield wait
     elif seconds is not None:
         # The timer is recorded only if the run has to wait.
-        if timer_number not in context.history and (found := poll(None)) is not wait:
-            return found
+        if timer_number not in context.history:
+            found = poll(None)
+            if found is not wait:
+                return found
         until = start_timer(context, timer_number, RECV_TIMER, seconds)
     found = yield from wait_for(context, poll, until, wait)
-    return base.record_result(context, number, RECV, None) if found is TIMED_OUT else found
+    if found is TIMED_OUT:
+        return base.record_result(context, number, RECV, None)
+    return found
 
 
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
     """Receive and record the oldest message. The branches of an async body share one query for the topics."""
     (topic,) = wait.mailboxes
-    if context.is_async and time.monotonic() >= context.topics_until:
-        context.topics = retry_on_outage(lambda: read_topics(context.run.id, context.using), context.using)
-        context.topics_until = time.monotonic() + TOPICS_CACHE_SECONDS
-    if _is_empty(context, topic):
+    mailbox = context.mailbox
+    if context.is_async and time.monotonic() >= mailbox.expires_at:
+        mailbox.topics = retry_on_outage(lambda: read_topics(context.run.id, context.using), context.using)
+        mailbox.expires_at = time.monotonic() + TOPICS_CACHE_SECONDS
+    if mailbox.is_empty(topic):
         return wait
     change = base.build_change(context, number, RECV, "update_message_received", {"topic": topic})
     change = change._replace(is_poll=True)
     rows = []
-    if suspension is not None and context.sent_at_call == context.calls - 2:  # recv() takes two numbers.
+    follows_send = mailbox.sent_at_call == context.calls - 2  # recv() takes two numbers.
+    if suspension is not None and follows_send:
         # The run is waiting for a reply. If that comes at once, keeping the slot is cheaper than a replay.
         rows = context.commit(change._replace(repeat_until=time.monotonic() + context.patience))
-    rows = rows or context.commit(change, suspension)
+    if not rows:
+        rows = context.commit(change, suspension)
     return serializer.decode(*rows[0]) if rows else wait

@@ -22,7 +22,7 @@ MAX_SECONDS = 2.0
 
 
 class Patience:
-    """The patience for one wait, which begins when this object is created."""
+    """Decides how long a parent keeps its slot during one wait. Create it when the wait begins."""
 
     def __init__(self, context: WorkflowContext) -> None:
         self._context = context
@@ -31,7 +31,7 @@ class Patience:
     def lasts(self, statuses: Sequence[str]) -> bool:
         """Return whether to poll again instead of suspending, given the statuses of the awaited runs."""
         context = self._context
-        if not context.in_worker or context.is_ending or (context.stopping and context.stopping.is_set()):
+        if not context.in_worker or context.is_ending or context.is_worker_stopping:
             return False
         size = max(context.calls, len(context.awaited.children), len(statuses))
         if size < MANY_CALLS or statuses.count(Status.PENDING) < MIN_EXECUTING:
@@ -40,5 +40,5 @@ class Patience:
 
 
 def get_poll_interval(runs: int) -> float:
-    """Return the seconds between two readings of this many runs."""
+    """Return the seconds between two polls, given the number of awaited runs."""
     return min(SUSPENSION_COST + runs * SECONDS_PER_CALL, LINGER)

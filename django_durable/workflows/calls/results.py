@@ -130,13 +130,17 @@ def poll_results(
 def poll_statuses(
     context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
 ) -> dict[str, RunResult]:
-    """Read runs in a batch of the writer. Large payloads are left out."""
+    """Read the statuses of runs as part of the writer's next batch. Large payloads are left out."""
     poll = build_poll(context, "select_results", _build_params(ids, BYTES_IN_BATCH))
-    return {row[0]: RunResult(*row) for row in context.commit(poll, suspension)}
+    rows = context.commit(poll, suspension)
+    return {row[0]: RunResult(*row) for row in rows}
 
 
 def _load_payloads(context: WorkflowContext, runs: Sequence[RunResult]) -> dict[str, RunResult]:
-    """Return ended runs with their payloads. Some are left out if one has been retried in the meantime."""
+    """Load the missing payloads of finished runs, and return the runs by id.
+
+    If a run has been retried in the meantime, it is left out, along with the others in the same query.
+    """
     loaded = {run.id: run for run in runs}
     incomplete = [run for run in runs if not run.has_result]
     for part in batch_slices([run.size for run in incomplete]):
@@ -146,14 +150,17 @@ def _load_payloads(context: WorkflowContext, runs: Sequence[RunResult]) -> dict[
 
 
 def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> None:
-    """Keep the runs for the next calls of the body, unless another branch could change them."""
+    """Cache the polled runs for the body's next calls, unless it has tasks, which could change them."""
     if not context.numbering.has_tasks:
         ended = {run.id: run for run in found.values() if run.has_ended}
         context.awaited.remember(ended, found.keys() - ended.keys())
 
 
 def _take_remembered(context: WorkflowContext, workflow_id: str) -> RunResult | None:
-    """Return a result from the last reading. In a series of waits, load the other small ones with it."""
+    """Remove and return a run's cached result, or None if there is none.
+
+    If the body is collecting several results in a row, also load the payloads of the other small ones.
+    """
     ended = context.awaited.ended
     if workflow_id not in ended:
         return None
@@ -269,7 +276,10 @@ def await_result(
     timer_number: int = 0,
     seconds: float | None = None,
 ) -> Operation:
-    """Wait for a result in a body. Unless it is recorded, an async body can begin this on its event loop."""
+    """Wait for a run's result inside a body.
+
+    If the call isn't recorded yet, it doesn't block before its first yield, so it can begin on an event loop.
+    """
     recorded = context.find(number, RESULT)
     if recorded is not None:
         return replayed(recorded)
@@ -285,13 +295,14 @@ def await_result(
     if found is None:
         found = yield from _await_run(context, workflow_id, seconds, until)
     context.awaited.end_wait(context.calls)
-    return record_results(context, [result_checkpoint(context, number, found, workflow_id)])[0]
+    checkpoint = result_checkpoint(context, number, found, workflow_id)
+    return record_results(context, [checkpoint])[0]
 
 
 def _await_run(
     context: WorkflowContext, workflow_id: str, seconds: float | None, until: float | None
 ) -> Operation:
-    """Return the run once it has ended, or else `Raised`."""
+    """Wait for the run to end, and return its result. Return `Raised` if the wait fails or times out."""
     wait = Wait(runs=(workflow_id,))
     awaited = context.awaited
     patience = Patience(context)
@@ -313,7 +324,7 @@ def _await_run(
         remember_reading(context, found)
         return _take_remembered(context, workflow_id) or wait
 
-    # A body that has used up a reading in which all runs had ended probably wants the rest too.
+    # If the body has taken every result of the last poll, it probably wants the remaining ones too.
     wants_all = awaited.streak >= MANY_CALLS and not (awaited.ended or awaited.active)
     siblings = awaited.list_from(workflow_id, statements.ROWS_PER_STATEMENT if wants_all else MANY_CALLS)
     poll = poll_with_siblings if len(siblings) > 1 and len(awaited.children) >= MANY_CALLS else poll_alone
@@ -387,12 +398,16 @@ def result_checkpoint(
         else found.failure(exceptions.ChildCancelled)
     )
     check_awaited_error(error, workflow_id, run, context.using)
-    output, tag = (
-        (None, run.serialization) if isinstance(found, Raised) else (found.output, found.serialization)
-    )
-    if output is not None and tag == serializer.NATIVE != run.serialization:  # It predates the serializer.
+    output = None
+    tag = run.serialization
+    if not isinstance(found, Raised):
+        output = found.output
+        tag = found.serialization
+    predates_serializer = tag == serializer.NATIVE and tag != run.serialization
+    if output is not None and predates_serializer:
         # Its size isn't checked again, because it was accepted when it was stored.
-        output, tag = serializer.own().dumps(serializer.decode(output, tag), "the result"), run.serialization
+        output = serializer.own().dumps(serializer.decode(output, tag), "the result")
+        tag = run.serialization
     text = None if error is None else serializer.encode_error(error)
     return Checkpoint.of(
         run, number, RESULT, None if text else output, text, serialization=tag, child=workflow_id

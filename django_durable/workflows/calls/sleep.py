@@ -25,8 +25,9 @@ from django_durable.workflows.runtime.context import WorkflowContext, required
 POLL_BACKOFF = Backoff(0.005, 0.5)
 TIMED_OUT = object()
 
-# Looks for a value. It returns that, or else the Wait for it. If it is given a Wait, it may suspend the run
-# in the same batch, which raises Suspended. It returns a Pause to keep the run's slot and be called again.
+# A function that checks once for a value. It returns the value, or a Wait that describes what is missing, or
+# a Pause to keep the run's slot and be called again. If it is given a Wait, it may suspend the run in the
+# same batch, which raises Suspended.
 Poll = Callable[[Wait | None], Any]
 
 # Hooks that are called before each poll outside a body. In tests, they execute the runs that a step awaits.

@@ -22,7 +22,7 @@ from django_durable.workflows.runtime.threads import on_thread, wait_uncancellab
 
 @dataclass(slots=True, eq=False)
 class ResultCall:
-    """A call that waits for a run. Once its `value` is running, the result is being recorded."""
+    """A call that waits for a run. The future `value` can't be cancelled once it is being recorded."""
 
     number: int
     run_id: str
@@ -81,7 +81,8 @@ class Watcher:
             await asyncio.shield(released)
         except asyncio.CancelledError:
             on_cancel()
-            if call.value.cancel():
+            was_cancelled = call.value.cancel()
+            if was_cancelled:
                 self._note_change()
                 self._remove(call)
                 if not self._callers:
@@ -161,7 +162,7 @@ class Watcher:
             self._wake()
 
     def _offer_suspension(self, wait: Wait) -> None:
-        """Count all calls as a single one that waits, so that the run is suspended once the others do."""
+        """Register all calls as one waiting call, so the run is suspended if its other calls wait too."""
         branches = self._context.branches
         self._offered = wait
         branches.waits.append(wait)

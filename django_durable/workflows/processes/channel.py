@@ -59,7 +59,8 @@ def take_message(buffer: bytearray) -> ChannelMessage | None:
     if len(buffer) < HEADER.size:
         return None
     kind, size = HEADER.unpack_from(buffer)
-    if len(buffer) < (end := HEADER.size + size):
+    end = HEADER.size + size
+    if len(buffer) < end:
         return None
     message = ChannelMessage(kind, bytes(buffer[HEADER.size : end]))
     del buffer[:end]
@@ -96,7 +97,7 @@ class LogLevels(NamedTuple):
 
 
 class Environment(NamedTuple):
-    """What a process takes over from the worker. Tests change some of it after the project has loaded."""
+    """The state that a task process copies from its worker. Tests may change it after startup."""
 
     directory: str
     path: list[str]

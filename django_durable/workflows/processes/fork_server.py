@@ -78,7 +78,7 @@ def is_supported() -> bool:
 
 
 def list_lost_threads() -> list[str]:
-    """Return the names of the threads that a fork of this process might miss."""
+    """Return the names of the threads that a forked process would lack, but might need."""
     frames = compat.get_thread_frames()
     names = []
     for thread in threading.enumerate():
@@ -112,7 +112,7 @@ class ForkServer:
         return self._requests is not None
 
     def fork(self, sockets: Sequence[socket.socket]) -> None:
-        """Request a process with this lifeline, channel and log socket, without waiting for it."""
+        """Ask the server to fork a task process that uses these three sockets. Don't wait for it."""
         descriptors = [each.fileno() for each in sockets]
         with self._lock:
             if self._requests is not None:
@@ -176,7 +176,7 @@ class ForkServer:
 
 @contextmanager
 def blocking_stop_signals() -> Iterator[None]:
-    """Block the stop signals for good in the processes that the block starts."""
+    """Block the stop signals within the block, so that new processes start with them blocked."""
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
     try:
         yield
@@ -189,7 +189,10 @@ def _stop(requests: socket.socket, try_to_reap: Callable[[], bool]) -> None:
     requests.close()
     deadline = time.monotonic() + 1
     with suppress(ChildProcessError):  # The project's code has reaped it.
-        while not try_to_reap() and time.monotonic() < deadline:
+        while True:
+            has_exited = try_to_reap()
+            if has_exited or time.monotonic() >= deadline:
+                return
             time.sleep(0.005)
 
 
@@ -198,9 +201,8 @@ def _describe_this_process() -> dict[str, Any]:
     description: dict[str, Any] = {"sys_path": sys.path, "sys_argv": sys.argv}
     description["modules"] = [name for name in sys.modules.copy() if name.startswith(PRELOADED)]
     description["task_modules"] = discovery.list_task_modules()
-    description["has_configurations"] = getattr(
-        sys.modules.get("configurations.importer"), "installed", False
-    )
+    importer = sys.modules.get("configurations.importer")
+    description["has_configurations"] = getattr(importer, "installed", False)
     match find_main_module():
         case ["-m", name]:
             description["init_main_from_name"] = name
@@ -214,14 +216,15 @@ def take_over() -> None:
 
     `run_queues` calls this, so the server gets whatever `manage.py` sets up under its `__main__` guard.
     """
-    if os.environ.pop(SERVES, None):
+    is_server = os.environ.pop(SERVES, None)
+    if is_server:
         parent = pickle.load(sys.stdin.buffer)
         sys.path[:] = parent["sys_path"]
         _load_and_serve(parent)
 
 
 def serve(parent: dict[str, Any]) -> NoReturn:
-    """Be the fork server of a web server, a test or a script, whose main module must not run again."""
+    """Load the project and run the fork server for a parent that isn't a worker, such as a test."""
     _is_loading.set()
     if parent["has_configurations"]:  # django-configurations can't load the settings without its importer.
         import_module("configurations.importer").install()

@@ -80,7 +80,7 @@ async def acall_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: d
 
 
 def _runs_in_place(step: StepDeclaration) -> bool:
-    """Return whether a test calls the step. A process would see neither its rows nor its mocks."""
+    """Return whether to skip isolation in a test, whose rows and mocks another process wouldn't see."""
     return is_eager.get() or (step.isolated == REUSE and is_draining.get())
 
 
@@ -100,7 +100,8 @@ def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any
         if context is not None and context.broken_by is not None:
             raise context.broken_by
 
-    return _unpack(target, _repeat_if_interrupted(target, pickled, check))
+    ending = _repeat_if_interrupted(target, pickled, check)
+    return _unpack(target, ending)
 
 
 async def acall_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
@@ -205,8 +206,9 @@ def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], N
         logger.warning("%s %s; retrying in %.1f s", target.title, ending.interruption, pause)
         with requesting_connection():
             _sleep(pause, check)
-        if context is not None and context.stopping is not None and context.stopping.is_set():
-            record_loss(stopping := exceptions.WorkerStopping(), context)
+        if context is not None and context.is_worker_stopping:
+            stopping = exceptions.WorkerStopping()
+            record_loss(stopping, context)
             raise stopping
 
 
@@ -255,7 +257,7 @@ def _pickle_call(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) 
 
 
 class ProcessCall:
-    """Sends one call to a process, and follows it on the current thread."""
+    """Sends one call to a task process, and handles that process's messages on the current thread."""
 
     def __init__(self, target: Target, check: Callable[[], None]) -> None:
         self.target = target
@@ -271,7 +273,7 @@ class ProcessCall:
         self._loan = SlotLoan(self._context, keeps_process=True)
 
     def run(self, pickled: bytes) -> ProcessEnding:
-        """Return once the process is back in the pool, or is gone along with the programs that it started."""
+        """Make the call. Return once the process is back in the pool, or it and its children have exited."""
         process = self._process
         is_kept = False
         running = [] if self._context is None else self._context.process_calls
@@ -281,18 +283,20 @@ class ProcessCall:
             process.call(pickled, self.target.limits, pool.recycling)
             with self._waiting_for(Obstacle.PROCESS):
                 self._wait_for(Kind.STARTED)
-            is_late = not self._wait_for(Kind.READY, Kind.RETIRING)
-            is_kept = not is_late and self._finish()
+            is_on_time = self._wait_for(Kind.READY, Kind.RETIRING)
+            if is_on_time:
+                is_kept = self._finish()
         finally:
             if is_kept:
                 pool.give_back(process)
             else:
-                self._replies.update(pool.remove(process))  # The result may have arrived just now.
+                last_messages = pool.remove(process)
+                self._replies.update(last_messages)  # The result may have arrived just now.
             running.remove(self)
             for wait in filter(None, [*self._connection_waits, self._aside]):
                 wait.close()
             self._loan.end(timeout=0)
-        return self._conclude(Exit(0) if is_kept else process.exit, is_late=is_late)
+        return self._conclude(Exit(0) if is_kept else process.exit, is_late=not is_on_time)
 
     def _wait_for(self, *kinds: Kind) -> bool:
         """Handle messages until one of these arrives or the process exits. Return False at the time limit."""
@@ -303,7 +307,8 @@ class ProcessCall:
                 process.report_soft_timeout()
             due = self._began + (self.target.limits.timeout or math.inf)
             seconds = min(due, self._began + self._soft_timeout) - time.monotonic()
-            if (message := process.receive(min(seconds, CHECK_INTERVAL))) is not None:
+            message = process.receive(min(seconds, CHECK_INTERVAL))
+            if message is not None:
                 self._handle(message)
                 if message.kind in kinds:
                     break
@@ -324,7 +329,8 @@ class ProcessCall:
                 self._process.pid = int(message.payload)
                 self._began = time.monotonic()
             case Kind.WANTS_CONNECTION:
-                self._connection_waits.append(wait := ExitStack())
+                wait = ExitStack()
+                self._connection_waits.append(wait)
                 wait.enter_context(requesting_connection())
                 wait.enter_context(self._waiting_for(Obstacle.CONNECTION))
             case Kind.STOPS_WAITING if self._connection_waits:
@@ -338,7 +344,8 @@ class ProcessCall:
                 self._began += time.monotonic() - asked  # The code isn't to blame for that wait.
                 self._process.send(ChannelMessage(Kind.HAS_SLOT))
             case Kind.OFFERS_SLOT:
-                self._process.send(ChannelMessage(Kind.LENDERS, b"%d" % self._loan.offer()))
+                lenders = self._loan.offer()
+                self._process.send(ChannelMessage(Kind.LENDERS, b"%d" % lenders))
             case Kind.ENDS_LOAN:
                 asked = time.monotonic()
                 self._loan.end(float(message.payload))
@@ -358,7 +365,8 @@ class ProcessCall:
         process = self._process
         # If the call has left its slot, the run that took it may have started one process too many.
         if Kind.READY in self._replies and self._aside is None and not self._loan.was_lent:
-            while self._replies[Kind.READY] and not process.logs.wait_for_end_of_call(CHECK_INTERVAL):
+            has_logged = bool(self._replies[Kind.READY])
+            while has_logged and not process.logs.wait_for_end_of_call(CHECK_INTERVAL):
                 self._check()
             return True
         process.ask_to_exit()

@@ -128,7 +128,10 @@ def main(channel: socket.socket, logs: socket.socket) -> None:
 
 
 class WorkerLink:
-    """Tells the worker when the code has to wait. For `database.locks`, it stands in for the slots."""
+    """A task process's connection to its worker, through which it reports results and waits.
+
+    It implements `database.locks.Pool`, so that code which waits for a lock can free the worker's slot.
+    """
 
     size = 1
     aside = 0
@@ -145,7 +148,7 @@ class WorkerLink:
         return os.getpid() != self._pid
 
     def send(self, kind: Kind, payload: bytes = b"", *, after: bytes = b"") -> None:
-        """Send a message. `after` is an encoded one that precedes it, so that the worker wakes only once."""
+        """Send a message. `after` is an encoded message to send first, in the same system call."""
         if not self.is_in_fork:
             with self._lock:
                 self._channel.sendall(after + ChannelMessage(kind, payload).encode())
@@ -160,7 +163,10 @@ class WorkerLink:
 
     @contextmanager
     def step_aside(self) -> Iterator[None]:
-        if self.is_in_fork or not close_spare_connections():
+        is_disconnected = False
+        if not self.is_in_fork:
+            is_disconnected = close_spare_connections()
+        if not is_disconnected:
             yield
             return
         self.send(Kind.LEAVES_SLOT)
@@ -172,7 +178,7 @@ class WorkerLink:
 
 
 class ProcessLoan:
-    """The `Loan` of a task process, whose slot belongs to a thread of the worker."""
+    """Lends a run's slot from inside a task process, by asking the worker's thread that holds the slot."""
 
     def __init__(self, worker: WorkerLink) -> None:
         self._worker = worker
@@ -197,7 +203,7 @@ class ProcessLoan:
 
 
 def create_loan() -> Loan:
-    """Return the loan of the current run's slot, wherever its code is executing."""
+    """Return a `Loan` with which the current run can lend its slot, in a worker or in a task process."""
     worker = _worker_link.get()
     if worker is None or worker.is_in_fork or threading.current_thread() is not threading.main_thread():
         return SlotLoan(enclosing_workflow())
@@ -226,7 +232,9 @@ class CallServer:
         connection_created.connect(sessions.abort_queries_on_disconnect)
         hosting.adopt_thread(self._worker.guard_connection_wait)
         while not self._is_retiring:
-            match self._worker.inbox.receive(IDLE_CHECK_INTERVAL if has_open_connections() else None):
+            timeout = IDLE_CHECK_INTERVAL if has_open_connections() else None
+            message = self._worker.inbox.receive(timeout)
+            match message:
                 case Kind.CALL, payload:
                     self._serve_call(payload)
                 case Kind.ENVIRONMENT, payload:
@@ -291,7 +299,8 @@ class CallServer:
                 hosting.release_thread()
                 self._worker.send(Kind.RETIRING, after=result)
                 return
-            self._worker.send(Kind.READY, bytes(self._logs.mark_end_of_call()), after=result)
+            has_logged = self._logs.mark_end_of_call()
+            self._worker.send(Kind.READY, bytes(has_logged), after=result)
             hosting.clean_up(call.run)
         self._ignore_stop_signals()  # A handler that this call has left must not cut off the next one.
         sys.stdout.flush()
@@ -382,7 +391,8 @@ def _call_in_context(
             context.is_isolated = True
             stack.enter_context(routing.DatabaseScope(using))
             stack.enter_context(running_workflow(context))
-            stack.callback(is_in_run.reset, is_in_run.set(True))
+            token = is_in_run.set(True)
+            stack.callback(is_in_run.reset, token)
             stack.enter_context(restored(run.headers, run.id))
         # The caller's tenant and span may differ from those with which the run began.
         tenants.activate(call.tenants)

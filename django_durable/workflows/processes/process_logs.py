@@ -59,7 +59,7 @@ def _walk_loggers(name: str) -> Iterator[logging.Logger]:
 
 
 def _identify_handlers(owner: logging.Logger) -> dict[str, logging.Handler]:
-    """Return a logger's handlers, by keys that are equal in processes that have configured them alike."""
+    """Return a logger's handlers, keyed by a description that is the same in every process."""
     handlers: dict[str, logging.Handler] = {}
     for attached in owner.handlers.copy():
         diversion = _get_diversion(attached)
@@ -123,7 +123,7 @@ class LogSender:
         self.record_keys()
 
     def record_keys(self) -> None:
-        """Note the handlers' current keys. Call this again after setup that the worker may have had too."""
+        """Remember the keys that identify the diverted handlers. Call this again after logging is set up."""
         for owner in compat.get_loggers():
             for key, handler in _identify_handlers(owner).items():
                 if diversion := _get_diversion(handler):
@@ -137,7 +137,7 @@ class LogSender:
             self._worker.sendall(line.encode() + b"\n")
 
     def mark_end_of_call(self) -> bool:
-        """Send a mark for which the worker can wait, if there are new records. Return whether there are."""
+        """Send an end marker if the call has logged anything, and return whether it has."""
         with self._lock:
             if not self._has_sent:
                 return False
@@ -147,7 +147,7 @@ class LogSender:
 
 
 class Diversion:
-    """A handler's first filter, which sends the worker what the handler would emit, and rejects the record.
+    """A filter that sends a handler's output to the worker, instead of letting the handler emit it.
 
     The handler stays in place, so the project's code can still change its level, filters and formatter.
     """
@@ -159,7 +159,8 @@ class Diversion:
 
     def filter(self, record: logging.LogRecord) -> bool:
         try:
-            if accepted := apply_filters(self.handler, record):
+            accepted = apply_filters(self.handler, record)
+            if accepted:
                 self._sender.send(accepted, handler=self.keys, text=self._format(accepted))
         except Exception:
             self.handler.handleError(record)
@@ -221,7 +222,7 @@ def _encode(record: logging.LogRecord) -> dict[str, Any]:
 
 
 def _encode_message(record: logging.LogRecord) -> dict[str, Any]:
-    """Keep the arguments apart for the worker's filters, unless JSON would change the message."""
+    """Encode a record's `msg` and `args` separately, or merged if JSON would change the message."""
     message = record.getMessage()
     if record.args:
         with suppress(Exception):  # An argument may be circular, or have a broken __str__().
@@ -300,7 +301,7 @@ def _decode(fields: dict[str, Any]) -> logging.LogRecord:
 
 
 def _emit(fields: dict[str, Any], keys: dict[str, str], text: str | None) -> None:
-    """Emit a record that has passed the filters of the process's copy of a handler."""
+    """Emit a record through the worker's handler. The task process has already applied the filters."""
     matches = (_identify_handlers(logging.getLogger(name)).get(key) for key, name in keys.items())
     handler = next((each for each in matches if each is not None), None)
     if handler is None:  # The worker has removed it, or has changed it and treats it as another handler.
@@ -339,7 +340,10 @@ class PreparedFormatter:
 
 
 def _call_other_handlers(fields: dict[str, Any], diverted: list[str]) -> None:
-    """Do what `Logger.callHandlers()` does. Sentry hooks that method, and has already seen the record."""
+    """Pass a record to the handlers that only the worker has.
+
+    This avoids `Logger.callHandlers()`, because Sentry hooks that method and has already seen the record.
+    """
     handlers: dict[str, logging.Handler] = {}
     for owner in _walk_loggers(fields["name"]):
         handlers |= _identify_handlers(owner)

@@ -29,7 +29,8 @@ def call_async(
 
     async def call() -> Any:
         asyncio.get_running_loop().set_default_executor(_get_threads(using, guard))
-        _lend_connections_until(ended := asyncio.Event())
+        ended = asyncio.Event()
+        _lend_connections_until(ended)
         try:
             return await function()
         finally:

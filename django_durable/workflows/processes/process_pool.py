@@ -40,7 +40,7 @@ ENVIRONMENT_INTERVAL = 1.0  # seconds between checks for changes, which cost mor
 
 
 class TaskProcess:
-    """The worker's ends of the three sockets of a process. One thread uses it at a time."""
+    """The worker's handle on a task process. Only one thread may use it at a time."""
 
     def __init__(self, fork_server: ForkServer, *, is_reused: bool) -> None:
         self.is_reused = is_reused
@@ -78,16 +78,17 @@ class TaskProcess:
         return pickle.loads(reply) if reply else Exit(1)
 
     def can_take(self, limits: Limits) -> bool:
-        """Return whether this idle process is alive, and earlier calls have left it within these limits."""
+        """Return whether this idle process is alive, and uses less memory than the limits allow."""
         self._exchange(0)
         if len(self._open) < len(self._received) or self._received[self._lifeline]:
             return False
         if limits.max_memory is None or self.pid is None:
             return True
-        return measure_memory([self.pid], limits.max_memory << 20) < limits.max_memory << 20
+        max_bytes = limits.max_memory << 20
+        return measure_memory([self.pid], max_bytes) < max_bytes
 
     def call(self, pickled: bytes, limits: Limits, recycling: Recycling) -> None:
-        """Send a call, along with what has changed since the last one."""
+        """Send a call, preceded by the memory limit and the environment if they have changed."""
         if limits.max_memory != self._max_memory:
             self._max_memory = limits.max_memory
             with suppress(OSError):  # The supervisor is gone, which `receive()` will notice.
@@ -110,11 +111,13 @@ class TaskProcess:
     def receive(self, seconds: float) -> ChannelMessage | None:
         """Return the next message. Return None if it isn't complete after one wait of up to `seconds`."""
         buffer = self._received[self._channel]
-        if (message := take_message(buffer)) is not None or self.has_exited:
+        message = take_message(buffer)
+        if message is not None or self.has_exited:
             return message
         # A daemon that the code has forked may keep the channel open, so do not wait for it to close.
         is_gone = bool(self._received[self._lifeline]) or not self._open
-        if not self._exchange(0 if is_gone else seconds) and is_gone:
+        was_active = self._exchange(0 if is_gone else seconds)
+        if is_gone and not was_active:
             self.has_exited = True
         return take_message(buffer)
 
@@ -139,7 +142,8 @@ class TaskProcess:
         """Wait until the process has exited or the monotonic `deadline`, and return its last messages."""
         messages = []
         while not self.has_exited and (left := deadline - time.monotonic()) > 0:
-            if (message := self.receive(left)) is not None:
+            message = self.receive(left)
+            if message is not None:
                 messages.append(message)
         return messages
 
@@ -176,7 +180,8 @@ class TaskProcess:
 
     def _write(self) -> None:
         try:
-            del self._unsent[: self._channel.send(self._unsent)]
+            sent = self._channel.send(self._unsent)
+            del self._unsent[:sent]
         except BlockingIOError:
             pass
         except OSError:  # The process has died, which `receive()` will notice.
@@ -212,11 +217,13 @@ class ProcessPool:
 
     def borrow(self, limits: Limits) -> TaskProcess:
         """Return a process for one call. Pass it to `give_back()` or `remove()` afterwards."""
-        for process in self._take_idle() if limits.reuses_process else ():
-            if process.can_take(limits):
-                return process
-            self.retire([process])
-        self._all.add(process := TaskProcess(self.fork_server, is_reused=limits.reuses_process))
+        if limits.reuses_process:
+            for process in self._take_idle():
+                if process.can_take(limits):
+                    return process
+                self.retire([process])
+        process = TaskProcess(self.fork_server, is_reused=limits.reuses_process)
+        self._all.add(process)
         return process
 
     def give_back(self, process: TaskProcess) -> None:
@@ -231,7 +238,7 @@ class ProcessPool:
         return messages
 
     def retire(self, processes: list[TaskProcess]) -> None:
-        """Let processes that have no call send their shutdown signals and exit."""
+        """Ask idle processes to shut down, and wait for them to exit."""
         deadline = time.monotonic() + EXIT_TIMEOUT
         for process in processes:
             process.ask_to_exit()
@@ -261,7 +268,9 @@ class ProcessPool:
         """Close the sockets that a fork has inherited. They would keep a dead worker's processes alive."""
         for process in self._all:
             process.close()
-        self._all, self._idle, self._lock = set(), [], threading.Lock()
+        self._all = set()
+        self._idle = []
+        self._lock = threading.Lock()
 
     def _take_idle(self) -> Iterator[TaskProcess]:
         while True:

@@ -35,7 +35,7 @@ def list_descendants(parent: int) -> list[ProcessInfo]:
 
 
 def measure_memory(pids: list[int], limit: int) -> int:
-    """Return the bytes that these processes use together. A result within the limit may be too high."""
+    """Return the total memory of these processes in bytes. Below `limit`, it may be an overestimate."""
     sizes = [_sum_fields(f"/proc/{pid}/status", RESIDENT) for pid in pids]
     if sum(sizes) <= limit:
         return sum(sizes)
@@ -46,8 +46,12 @@ def measure_memory(pids: list[int], limit: int) -> int:
 
 
 def measure_resident_memory(pid: int) -> int:
-    """Return the resident bytes of a process. Other systems tell only the peak of the calling process."""
-    if (size := _sum_fields(f"/proc/{pid}/status", (b"VmRSS:",))) or pid != os.getpid():
+    """Return the resident bytes of a process.
+
+    Outside Linux, return the peak size for the current process, and 0 for any other.
+    """
+    size = _sum_fields(f"/proc/{pid}/status", (b"VmRSS:",))
+    if size or pid != os.getpid():
         return size
     import resource  # This module isn't available on Windows.
 

@@ -40,7 +40,8 @@ class Exit(NamedTuple):
 
 def fork(function: Callable[[], None], *, closing: socket.socket) -> int:
     """Call `function` in a new process that leads its own session, and return the process id."""
-    if pid := os.fork():
+    pid = os.fork()
+    if pid:
         return pid
     try:
         closing.close()
@@ -80,22 +81,26 @@ def _adopt_orphans() -> None:
 
 
 def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) -> None:
-    """Kill the child when the lifeline closes, or when it exceeds the memory limit that came last."""
+    """Kill the child when the lifeline closes, or when it exceeds its current memory limit."""
     inbox = Inbox(lifeline)
     limit = 0
     pause = 0.0
     with suppress(EOFError):
         while not out_of_memory.is_set():
-            if (message := inbox.receive(pause if limit else None)) is not None:
+            message = inbox.receive(pause if limit else None)
+            if message is not None:
                 limit = int(message.payload) << 20
                 pause = 0.0
                 continue
             began = time.thread_time()
             # A process that hasn't run has no memory of its own. After vfork(), it even shows its parent's.
             pids = {child, *(each.pid for each in list_descendants(os.getpid()) if each.has_run)}
-            if (left := limit - measure_memory(list(pids), limit)) < 0:
+            left = limit - measure_memory(list(pids), limit)
+            if left < 0:
                 out_of_memory.set()
-            pause = max(min(left / FASTEST_GROWTH, 60), (time.thread_time() - began) / MEASURING_SHARE)
+            time_to_limit = min(left / FASTEST_GROWTH, 60)
+            measuring_time = time.thread_time() - began
+            pause = max(time_to_limit, measuring_time / MEASURING_SHARE)
     with suppress(ProcessLookupError):
         os.kill(child, signal.SIGKILL)
 

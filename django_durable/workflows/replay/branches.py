@@ -42,18 +42,15 @@ UNRECORDED = 1 << 62
 LEAVING = UNRECORDED + 1  # the index of a branch that may suspend once all results are delivered
 DRIVER = "django_durable.workflows.runtime.driver"
 THREAD_WAITS = {"to_thread", "SyncToAsync.__call__"}
-OUTSIDE_WAITS = THREAD_WAITS | {
-    "sleep",
-    "Lock.acquire",
-    "Semaphore.acquire",
-}  # They need no durable call to end.
+# These waits can end without a durable call.
+OUTSIDE_WAITS = THREAD_WAITS | {"sleep", "Lock.acquire", "Semaphore.acquire"}
 TASK_WAITS = {"asyncio.locks", "asyncio.queues", "asyncio.tasks", "asyncio.taskgroups"}  # modules
 NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 
 @dataclass(slots=True)
 class Branches:
-    """The tasks that an async body started, how many are inside durable calls, and what those wait for."""
+    """Tracks the asyncio tasks of an async body, and what their durable calls are waiting for."""
 
     tasks: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # unfinished tasks
     running: int = 0
@@ -115,7 +112,10 @@ class Branches:
 
 def _is_wakeable(task: asyncio.Task[Any]) -> bool:
     awaits = [(coroutine, compat.get_module_name(frame)) for coroutine, frame in list_awaits(task)]
-    if not awaits or (innermost := awaits[-1][1]) == DRIVER:
+    if not awaits:
+        return False
+    _, innermost = awaits[-1]
+    if innermost == DRIVER:
         return False
     if innermost not in TASK_WAITS and type(compat.get_awaited_future(task)) is asyncio.Future:
         return True
@@ -128,7 +128,7 @@ def _is_wakeable(task: asyncio.Task[Any]) -> bool:
 
 
 def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
-    """Return the coroutines that a task is suspended in, from the outermost to a durable call at most."""
+    """Return the coroutines that a task is suspended in, outermost first. Stop at a durable call."""
     awaits = []
     for coroutine, frame in compat.walk_awaits(task):
         awaits.append((coroutine, frame))
@@ -139,7 +139,7 @@ def list_awaits(task: asyncio.Task[Any]) -> list[tuple[Any, FrameType]]:
 
 @contextmanager
 def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
-    """Cancel what the current task awaits in the block once `loss` returns an error, and raise that error."""
+    """Poll `loss()` during the block. If it returns an error, cancel the block and raise that error."""
     loop = asyncio.get_running_loop()
     task = asyncio.current_task()
     reason: BaseException | None = None
@@ -202,7 +202,8 @@ class SyncBodyTasks:
         caller = self._callers.get(task)
         others = [(each, other) for each, other in self._callers.items() if each is not task]
         if caller is None:
-            caller = self._callers[task] = Caller(now, now)
+            caller = Caller(now, now)
+            self._callers[task] = caller
         elif any(each in caller.overlapping or other.last > caller.first for each, other in others):
             raise AsyncBodyNeeded(WHY, INSTEAD)
         caller.last = now
@@ -229,9 +230,8 @@ class ResultOrder:
         self._undelivered = dict.fromkeys(range(len(ended)))  # in order
         self._numbering = numbering
         self._waiters: list[Waiter] = []
-        self._replaying: dict[
-            asyncio.Task[Any] | None, int
-        ] = {}  # the index of the call that each task is in
+        # The index of the call that each task is replaying.
+        self._replaying: dict[asyncio.Task[Any] | None, int] = {}
         self._arrivals = count()
         self._reserved: dict[asyncio.Task[Any] | None, int] = {}  # arrivals, by task
         self._is_delivery_scheduled = False
@@ -242,7 +242,7 @@ class ResultOrder:
         return number in self._indexes
 
     def get_index(self, numbers: Sequence[int]) -> int:
-        """Return the index in the delivery order of the call that just took these numbers."""
+        """Return the position in the delivery order of the call with these step numbers."""
         if len(numbers) == 1:
             return self._indexes.get(numbers[0], UNRECORDED)
         indexes = sorted(self._indexes[number] for number in numbers if number in self._indexes)
@@ -262,7 +262,7 @@ class ResultOrder:
 
     @contextmanager
     def replaying(self, index: int) -> Iterator[None]:
-        """Hold back later results, without a timeout, until the call in the block has its own.
+        """Hold back all later results until the call that is replayed in the block has its result.
 
         It may have to load its result first, or wait to be cancelled again.
         """
@@ -271,7 +271,8 @@ class ResultOrder:
         try:
             yield
         finally:
-            if self._replaying.pop(task, None) is not None:
+            if task in self._replaying:
+                del self._replaying[task]
                 self.delivered(index)
                 self._schedule_delivery()
 

@@ -86,17 +86,19 @@ class Fit:
             return
         self._waiting.add(branch)
         async with self._lock:
-            if not (self._has_caught_up or await self._wait_for_replay()):
-                # A call that raised before it could be recorded leaves a gap in its own branch.
-                self._stop_at_first(
-                    row for row in self._ahead if get_branch_name(row.key) not in self._waiting
-                )
+            if not self._has_caught_up:
+                is_complete = await self._wait_for_replay()
+                if not is_complete:
+                    # A call that raised before it could be recorded leaves a gap in its own branch.
+                    self._stop_at_first(
+                        row for row in self._ahead if get_branch_name(row.key) not in self._waiting
+                    )
             self._has_caught_up = True
         if self._context.broken_by is not None:
             raise self._context.broken_by
 
     def check_branches(self) -> None:
-        """Check that a body that can go no further has started all recorded tasks and `keyed()` blocks."""
+        """Before a body ends or is suspended, check that it has started all recorded branches."""
         started = self._context.numbering.branches
         self._stop_at_first(
             row
@@ -122,7 +124,7 @@ class Fit:
         return list(filter(self._is_skipped, self._context.history.values()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
-        """Return a recorded call which shows that a branch of a failed body once got further.
+        """After the body has failed, return a recorded call that this replay didn't reach, or None.
 
         Only branches that ended by themselves count, because the others may just be slower this time. A
         TaskGroup interrupts the branch that has started it.
@@ -148,12 +150,12 @@ class Fit:
         return not (context.branches.has_cancelled_task if owner is None else owner.was_cancelled)
 
     def _find_owner(self, row: StoredCheckpoint) -> Branch | None:
-        """Return the branch that has to make this call, or to start the task that does, if that is known."""
+        """Return the branch that recorded this call, or its nearest started ancestor, or None."""
         return None if row.step >= FIRST else self._context.numbering.find_nearest(get_branch_name(row.key))
 
     @cached_property
     def _ahead(self) -> deque[StoredCheckpoint]:
-        """The records that unrecorded calls wait for."""
+        """The recorded calls that must be replayed before any new call can proceed."""
         return deque(
             row
             for row in self.find_skipped()
@@ -161,7 +163,7 @@ class Fit:
         )
 
     async def _wait_for_replay(self) -> bool:
-        """Wait until no record is ahead, and return True. Return False if the replay gets no further."""
+        """Wait until all recorded calls are replayed, and return True. Return False if the replay stalls."""
         context = self._context
         ahead = self._ahead
         patience = STALL_POLLS_OF_DRY_RUN if context.is_dry_run else STALL_POLLS
@@ -173,7 +175,8 @@ class Fit:
                 break
             calls = context.calls
             await asyncio.sleep(POLL_INTERVAL)
-            polls = 0 if context.calls != calls or context.deliveries.is_replaying else polls + 1
+            has_progressed = context.calls != calls or context.deliveries.is_replaying
+            polls = 0 if has_progressed else polls + 1
             if polls and not polls % patience:
                 is_busy = context.thread_calls or self._find_busy(ahead)
                 if not is_busy or polls == STALLS * STALL_POLLS:
@@ -181,9 +184,10 @@ class Fit:
         return True
 
     def _find_busy(self, rows: Iterable[StoredCheckpoint]) -> set[Branch]:
-        """Return the branches that may be on their way to these calls.
+        """Return the branches that are still working, and so may yet make these calls.
 
-        A timer or I/O is no excuse for a branch with a new task, which may be about to repeat them.
+        A branch that waits for a timer or I/O doesn't count if it has started a task that isn't in the
+        history. That task may be about to make the same calls under a new name.
         """
         context = self._context
         new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}
@@ -194,9 +198,12 @@ class Fit:
         }
 
     def _stop_at_first(self, rows: Iterable[StoredCheckpoint]) -> None:
-        """End the execution if one of these calls was skipped, unless its branch is on the way to it."""
+        """End the execution if the replay has skipped one of these calls, unless its branch is still busy."""
         context = self._context
-        if context.broken_by is not None or not (skipped := list(filter(self._is_skipped, rows))):
+        if context.broken_by is not None:
+            return
+        skipped = list(filter(self._is_skipped, rows))
+        if not skipped:
             return
         busy = self._find_busy(skipped)
         if row := next((row for row in skipped if self._find_owner(row) not in busy), None):

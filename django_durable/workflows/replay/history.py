@@ -92,7 +92,9 @@ class HistoryCache:
             self._histories[workflow_id] = cached
             size = sum(each.size for each in self._histories.values())
             while size > CACHE_SIZE or len(self._histories) > CACHED_RUNS:
-                size -= self._histories.pop(next(iter(self._histories))).size
+                oldest_id = next(iter(self._histories))
+                evicted = self._histories.pop(oldest_id)
+                size -= evicted.size
 
 
 def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, StoredCheckpoint]]:

@@ -135,7 +135,7 @@ class NumbersInOrder:
 
 
 class RecordedBranches:
-    """Tells from the history what each branch did next."""
+    """An index of the history, for looking up the next recorded call or task of a branch."""
 
     def __init__(self, history: Mapping[int, StoredCheckpoint], started: Mapping[str, Branch]) -> None:
         self._started = started
@@ -161,14 +161,14 @@ class RecordedBranches:
         return tasks[0] if tasks else None
 
     def comes_next(self, name: str, caller: Branch) -> bool:
-        """Return whether no record that the caller has yet to reach is older than those of this task."""
+        """Return whether the task `name` was recorded before the caller's remaining calls and tasks."""
         # The first record of a wait may be its timer, which has the second number.
         numbers = [self._numbers.get(caller.build_key(caller.calls + ahead), LAST) for ahead in (1, 2)]
         numbers.append(self._first.get(self.find_next_task(caller) or "", LAST))
         return self._first.get(name, LAST) <= min(numbers)
 
     def has_task(self, name: str, kind: str) -> bool:
-        """Return whether this branch has yet to start a recorded task of this kind."""
+        """Return whether the branch has a recorded task of the function `kind` that hasn't started yet."""
         return any(
             task.startswith(f"{name}/{kind}.") and task not in self._started for task in self._tasks[name]
         )
@@ -240,10 +240,10 @@ class Numbering:
         return self._find_branch(scope)
 
     def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
-        """Decide whether the task of a `wait_for()` is a branch, or continues that of its caller.
+        """Decide whether the task of an `asyncio.wait_for()` gets its own branch or shares its caller's.
 
-        It is about to make a call, or to start a task of this kind. If that task has no records either way,
-        the decision is put off.
+        This is called before the task makes a durable call, or starts a subtask of the function `kind`. If
+        the history has no such subtask in either branch, the decision is postponed.
         """
         if (wait := scope.wait_for) is None:
             return
@@ -261,19 +261,26 @@ class Numbering:
             scope.wait_for = None
 
     def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
-        """Return the scope's branch, or that of a `wait_for()` around the caller which once had a task."""
+        """Return the branch of the calling code, which is normally that of its scope.
+
+        Inside an `asyncio.wait_for()` that Python 3.11 recorded as a task, return the branch of that task.
+        """
         branch = scope.branch
         if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
             return branch
-        known, scope.wait_fors = scope.wait_fors, {}
+        known = scope.wait_fors
+        scope.wait_fors = {}
         for frame, work in compat.find_taskless_wait_fors().items():
-            found = known.get(frame) or self._resume_task(branch, compat.get_coroutine_name(work), kind)
+            found = known.get(frame)
+            if found is None:
+                found = self._resume_task(branch, compat.get_coroutine_name(work), kind)
             if found is not None or kind is None:
-                branch = scope.wait_fors[frame] = found or branch
+                branch = found or branch
+                scope.wait_fors[frame] = branch
         return branch
 
     def _resume_task(self, caller: Branch, kind: str, starting: str | None) -> Branch | None:
-        """Return the branch of the caller's next recorded task, if that is of this kind and comes next."""
+        """Start and return the caller's next recorded branch, if it is due and has the function `kind`."""
         recorded = self._recorded
         name = recorded.find_next_task(caller) or ""
         stem, _, index = name.rpartition(".")
@@ -338,7 +345,7 @@ class Numbering:
 
 
 class WaitFor(NamedTuple):
-    """A call of `asyncio.wait_for()` that has started a task of this kind, counted in the branch `parent`."""
+    """A call of `asyncio.wait_for()` in the branch `parent` that started a task for the function `kind`."""
 
     caller: TaskScope
     parent: Branch

@@ -7,18 +7,21 @@ from typing import Any
 
 
 class AwaitedRuns:
-    """The children that a body has started, and its last reading of several runs.
+    """The children that a body has started, and a cache of its last poll for results.
 
-    A body may ask for many results in a row, and one reading answers them all. Any other durable call makes
-    it obsolete, because that call may retry or delete a run.
+    A body may ask for many results in a row, and one poll can answer them all. Any other durable call
+    invalidates the cache, because that call may retry or delete a run.
     """
 
     def __init__(self) -> None:
         self.children: list[str] = []  # in the order in which they were started
         self.streak = 0  # how many waits have ended since the last call of another kind
-        self.ended: dict[str, Any] = {}  # the results of the reading that are unused, in order of completion
-        self.active: set[str] = set()  # the other runs of the reading
-        self.result_steps: dict[int, int] = {}  # of each direct call of a child, by the step of its start
+        self.ended: dict[
+            str, Any
+        ] = {}  # the results of the last poll that are unused, in order of completion
+        self.active: set[str] = set()  # the runs that had not ended at the last poll
+        # For each child that is called directly, maps the step of its start to the step of its result.
+        self.result_steps: dict[int, int] = {}
         self.recorded: set[int] = set()  # the steps of the results that branches have recorded
         self.replayed_starts = 0  # how many runs the replayed enqueues had started
         self.has_new_starts = False  # whether this execution has enqueued further runs
@@ -30,7 +33,7 @@ class AwaitedRuns:
         self.children.append(child)
 
     def list_from(self, run_id: str, count: int) -> list[str]:
-        """Return a run and, if it is a child, those that were started after it."""
+        """Return up to `count` ids: this run's, followed by those of the children started after it."""
         position = self._positions.get(run_id)
         return [run_id] if position is None else self.children[position : position + count]
 
@@ -44,7 +47,7 @@ class AwaitedRuns:
         return result if result in self.recorded or result in history else step
 
     def begin_wait(self, calls: int) -> None:
-        """Note a call of `result()` or `wait_first()`, given the number of calls before it."""
+        """Begin a `result()` or `wait_first()`. Clear the cache if another call came since the last wait."""
         if calls != self._last_call:
             self.streak = 0
             self.remember({}, ())
@@ -58,7 +61,7 @@ class AwaitedRuns:
         self.active = set(active)
 
     def find_first(self, ids: Collection[str]) -> str | None:
-        """Return which of these runs ended first, or None if the reading doesn't tell."""
+        """Return which of these runs ended first, or None if the last poll doesn't show that."""
         candidates = set(ids) - self.active if self.ended else set()
         if not candidates <= self.ended.keys():
             return None

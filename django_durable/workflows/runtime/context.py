@@ -14,6 +14,7 @@ from collections.abc import Awaitable, Callable, Coroutine, Iterator, MutableMap
 from concurrent.futures import Future, wait
 from contextlib import AbstractContextManager, ExitStack, contextmanager
 from contextvars import ContextVar
+from dataclasses import dataclass
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple
 
@@ -129,7 +130,8 @@ class running_step:
     def __enter__(self) -> None:
         for interrupt in interruptions:
             interrupt(self._step, "before")
-        self._token, self._context = step_here.set(self._step), _workflow.get()
+        self._token = step_here.set(self._step)
+        self._context = _workflow.get()
         if self._context is not None and self._step.number is not None:
             self._context.running_steps[self._step.number] = self._step.name, time.monotonic()
         if self._around is not None:
@@ -144,8 +146,9 @@ class running_step:
         if self._around is not None:
             self._around.__exit__(kind, error, traceback)
         try:
-            for interrupt in interruptions if error is None else ():
-                interrupt(self._step, "after")
+            if error is None:
+                for interrupt in interruptions:
+                    interrupt(self._step, "after")
         finally:
             step_here.reset(self._token)
 
@@ -175,6 +178,31 @@ def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
         time.sleep(REFUSED_FOR)
 
 
+@dataclass(slots=True)
+class Mailbox:
+    """What an execution remembers about its messages, in order to save queries and suspensions."""
+
+    topics: frozenset[str] | None = None  # the topics that had messages at the last read; None if unknown
+    expires_at: float = 0.0  # the monotonic time at which `topics` must be read again
+    sent_at_call: int | None = None  # how many step numbers a sync body had taken after its last send()
+
+    def is_empty(self, topic: str) -> bool:
+        """Return whether the topic had no message at the last read. Any message sent since wakes the run."""
+        return self.topics is not None and topic not in self.topics
+
+    def forget_topics(self) -> None:
+        self.expires_at = 0.0
+        self.topics = None
+
+
+@dataclass(slots=True)
+class Throttles:
+    """The monotonic times of the last queries of progress() and cancelled(), which are rate-limited."""
+
+    progress_written_at: float = -math.inf
+    cancel_checked_at: float = -math.inf
+
+
 class WorkflowContext:
     """The state of one execution of a run. Parts that only durable calls need are created lazily.
 
@@ -190,33 +218,36 @@ class WorkflowContext:
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
 
-    # Most executions never change these defaults, so they are class attributes.
-    due: float | None = None  # the deadline on the monotonic clock
-    atomic_depth: int = 0
-    # False in tests, `start()` and isolated processes, where no other thread writes, polls or continues runs.
-    in_worker: bool = False
+    # Most executions never change the following defaults, so they are class attributes.
+
+    # Where the body runs
     is_async: bool = False
     is_isolated: bool = False  # whether this is the process of an isolated step or task
-    # The topics that had messages at the last read, or None if they haven't been read yet.
-    topics: frozenset[str] | None = None
-    topics_until: float = 0.0  # monotonic time at which `topics` must be read again
+    atomic_depth: int = 0  # how many atomic blocks were open before the body began, as in a test
+    _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
+
+    # What the worker provides
+    in_worker: bool = False  # False in tests, `start()` and isolated processes
+    stopping: threading.Event | None = None  # set once the worker shuts down
+    get_paused_names: Callable[[], tuple[str, ...]] | None = None
     await_on_loop: AwaitOnLoop | None = None  # runs the async steps of a sync body
     # Futures that the worker resolves when it has executed these runs, or None if it had no slot to spare.
     endings: MutableMapping[str, Future[None]] | None = None
+
+    # The calls so far
     calls: int = 0  # how many step numbers were taken
-    broken_by: BaseException | None = None
     pending_write: Receipt | None = None
-    sent_at_call: int | None = None  # the value of `calls` after the last send() of a sync body
-    refusals: int = 0
+    batches_children: bool = True  # False once a batch has rejected children of this run
+    # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id, the
+    # new run can't start until this one has ended.
+    may_be_followed: bool = False
+
+    # The end of the execution
+    due: float | None = None  # the deadline on the monotonic clock
+    broken_by: BaseException | None = None
+    refusals: int = 0  # how many calls have been rejected since `broken_by` was set
     was_told_to_stop: bool = False  # whether cancelled() has returned True
     is_over: bool = False  # whether the body has returned or raised
-    reported_at: float = -math.inf  # monotonic time of the last progress report
-    cancel_checked_at: float = -math.inf  # monotonic time of the last check for cancellation
-    _connection: BaseDatabaseWrapper | None = None  # the connection of a sync body's thread
-    stopping: threading.Event | None = None  # is set once the worker shuts down
-    get_paused_names: Callable[[], tuple[str, ...]] | None = None
-    batches_children: bool = True  # False once a batch has rejected children of this run
-    may_be_followed: bool = False  # whether it has followed or replaced a deduplication id, perhaps its own
 
     def __init__(
         self,
@@ -238,7 +269,11 @@ class WorkflowContext:
         self.thread_calls: set[Future[Any]] = set()  # unfinished calls that it gave to threads
         self.process_calls: list[object] = []  # its calls that have a task process
         self.obstacles: list[tuple[Obstacle, float]] = []  # what its code is waiting for, and since when
-        self.unawaited: list[AwaitableCall] = []  # It may include calls that have begun.
+        self.unawaited: list[AwaitableCall] = []  # async calls that may not have been awaited yet
+
+    @property
+    def is_worker_stopping(self) -> bool:
+        return self.stopping is not None and self.stopping.is_set()
 
     @property
     def is_paused(self) -> bool:
@@ -270,6 +305,14 @@ class WorkflowContext:
         return AwaitedRuns()
 
     @cached_property
+    def mailbox(self) -> Mailbox:
+        return Mailbox()
+
+    @cached_property
+    def throttles(self) -> Throttles:
+        return Throttles()
+
+    @cached_property
     def failures(self) -> SeenFailures:
         return SeenFailures()
 
@@ -279,7 +322,7 @@ class WorkflowContext:
 
     @property
     def suspends_early(self) -> bool:
-        """Whether a call may suspend the run before the body has unwound.
+        """Whether a waiting call may write the run's suspension at once, before the body has exited.
 
         That is not so if other branches or threads may still be running, if the run is a task, which must
         record that it waits, or if a signal receiver may reject the suspension.
@@ -302,8 +345,9 @@ class WorkflowContext:
 
     @contextmanager
     def waiting_for(self, obstacle: Obstacle) -> Iterator[None]:
-        """Let the worker report that the run is waiting during the block."""
-        self.obstacles.append(wait := (obstacle, time.monotonic()))
+        """Mark the run as waiting for this obstacle during the block, so that the worker can report it."""
+        wait = (obstacle, time.monotonic())
+        self.obstacles.append(wait)
         try:
             yield
         finally:
@@ -340,7 +384,7 @@ class WorkflowContext:
         if threading.get_ident() not in self.threads:
             raise exceptions.AnotherThread(self.run.id)
         if self.pending_write is not None and (
-            waits or self.pending_write.is_done or not self.calls % MAX_UNWRITTEN
+            waits or self.pending_write.is_done or self.calls % MAX_UNWRITTEN == 0
         ):
             self.await_writes()
         if self.broken_by is None and self.is_due:
@@ -373,7 +417,7 @@ class WorkflowContext:
         return NonBlocking(operation) if is_replay else operation
 
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
-        """Hand writes that have no answer to the writer. If one fails, the execution ends.
+        """Submit checkpoints or new children to the writer. If a write fails, the execution ends.
 
         A sync body continues, and its next call waits for the commit. An async body waits here, because its
         next call can't block the event loop. With `waits=False`, it must await the receipt itself.
@@ -406,7 +450,8 @@ class WorkflowContext:
             Ending(self.fence, Waiting(suspension), is_optional=True, step=step), is_awaited=True
         )
         self.writer.submit(ending, receipt)
-        if ending.wait():
+        is_suspended = ending.wait()
+        if is_suspended:
             self.broken_by = exceptions.Suspended(suspension, is_written=True)
             raise self.broken_by
         return receipt.wait()
@@ -419,7 +464,8 @@ class WorkflowContext:
 
     def await_writes(self) -> None:
         """Wait until everything that a sync body has recorded is committed."""
-        receipt, self.pending_write = self.pending_write, None
+        receipt = self.pending_write
+        self.pending_write = None
         if receipt is not None:
             self.await_commit(receipt)
 
@@ -429,7 +475,7 @@ class WorkflowContext:
             self.await_writes()
 
     def await_quick_child(self, child: str) -> None:
-        """Keep the slot for a moment, in case this worker executes a child that the body has just started.
+        """Wait briefly for a child that the body has just started, in case this worker executes it.
 
         The child's outcome then precedes the body's first poll, which saves a suspension and a replay.
         """
@@ -438,7 +484,8 @@ class WorkflowContext:
             and self.pending_write is not None
             and type(self.pending_write.write) is Children
         ):
-            ended = self.endings[child] = Future()
+            ended: Future[None] = Future()
+            self.endings[child] = ended
             try:
                 self.await_writes()
                 wait([ended], self.patience)
@@ -452,7 +499,8 @@ class WorkflowContext:
             receipt.wait()
         except BaseException as error:
             # Whatever the body did after it started rejected children is void, even continue_as_new().
-            self.broken_by = error if isinstance(error, ChildrenRejected) else self.broken_by or error
+            if isinstance(error, ChildrenRejected) or not self.broken_by:
+                self.broken_by = error
             raise
 
     def unwrap(self, result: Any) -> Any:

@@ -17,6 +17,7 @@ from django.core.exceptions import SynchronousOnlyOperation
 from django_durable import exceptions
 from django_durable.core.run import Wait
 from django_durable.database import tenants
+from django_durable.runs.checkpoints import StepNumber
 from django_durable.runs.writes import ChildrenRejected
 from django_durable.workflows.faults import is_deploy_error
 from django_durable.workflows.replay.branches import UNRECORDED, cancelled_when
@@ -120,7 +121,8 @@ def call_hooks(call: str, value: R) -> R:
 def _begin_async(
     context: WorkflowContext, call: str, begin: Callable[[], DurableCall]
 ) -> Coroutine[Any, Any, Any]:
-    numbers = context.numbering.noted = []
+    numbers: list[StepNumber] = []
+    context.numbering.noted = numbers
     try:
         begun = begin()
     except EndOfHistory as end:
@@ -158,7 +160,8 @@ def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any,
         finally:
             wants_coroutine.reset(token)
 
-    call.__name__ = call.__qualname__ = name or f"a{function.__name__}"
+    call.__name__ = name or f"a{function.__name__}"
+    call.__qualname__ = call.__name__
     return markcoroutinefunction(call)
 
 
@@ -171,9 +174,10 @@ def drive(context: WorkflowContext | None, begun: DurableCall) -> Any:
             result = replayed(begun.recorded)
         else:
             operation = begun.operation if isinstance(begun, NonBlocking) else begun
-            answer = None
-            while not isinstance(request := _advance(operation, answer), _Finished):
+            request = _advance(operation, None)
+            while not isinstance(request, _Finished):
                 answer = _wait(context, request)
+                request = _advance(operation, answer)
             result = request.value
     except BaseException as error:
         record_loss(error, context)
@@ -250,7 +254,8 @@ async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall 
 
 async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call: AsyncCall) -> Any:
     try:
-        index, on_cancel = call.order, partial(tasks.discard_result, context, call)
+        index = call.order
+        on_cancel = partial(tasks.discard_result, context, call)
         if context.history and context.was_given_up(call.number):
             with context.deliveries.replaying(index):
                 await tasks.give_up_again(context, call)

@@ -177,7 +177,7 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 
 
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
-    """Return whether a task is known to make durable calls that its query could upset."""
+    """Return whether a task makes durable calls, so that repeating this query in a replay may do harm."""
     if is_write:
         return context.calls > 0
     return any(row.name not in ENQUEUES for row in context.history.values())
@@ -212,7 +212,7 @@ def warn_about_lost_timers(context: WorkflowContext) -> None:
 
 
 def expect_await(context: WorkflowContext, title: str, coroutine: C) -> C:
-    """Remember the coroutine of a durable call until it is known to have begun."""
+    """Track the coroutine of a durable call, in order to warn if it is never awaited."""
     calls = context.unawaited
     while calls and not _is_unawaited(calls[-1]):
         calls.pop()
@@ -226,7 +226,10 @@ def _is_unawaited(call: AwaitableCall) -> bool:
 
 
 def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> None:
-    """Warn about calls that were never awaited. A body that goes on may still await those that it holds."""
+    """Warn about calls that were never awaited.
+
+    Unless the body has ended, skip the coroutines that it still references, because it may await them later.
+    """
     calls = [
         (ref(call.coroutine), call.title, call.line) for call in filter(_is_unawaited, context.unawaited)
     ]

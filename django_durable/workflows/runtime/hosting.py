@@ -96,7 +96,7 @@ def is_adopted() -> bool:
 
 
 def build_context(using: str) -> Context:
-    """Return the context of which each sync run on an adopted thread gets a copy."""
+    """Build the `contextvars` context that is copied for each sync run."""
     from django_durable.runs.headers import default_context  # This import needs the models.
 
     context = default_context(using)
@@ -105,7 +105,7 @@ def build_context(using: str) -> Context:
 
 
 def clean_up(run: Run | None) -> None:
-    """Undo what a run, or one of its blocking calls, has done to this thread."""
+    """Reset this thread's connections and event loop after a run, or after one of its blocking calls."""
     if (loop := compat.get_running_loop() or _here.hidden_loop) is not None:
         _hide(loop)
         if loop is not _here.reported_loop:
@@ -139,7 +139,7 @@ def show_left_loop() -> None:
 
 
 def hide_left_loop() -> None:
-    """Hide a loop that the project's code has left in this thread. One that is running a task stays."""
+    """Hide an event loop that the project's code has left in this thread, unless it is running a task."""
     loop = compat.get_running_loop()
     if loop is not None and is_adopted() and asyncio.current_task(loop) is None:
         _hide(loop)
@@ -203,7 +203,8 @@ class Companion:
     def _work(self, guard: WaitGuard) -> None:
         adopt_thread(guard)
         for future, function in iter(self._take, None):
-            if future.set_running_or_notify_cancel():
+            is_wanted = future.set_running_or_notify_cancel()
+            if is_wanted:
                 try:
                     future.set_result(self._call(function))
                 except BaseException as error:

@@ -1,7 +1,7 @@
-"""Lends the slot of a run to other runs while its code waits for a task, which may need that very slot.
+"""Lends a run's slot to other runs while its code waits for a task, which may need that slot to start.
 
-The thread steps aside as it does for a lock (`database.locks`). But nothing else would end this wait, so it
-also does that if it has to keep a connection or a process.
+The thread frees its slot as it does while waiting for a lock (`database.locks`). Here it does so even if it
+has to keep a connection or a process, because the wait might otherwise never end.
 """
 
 from __future__ import annotations
@@ -49,7 +49,7 @@ class Loan(Protocol):
 
 
 class SlotLoan:
-    """The `Loan` of the current thread's slot. Outside a worker, it does nothing."""
+    """Lends the current thread's slot to other runs. Outside a worker, it does nothing."""
 
     def __init__(self, context: WorkflowContext | None, *, keeps_process: bool = False) -> None:
         self.was_lent = False
@@ -69,7 +69,8 @@ class SlotLoan:
         keeps_connection = not call_despite_loop(close_spare_connections)
         if self._lent_to is None:
             is_costly = keeps_connection or self._keeps_process
-            if pool.aside >= (max(MAX_COSTLY, pool.size) if is_costly else locks.MAX_BLOCKED):
+            max_waiting = max(MAX_COSTLY, pool.size) if is_costly else locks.MAX_BLOCKED
+            if pool.aside >= max_waiting:
                 self._report_refusal(self._context, pool.aside)
                 return 0
             self._withdraw_refusal()

@@ -63,9 +63,11 @@ class tasks_as_branches:
     def __init__(self, context: WorkflowContext) -> None:
         task = asyncio.current_task()
         assert task is not None, "a body is awaited"
-        self._context, self._task = context, task
+        self._context = context
+        self._task = task
         self._scope = TaskScope(context.numbering, context.numbering.body, runs_in=task)
-        self._loop, self._thread = asyncio.get_running_loop(), threading.get_ident()
+        self._loop = asyncio.get_running_loop()
+        self._thread = threading.get_ident()
         self._before = self._loop.get_task_factory()
         self._timer: asyncio.TimerHandle | None = None
         self._has_cancelled = False
@@ -102,7 +104,7 @@ class tasks_as_branches:
         self._timer = self._loop.call_later(CHECK_INTERVAL, self._cancel_if_unmoved, awaited, deadline)
 
     def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
-        """Cancel the body, unless a task has moved on to another await, as it does while it cleans up."""
+        """Cancel the body if its tasks are stuck. If they are still cleaning up, check again later."""
         if self._task.cancelling():
             return
         if self._list_awaited() <= awaited or time.monotonic() >= deadline:
@@ -120,7 +122,8 @@ class CountingTaskFactory:
     def __call__(self, loop: asyncio.AbstractEventLoop, work: Work, **options: Any) -> Any:
         if options.get("context") is None and tenants.is_installed():
             options["context"] = tenants.create_task_context()
-        scope, run = scope_here.get(), current()
+        scope = scope_here.get()
+        run = current()
         # Tasks that a step starts aren't branches, because a replay doesn't start them.
         if scope is None or run is None:
             return self._create_task(loop, work, **options)
@@ -132,7 +135,8 @@ class CountingTaskFactory:
         # If tasks share a context, all but the first get a copy.
         options["context"] = context if context.get(scope_here) is scope else context.copy()
         options["context"].run(scope_here.set, own)
-        task = own.runs_in = self._create_task(loop, work, **options)
+        task = self._create_task(loop, work, **options)
+        own.runs_in = task
         run.branches.started(task, own)
         return task
 

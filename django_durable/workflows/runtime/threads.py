@@ -42,7 +42,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 def track_call(call: Future[R]) -> Future[R]:
-    """Count a call that was given to a thread as code of the current run, until it has returned."""
+    """Track a call that runs on a thread, so that the current execution waits for it before ending."""
     if (context := enclosing_workflow()) is not None:
         context.thread_calls.add(call)
         call.add_done_callback(context.thread_calls.discard)
@@ -92,7 +92,8 @@ async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> A
     try:
         await _run(future, work)
     except asyncio.CancelledError:
-        if not future.cancel():
+        was_cancelled = future.cancel()
+        if not was_cancelled:
             on_cancel()
             await _wait_for_future(future)
             error = future.exception()
@@ -166,7 +167,8 @@ def _get_resolver(loop: asyncio.AbstractEventLoop) -> FutureResolver:
 
 
 def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
-    if not future.set_running_or_notify_cancel():
+    is_wanted = future.set_running_or_notify_cancel()
+    if not is_wanted:
         return
     try:
         with fetch_eagerly():

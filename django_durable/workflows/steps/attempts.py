@@ -55,12 +55,15 @@ class StepCall:
     def run(self, first: ValueOrError | None = None) -> Operation:
         """Make attempts until the step has a result. `first` is the result of an attempt already made."""
         while True:
+            if first is None and self.step.limit_key is not None:
+                error = yield from self._take_start()
+                if error:
+                    self.failures += 1
+                    self._report(error, None)
+                    return self.finish(None, error)
             if first is not None:
-                (value, error), first = first, None
-            elif self.step.limit_key is not None and (error := (yield from self._take_start())):
-                self.failures += 1
-                self._report(error, None)
-                return self.finish(None, error)
+                value, error = first
+                first = None
             elif self.step.isolated:
                 value, error = yield AwaitAttempt(self.attempt_async, blocking=self.attempt)
             elif self.step.is_async:
@@ -70,7 +73,8 @@ class StepCall:
             restore_keys(*self.arguments)
             if error is None:
                 return self.finish(value, None)
-            if (yield from self.recover(error)):
+            is_repeated = yield from self.recover(error)
+            if is_repeated:
                 continue
             self.failures += 1
             self.errors = [*self.errors, error][-KEPT_ERRORS:]
@@ -190,8 +194,9 @@ class StepCall:
         context = enclosing_workflow()
         if delay is not None or context is not None:
             facts = {"step": self.step.name, "attempt": self.failures, "next_in": delay}
-            facts |= {"max_attempts": self.step.retries.max_attempts}
-            facts |= {} if context is None else {"id": context.run.id, "workflow": context.run.name}
+            facts["max_attempts"] = self.step.retries.max_attempts
+            if context is not None:
+                facts |= {"id": context.run.id, "workflow": context.run.name}
             report(Span("step.failed", facts, self.seconds, error))
 
 
@@ -216,8 +221,11 @@ async def _drive_on_loop(call: StepCall) -> Any:
     try:
         while True:
             request = operation.send(answer)
-            is_attempt = isinstance(request, AwaitAttempt)
-            answer = await (request.begin() if is_attempt else asyncio.sleep(request.seconds))
+            if isinstance(request, AwaitAttempt):
+                answer = await request.begin()
+            else:
+                await asyncio.sleep(request.seconds)
+                answer = None
     except StopIteration as end:
         result = end.value
     if isinstance(result, Raised):

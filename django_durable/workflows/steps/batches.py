@@ -111,7 +111,7 @@ def in_batches(
 
 
 class BatchLoop:
-    """The part of one in_batches() call that takes place in one execution."""
+    """Processes the batches of one in_batches() call, starting from its saved cursor."""
 
     def __init__(
         self,
@@ -141,7 +141,10 @@ class BatchLoop:
             cursor = yield from self._query(self.rows.start)
             self.save(cursor, context.commit)
         while not cursor.is_done:
-            while pause_while is not None and (yield from self._query(partial(self._ask, pause_while))):
+            while pause_while is not None:
+                must_pause = yield from self._query(partial(self._ask, pause_while))
+                if not must_pause:
+                    break
                 yield from sleep_until(context, database_time(context) + RECHECK_AFTER)
             self._check_run()
             self.began = time.monotonic()
@@ -151,8 +154,10 @@ class BatchLoop:
             cursor = cursor.advance(keys, is_done=len(found) <= size)
             if not keys:
                 self.save(cursor, context.commit)
-            elif isinstance(result := (yield from BatchCall(self, keys, cursor).execute()), Raised):
-                return result
+            else:
+                result = yield from BatchCall(self, keys, cursor).execute()
+                if isinstance(result, Raised):
+                    return result
             context.history.pop(-self.number, None)  # Each batch has all of the step's attempts.
             if not cursor.is_done:
                 yield from self._wait_between_batches(pause)
@@ -161,7 +166,8 @@ class BatchLoop:
 
     def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
         """Write the cursor, and the progress with it, so that the two agree however the run stops."""
-        set_from_step(PROGRESS, 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1))
+        fraction = 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1)
+        set_from_step(PROGRESS, fraction)
         params = {
             "step": self.cursor_number,
             "key": self.cursor_number.key,
@@ -174,7 +180,8 @@ class BatchLoop:
         }
         had_failures = had_failures or -self.number in self.context.history
         evidence = Evidence.DELETION if had_failures else Evidence.SERVER
-        ((self.is_queue_paused,),) = write(Change(self.context.fence, "insert_cursor", params, evidence))
+        rows = write(Change(self.context.fence, "insert_cursor", params, evidence))
+        self.is_queue_paused = rows[0][0]
 
     def _query(self, query: Callable[[], object]) -> Operation:
         """Make one of the project's queries between two batches. It only reads, so it can be repeated."""
@@ -200,18 +207,17 @@ class BatchLoop:
             raise DeadlinePassed(self.context.run.id)
 
     def _wait_between_batches(self, pause: float) -> Operation:
-        """Pause, and give the slot back if necessary. A `Wait` returns only while other branches are busy."""
+        """Sleep between two batches, and suspend the run if it is paused or should free its slot.
+
+        Yielding a `Wait` normally suspends the run. It returns only if other branches are still busy.
+        """
         context = self.context
         if pause:
             yield from sleep_until(context, database_time(context) + pause)
         elif context.is_async:
             yield Pause(0)  # Async runs share their threads.
         paused = Queue.objects.using(context.using).filter(pk=context.run.queue, paused_at__isnull=False)
-        while (
-            self.is_queue_paused
-            or context.is_paused
-            or (context.stopping is not None and context.stopping.is_set())
-        ):
+        while self.is_queue_paused or context.is_paused or context.is_worker_stopping:
             yield Wait(until=context.run.started_at)
             self.is_queue_paused = retry_on_outage(paused.exists, context.using)
         if time.monotonic() >= self._leaves_slot_at:
@@ -222,7 +228,7 @@ class BatchLoop:
 
 
 class BatchCall(RecordedStepCall):
-    """The attempts of a step at one batch. A success saves `cursor` instead of a checkpoint."""
+    """Calls the step for one batch, with retries. On success, it saves `cursor` instead of a checkpoint."""
 
     def __init__(self, loop: BatchLoop, keys: list[Any], cursor: Cursor) -> None:
         step, args, kwargs = loop.bound

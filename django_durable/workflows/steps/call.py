@@ -87,7 +87,8 @@ def _begin(
         if recorded.digest and has_changed(recorded.digest, context.run.id, number, step, (args, kwargs)):
             warn_about_arguments(context, number, step.title)
         return FromRecord(recorded) if is_light(recorded) else at_once(lambda: replayed(recorded))
-    call = (AtomicStepCall if step.atomic else RecordedStepCall)(context, number, step, args, kwargs)
+    call_class = AtomicStepCall if step.atomic else RecordedStepCall
+    call = call_class(context, number, step, args, kwargs)
     call.digest = build_digest(context.run.id, number, (args, kwargs))
     if context.is_async and step.is_async and not (step.undo or step.limit_key or -number in context.history):
         return OnLoop(call.execute_on_loop)
@@ -199,7 +200,8 @@ class RecordedStepCall(StepCall):
         """
         context = self.context
         step = self.build_context()
-        value, output = None, None  # The output is set once only the commit remains.
+        value = None
+        output = None  # This is set once only the commit remains.
         try:
             with context.joining() as write, step_transaction(step, context.using):
                 with running_step(step):
@@ -234,7 +236,8 @@ class RecordedStepCall(StepCall):
 
     def has_committed(self, output: str) -> bool:
         # The lookup locks the run's row first, and so waits for a commit that is still in progress.
-        return any(stored == output for _, _, stored, *_ in self.context.commit(self.build_lookup()))
+        rows = self.context.commit(self.build_lookup())
+        return any(stored == output for _, _, stored, *_ in rows)
 
     def back_off(self, seconds: float) -> Operation:
         """Record the failed attempts, and wait. A long wait suspends the run."""
@@ -242,7 +245,10 @@ class RecordedStepCall(StepCall):
         return self._wait(seconds, is_short=seconds <= settings().suspend_after)
 
     def _snooze(self, snooze: exceptions.Snooze) -> Operation:
-        """Wait as for a retry. Short snoozes add up, or a step that polls would never give its slot back."""
+        """Wait for the delay of a Snooze.
+
+        Short delays are added up, so that a step that keeps snoozing eventually frees its slot.
+        """
         try:
             seconds = to_seconds("the delay of Snooze", snooze.delay)
         except exceptions.InvalidOption as invalid:
@@ -299,7 +305,7 @@ class RecordedStepCall(StepCall):
         """Hand the checkpoint to the writer, and return the result as a replay would."""
         context = self.context
         context.check_result_wanted(self.number)
-        attempts = self.failures + (error is None)
+        attempts = self.failures + 1 if error is None else self.failures
         seconds = self.seconds
         if error is None:
             try:

@@ -38,7 +38,7 @@ RECHECK = 1.0  # seconds after which a call that isn't suspended notices a chang
 
 @dataclass(slots=True)
 class WaitingCalls:
-    """When a run's waiters for one key are due, so that its branches needn't all ask at each replay."""
+    """Caches when a run's calls that wait for one limit key are due, to save a query for each branch."""
 
     dues: dict[str, float] = field(default_factory=dict)
     expires: float = -math.inf
@@ -53,7 +53,7 @@ _fronts: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock
 
 
 def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
-    """Wait for the start of a recorded step. A long wait suspends the run."""
+    """Wait until the limit key allows a recorded step to start. A long wait suspends the run."""
     known = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls())
     using = context.using
     is_gated = FORMAT_HEADER in context.run.headers
@@ -105,10 +105,13 @@ def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
 
 
 def wait_in_place(key: str, cost: int, step: str) -> Operation:
-    """Wait for a start outside a body, where nothing can be suspended. Return the key's limit."""
+    """Wait, without suspending, until the limit key allows an unrecorded step to start. Return the limit."""
     request = StartRequest(key, cost, step, uuid4().hex, workflow_id())
     context = enclosing_workflow()
-    while (answer := _ask(request, routing.current())).due is not None:
+    while True:
+        answer = _ask(request, routing.current())
+        if answer.due is None:
+            break
         yield Pause(min(answer.due - answer.limit.now, RECHECK))
         if context is not None:
             check_run(context)
@@ -116,10 +119,10 @@ def wait_in_place(key: str, cost: int, step: str) -> Operation:
 
 
 async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, float]) -> None:
-    """Run `wait_in_place` from async code. The timeout of an enclosing async step is paused.
+    """Run `wait_in_place()` from async code. The timeout of an enclosing async step is paused.
 
-    Only the first call of an event loop asks. Calls that share `unlimited` remember in it, for RECHECK
-    seconds, that a key has no limit.
+    On each event loop, only one call per key queries at a time. `unlimited` caches, for RECHECK seconds,
+    which keys have no limit.
     """
     with untimed():
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):

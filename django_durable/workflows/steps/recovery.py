@@ -33,7 +33,7 @@ def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCode
 def _wait_out_outage(
     context: WorkflowContext, error: BaseException, retries: UserCodeRetryState
 ) -> Operation:
-    if context.stopping is not None and context.stopping.is_set():
+    if context.is_worker_stopping:
         stopping = WorkerStopping()
         context.broken_by = context.broken_by or stopping
         raise stopping

@@ -61,7 +61,7 @@ def list_keys(rows: QuerySet[Any]) -> QuerySet[Any, Any]:
 
 
 def select_keys(queryset: QuerySet[Any]) -> QuerySet[Any, Any]:
-    """Return the keys for a selection. One query reads them all, so its rows may depend on each other."""
+    """Return the primary keys to store as a selection. Slices, unions and window functions are allowed."""
     query = _inspect(queryset)
     model = queryset.model
     if query.compares_rows or query.is_sliced or query.is_combined:
@@ -80,7 +80,10 @@ def _get_database(queryset: QuerySet[Any]) -> str:
 
 
 class MatchingRows:
-    """The rows that match a queryset when their batch begins, up to the highest key at the start."""
+    """The rows of a queryset, which is evaluated again for each batch.
+
+    Rows whose primary key is above the highest one at the start are ignored.
+    """
 
     stream = None
 
@@ -111,7 +114,7 @@ class SelectedRows:
 
     @cached_property
     def queryset(self) -> QuerySet[Any]:
-        """All rows of the model, with the methods of the selected queryset, such as a soft `delete()`."""
+        """A queryset of all rows, with the selected queryset's class so that its custom methods work."""
         model = get_model(self.selection.model, self.using)
         name = self.selection.queryset_class
         kind = find_queryset_class(model, name) if name else type(model._default_manager.get_queryset())
@@ -137,7 +140,7 @@ def get_class_name(queryset: QuerySet[Any]) -> str:
 
 
 def find_queryset_class(model: type[Model], name: str) -> type[QuerySet[Any]] | None:
-    """Return the queryset class with this name. One that a function has created is found by its manager."""
+    """Return the queryset class with this name. If it can't be imported, search the model's managers."""
     with suppress(ImportError):
         found = find_stored(*name.split(":", 1))
         if isinstance(found, type) and issubclass(found, QuerySet):
