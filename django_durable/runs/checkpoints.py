@@ -171,11 +171,11 @@ class SeenFailure(NamedTuple):
 class SeenFailures:
     """The recorded failures that the body has seen during one execution."""
 
-    _met: dict[int, SeenFailure] = field(default_factory=dict)
+    _by_error_id: dict[int, SeenFailure] = field(default_factory=dict)
 
     def add(self, error: BaseException, steps: tuple[int, ...], reach: int) -> None:
         if steps:
-            self._met[id(error)] = SeenFailure(error, steps, reach)
+            self._by_error_id[id(error)] = SeenFailure(error, steps, reach)
 
     def find_origin(self, error: BaseException, calls: int) -> FailureOrigin | None:
         """Return the steps that caused `error`.
@@ -183,13 +183,13 @@ class SeenFailures:
         If these are unknown, fall back to the failures after the last successful step. Return None if there
         are none.
         """
-        causes = self._behind(error) or self._trailing(calls)
+        causes = self._find_causes(error) or self._find_trailing(calls)
         if not causes:
             return None
         steps = sorted({step for failure in causes for step in failure.steps})
         return FailureOrigin(tuple(steps), min(failure.then for failure in causes))
 
-    def _behind(self, error: BaseException) -> list[SeenFailure]:
+    def _find_causes(self, error: BaseException) -> list[SeenFailure]:
         """Find the nearest recorded failures among an error's group members, causes and contexts.
 
         Every member of a group is searched. A cause is searched only if the members led to no failure, and a
@@ -205,16 +205,16 @@ class SeenFailures:
             if each is None or id(each) in seen or len(found) > enough:
                 continue
             seen.add(id(each))
-            if id(each) in self._met:
-                found.append(self._met[id(each)])
+            if id(each) in self._by_error_id:
+                found.append(self._by_error_id[id(each)])
             else:
                 waiting += [(each.__context__, len(found)), (each.__cause__, len(found))]
                 waiting += [(member, math.inf) for member in reversed(_members(each))]
         return found
 
-    def _trailing(self, calls: int) -> list[SeenFailure]:
+    def _find_trailing(self, calls: int) -> list[SeenFailure]:
         found: list[SeenFailure] = []
-        for failure in sorted(self._met.values(), key=lambda each: each.reach, reverse=True):
+        for failure in sorted(self._by_error_id.values(), key=lambda each: each.reach, reverse=True):
             if failure.reach < calls:
                 break
             found.append(failure)

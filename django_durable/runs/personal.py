@@ -91,7 +91,7 @@ class PersonalRuns:
         self.spared = set(self.kept)  # To cancel one of these would harm someone else's work.
 
         self._keep([run.pk for run in self.runs.values() if run.status in ACTIVE], Kept.UNFINISHED)
-        self._keep([run.pk for run in self.runs.values() if _is_unpaid(run)], Kept.UNDO_FAILED)
+        self._keep([run.pk for run in self.runs.values() if _owes_undo(run)], Kept.UNDO_FAILED)
         self._keep_needed(self.kept)
 
     def _collect(self, found: list[WorkflowStatus]) -> None:
@@ -192,7 +192,7 @@ class PersonalRuns:
 
         For a run that the erasure cancels, only the payloads of its undo are considered.
         """
-        live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _is_unpaid(run)]
+        live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
         in_use = {each for run in live for each in (run.pk, run.headers.get(FOLLOWS_HEADER))}
         holders = set()
@@ -348,7 +348,7 @@ def _may_continue(run: WorkflowStatus) -> bool:
     return run.status != Status.SUCCESS and not is_undone
 
 
-def _is_unpaid(run: WorkflowStatus) -> bool:
+def _owes_undo(run: WorkflowStatus) -> bool:
     """Return whether this is an unsuccessful undo, or a quarantined run with steps left to undo."""
     if run.name == UNDO_WORKFLOW:
         return run.status not in (*ACTIVE, Status.SUCCESS)

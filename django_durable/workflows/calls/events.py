@@ -179,14 +179,14 @@ def is_cancelled() -> bool:
     if context is None or context.is_dry_run:
         return False
     if not (context.in_worker or is_on_loop()):
-        _ask(context)
+        _poll_for_cancel(context)
     if context.broken_by is None and context.is_due:
         context.broken_by = DeadlinePassed(context.run.id)
     context.was_told_to_stop = context.broken_by is not None
     return context.was_told_to_stop
 
 
-def _ask(context: WorkflowContext) -> None:
+def _poll_for_cancel(context: WorkflowContext) -> None:
     now = time.monotonic()
     if now - context.throttles.cancel_checked_at >= INTERVAL:
         context.throttles.cancel_checked_at = now

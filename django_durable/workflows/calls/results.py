@@ -204,7 +204,7 @@ def find_runs_behind(
         return {}
     # The headers are those of the claim. An ordinary run gets its turn later, when another one follows it.
     headers = context.run.headers
-    if not (context.may_be_followed or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))):
+    if not (context.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))):
         return {}
     context.await_children()
     turns = Turn.objects.using(context.using)

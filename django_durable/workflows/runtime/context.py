@@ -240,7 +240,7 @@ class WorkflowContext:
     batches_children: bool = True  # False once a batch has rejected children of this run
     # Whether the run has used on_duplicate="follow" or "replace". If it passed its own deduplication id, the
     # new run can't start until this one has ended.
-    may_be_followed: bool = False
+    may_have_successor: bool = False
 
     # The end of the execution
     due: float | None = None  # the deadline on the monotonic clock
