@@ -27,7 +27,15 @@ from django_durable.decorators import Enqueuer
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models import StreamEntry, WorkflowStatus
 from django_durable.payloads.model_references import SELECTION, Selection
+from django_durable.runs.ids import uuid7
 from django_durable.workflows.runtime.context import check_outside_workflow
+from django_durable.workflows.steps.rows import (
+    BATCH_HEADERS,
+    KEYS_PER_ENTRY,
+    find_queryset_class,
+    get_class_name,
+    select_keys,
+)
 
 if TYPE_CHECKING:
     from django_durable.workflows.calls.handle import Handle
@@ -49,15 +57,6 @@ def enqueue_selection(
 
     Raise WorkflowIDInUse or Deduplicated if the run exists, because that run has other rows.
     """
-    from django_durable.runs.ids import uuid7
-    from django_durable.workflows.steps.rows import (
-        BATCH_HEADERS,
-        KEYS_PER_ENTRY,
-        find_queryset_class,
-        get_class_name,
-        select_keys,
-    )
-
     check_outside_workflow("enqueue_selection()")
     rows, run_id = select_keys(queryset), workflow.options.id or uuid7()
     if find_queryset_class(rows.model, name := get_class_name(queryset)) is None:
