@@ -157,7 +157,7 @@ def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
 
 
 def mark_as_begun() -> None:
-    """Commit that the current step's code is starting. Raise Superseded if the run is no longer ours."""
+    """Record that the current step's code is starting. Raise Superseded if the run is no longer owned."""
     context = get_run_context()
     headers = json.dumps({BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
     with pausing_timeouts():
@@ -177,7 +177,7 @@ def _identify_step() -> str:
 
 
 def is_transient(error: BaseException) -> bool:
-    """Return whether the same database work may succeed later."""
+    """Return whether a database error is temporary, so that the same work may succeed later."""
     has_lost_plans = get_sqlstate(error) == MISSING  # as after a task's DISCARD ALL
     return is_unavailable(error) or is_conflict(error) or is_own_timeout(error) or has_lost_plans
 
@@ -189,13 +189,13 @@ def release_if_locked_out(error: BaseException) -> None:
 
 
 def read_error(run_id: str) -> BaseException | None:
-    """Return the error that `result()` would raise for a run, or None unless it has ended badly."""
+    """Return the error that `result()` would raise for a run, or None if it is active or succeeded."""
     found = read_results([run_id], get_run_context().using).get(run_id)
     return found.failure(WorkflowCancelled) if found is not None and found.has_ended else None
 
 
 def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run from a step whose transaction has already checked that it owns its own run."""
+    """Enqueue a run from a step, without an ownership check. The caller must have made one."""
     name = job.declaration.name
     enqueue_one(name, job.options, encoded(name, ((), kwargs)))
 
@@ -221,8 +221,10 @@ class OwnCheckpoint:
     """The checkpoint of the current step, which the step writes itself. See `call_self_recording()`."""
 
     def __init__(self, value: Any, error: BaseException | None, seconds: float) -> None:
-        self._context, step = get_run_context(), step_context()
-        run, title = self._context.run, f"the result of step {step.name!r}"
+        self._context = get_run_context()
+        step = step_context()
+        run = self._context.run
+        title = f"the result of step {step.name!r}"
         self._params: dict[str, Any] = {
             "id": run.id,
             "token": run.token,
@@ -239,10 +241,13 @@ class OwnCheckpoint:
 
         Raise Superseded if the run is no longer ours, and CommittedBefore if the step has another outcome.
         """
-        context, params = self._context, self._params
-        if not (rows := fetch(statement, {**params, **more}, context.using)):
+        context = self._context
+        params = self._params
+        rows = fetch(statement, {**params, **more}, context.using)
+        if not rows:
             raise Superseded(context.fence)
-        if rows[0][0]:
+        is_new = rows[0][0]
+        if is_new:
             return True
         stored = read_step(context.run.id, params["step"], context.using)
         if (stored.output, stored.error) != (params["output"], params["error"]):
@@ -257,19 +262,21 @@ def call_self_recording(
     on_error: Callable[..., Any],
     expected: tuple[type[BaseException], ...],
 ) -> Any:
-    """Call a step that returns a dict. If it writes an `OwnCheckpoint`, that is its outcome in any case.
+    """Call a step that returns a dict. An `OwnCheckpoint` that it writes overrides any later error.
 
     If it fails without one, `on_error` is called with the error and the step's arguments. It may return a
     value to record instead. Errors that are `expected` are logged as information.
     """
-    context, declaration = required("call_self_recording()"), step.declaration
+    context = required("call_self_recording()")
+    declaration = step.declaration
     if context.is_dry_run or context.numbering.next in context.history:
         return step(argument)
 
     def begin() -> Operation:
         number, _ = context.begin_call(declaration.name, declaration.title)
         call = _SelfRecordingCall(context, number, declaration, (argument,), {})
-        call.on_error, call.expected = on_error, expected
+        call.on_error = on_error
+        call.expected = expected
         return call.execute()
 
     try:
@@ -286,18 +293,20 @@ class _SelfRecordingCall(RecordedStepCall):
 
     def recover(self, error: BaseException) -> Operation:
         remember_outage(error, self.context.using)  # The lookup may replace the connection.
-        if rows := self.context.commit(self.build_lookup()):
+        rows = self.context.commit(self.build_lookup())
+        if rows:
             self._stored = StoredCheckpoint(*rows[0])
             return False
         return (yield from super().recover(error))
 
-    def _report(self, error: BaseException, delay: float | None) -> None:
+    def report_failure(self, error: BaseException, delay: float | None) -> None:
         """Leave the report to `finish()`, because the error may not be the step's outcome."""
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         if error is None:
             return self._return(value)
-        stored, (args, kwargs) = self._stored, self.arguments
+        stored = self._stored
+        args, kwargs = self.arguments
         if stored is None:
             token = step_here.set(self.build_context())
             try:
@@ -308,30 +317,30 @@ class _SelfRecordingCall(RecordedStepCall):
                 return self._return(value)
         if isinstance(error, self.expected):
             mark_as_expected(error)
-        super()._report(error, None)
+        super().report_failure(error, None)
         if stored is None:
             return super().finish(None, error)
         return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
 
-    def _record(self, checkpoint: Checkpoint) -> None:
+    def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
         self.context.record(checkpoint, is_last=checkpoint.error is None and not self.has_recorded_attempts)
 
     def _return(self, value: Mapping[str, Any]) -> Any:
         if RETRIED_ERROR in value:
-            self.failures, self._recorded_errors = 1, (value[RETRIED_ERROR],)
-            self._record_attempts(until=0.0)
+            self.record_single_failure(value[RETRIED_ERROR])
         self.failures = 0
         return super().finish(value, None)
 
 
 def retry_later(step: str, due: float, error: str) -> None:
-    """Delay the run until a Unix time, as its last step has asked. It then joins the back of its queue.
+    """Delay the run until the Unix time `due`, and then put it at the back of its queue.
 
-    A replay goes on at once, because the run is due or an operator has started it early. Only a crash can
-    have prevented the delay.
+    In a replay, return at once, because the run is due or an operator has started it early. After a crash,
+    the delay may not have been stored, so the rest of it is applied.
     """
     context = required("retry_later()")
-    run, seconds = context.run, to_seconds("the delay of a retry", max(due - time.time(), 0))
+    run = context.run
+    seconds = to_seconds("the delay of a retry", max(due - time.time(), 0))
     is_replay = context.numbering.last in context.history
     context.take_number()  # A worker of version 0.4.0 records a sleep here.
     if not is_replay:

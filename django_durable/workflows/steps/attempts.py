@@ -59,7 +59,7 @@ class StepCall:
                 error = yield from self._take_start()
                 if error:
                     self.failures += 1
-                    self._report(error, None)
+                    self.report_failure(error, None)
                     return self.finish(None, error)
             if first is not None:
                 value, error = first
@@ -81,12 +81,12 @@ class StepCall:
             policy = self.step.retries
             is_retryable = self.is_retryable(error)
             if not (is_retryable and policy.should_retry(self.failures, error)):
-                self._report(error, None)
+                self.report_failure(error, None)
                 if is_retryable and self.failures >= max(policy.max_attempts, 2):
                     error = StepRetriesExhausted(self.step.name, self.errors, self.failures)
                 return self.finish(None, error)
             delay = policy.delay(self.failures, error)
-            self._report(error, delay)
+            self.report_failure(error, delay)
             yield from self.back_off(delay)
 
     def _take_start(self) -> Operation:
@@ -186,7 +186,7 @@ class StepCall:
         """Return what the caller gets: the value, or `Raised`."""
         return value if error is None else Raised(error)
 
-    def _report(self, error: BaseException, delay: float | None) -> None:
+    def report_failure(self, error: BaseException, delay: float | None) -> None:
         """Report a failed attempt. `delay` is None if it was the last one.
 
         Outside a run, the last attempt isn't reported, because its error is raised to the caller.

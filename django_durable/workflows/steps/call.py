@@ -270,6 +270,12 @@ class RecordedStepCall(StepCall):
             yield Wait(from_microseconds(int(until * 1_000_000)), purpose=self._purpose)
             yield from sleep_until(context, until, self._purpose)
 
+    def record_single_failure(self, error: str) -> None:
+        """Record an encoded error as the only failed attempt of this call."""
+        self.failures = 1
+        self._recorded_errors = (error,)
+        self._record_attempts(until=0.0)
+
     def _record_attempts(self, until: float) -> None:
         state = {
             "until": until,
@@ -318,12 +324,13 @@ class RecordedStepCall(StepCall):
                 finally:
                     # Record it last. A replay delivers results in the order of their records, and another
                     # task may finish while this result is being decoded.
-                    self._record(self.build_checkpoint(output, None, attempts, seconds))
+                    self.submit_checkpoint(self.build_checkpoint(output, None, attempts, seconds))
         record = serializer.encode_error(error)
-        self._record(self.build_checkpoint(None, record, attempts, seconds))
+        self.submit_checkpoint(self.build_checkpoint(None, record, attempts, seconds))
         return raised(error, record, self.number)
 
-    def _record(self, checkpoint: Checkpoint) -> None:
+    def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
+        """Hand the step's checkpoint to the writer, without waiting for its commit."""
         receipt = self.context.record(checkpoint, waits=False)
         self.receipt = receipt if self.context.is_async else None
 
