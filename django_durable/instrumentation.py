@@ -62,6 +62,15 @@ def report(span: Span) -> None:
             logger.exception("Error calling handler %r for span %s", handler, span.name)
 
 
+def mark_as_expected(error: BaseException) -> None:
+    """Log the failure that this error causes as information, without a traceback."""
+    vars(error)["_is_expected"] = True
+
+
+def is_expected(error: BaseException | None) -> bool:
+    return error is not None and "_is_expected" in vars(error)
+
+
 def get_sentry_scope() -> Any:
     """Return the scope that collects this context's tags and breadcrumbs, or None without Sentry.
 

@@ -35,7 +35,7 @@ from django_durable.core.run import (
 from django_durable.exceptions import WorkflowFailed
 from django_durable.exceptions.messages import CONTROLS, escape_controls, escape_controls_in_json
 from django_durable.exceptions.tracebacks import leave_out_package, locate_error, show_traceback, walk_chain
-from django_durable.instrumentation import Span, subscribe
+from django_durable.instrumentation import Span, is_expected, subscribe
 from django_durable.payloads import errors as recorded_errors
 from django_durable.payloads.classes import type_name
 from django_durable.payloads.redaction import redacted_failure, redacts
@@ -198,7 +198,7 @@ def _describe_run(span: Span) -> LogLine:
     level, word, more = _describe_outcome(outcome)
     error = None
     if isinstance(outcome, Failed):
-        if _is_expected(outcome.cause):
+        if is_expected(outcome.cause):
             level = logging.INFO
         else:
             error = _build_exc_info(outcome, facts["workflow"], facts["id"])
@@ -257,16 +257,7 @@ def _describe_failed_step(span: Span) -> LogLine:
     extra |= {"workflow_id": facts["id"], "workflow": workflow} if workflow else {}
     count = f"{attempt} of {most}" if most else attempt
     message = f"step {facts['step']}{where} failed, attempt {count}: {reason}{then}"
-    return LogLine(logging.INFO if _is_expected(error) else logging.WARNING, message, extra)
-
-
-def mark_as_expected(error: BaseException) -> None:
-    """Log the failure that this error causes as information, without a traceback."""
-    vars(error)["_is_expected"] = True
-
-
-def _is_expected(error: BaseException | None) -> bool:
-    return error is not None and "_is_expected" in vars(error)
+    return LogLine(logging.INFO if is_expected(error) else logging.WARNING, message, extra)
 
 
 def _describe_error(recorded: str, error: BaseException | None, workflow: str) -> str:

@@ -36,6 +36,7 @@ from django_durable.database.errors import (
 )
 from django_durable.database.kept import keeps_connections, wait_for_two_connections
 from django_durable.database.losses import forget_losses, has_lost_connection, is_disrupted_since, is_stale
+from django_durable.database.prepared import MISSING
 from django_durable.database.shortages import is_server_down, requesting_connection
 from django_durable.exceptions.causes import walk_causes
 from django_durable.exceptions.messages import excerpt
@@ -223,6 +224,12 @@ def is_conflict(error: BaseException) -> bool:
 def is_locked(error: BaseException) -> bool:
     """Return whether a timeout ended the wait for a lock that another transaction holds."""
     return classify_error(error) is ErrorKind.TIME_LIMIT
+
+
+def is_transient(error: BaseException) -> bool:
+    """Return whether a database error is temporary, so that the same work may succeed later."""
+    has_lost_plans = get_sqlstate(error) == MISSING  # as after a task's DISCARD ALL
+    return is_unavailable(error) or is_conflict(error) or is_own_timeout(error) or has_lost_plans
 
 
 def is_outage(error: BaseException, using: str) -> bool:

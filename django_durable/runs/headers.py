@@ -124,6 +124,11 @@ def inheriting_context(headers: Mapping[str, Any]) -> Iterator[None]:
         _inherited.reset(token)
 
 
+def omitting_locale() -> AbstractContextManager[None]:
+    """Enqueue the block's runs without the caller's language and time zone."""
+    return inheriting_context(capture_without_locale())
+
+
 def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, Any]:
     """Return the options that are declared to be stored in headers."""
     return {

@@ -472,7 +472,7 @@ def recording_step_failures():
 
 
 def test_a_crash_does_not_skip_the_countdown_of_a_retry(monkeypatch):
-    monkeypatch.setattr("django_durable.integration.report", die)
+    monkeypatch.setattr("django_durable.workflows.steps.self_recording.report", die)
     result = flaky.delay(1)
     drain()
     assert (result.state, retrieve(result.id).status) == ("RETRY", "DELAYED")

@@ -1,0 +1,71 @@
+"""Gives an adapter, such as the one for Celery, access to the run that is executing its task."""
+
+from __future__ import annotations
+
+import json
+from collections.abc import Iterator
+from contextlib import ExitStack, contextmanager
+
+from django.conf import settings as django_settings
+from django.utils import timezone, translation
+
+from django_durable.core.header_keys import LANGUAGE_HEADER, TIMEZONE_HEADER
+from django_durable.database.retry import (
+    check_login,
+    remember_outage,
+)
+from django_durable.exceptions import OutsideWorkflow, WorkflowCancelled
+from django_durable.runs.ownership import still_owned
+from django_durable.workflows.calls.results import read_results
+from django_durable.workflows.faults import Fault, blame
+from django_durable.workflows.runtime.context import (
+    WorkflowContext,
+    enclosing_workflow,
+)
+
+
+def get_run_context() -> WorkflowContext:
+    if (context := enclosing_workflow()) is None:
+        raise OutsideWorkflow("get_run_context()")
+    return context
+
+
+def is_owned() -> bool:
+    """Return whether the current run has been neither cancelled nor taken over by another worker."""
+    context = get_run_context()
+    return bool(still_owned({context.fence}, context.using))
+
+
+def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
+    """Return whether the engine would repeat the current step if it raised this error.
+
+    Without `after_outage`, an outage counts as the step's own failure, which the step has to record itself.
+    """
+    context = get_run_context()
+    remember_outage(error, context.using)  # The engine must get the same answer.
+    fault = blame(error, context.run, context.using, context.stopping).fault
+    return after_outage if fault is Fault.INFRASTRUCTURE else fault is not Fault.CODE
+
+
+def release_if_locked_out(error: BaseException) -> None:
+    """After a database error, leave the current run to another worker if this one can no longer log in."""
+    if (context := enclosing_workflow()) is not None:
+        check_login(error, context.using)
+
+
+def read_error(run_id: str) -> BaseException | None:
+    """Return the error that `result()` would raise for a run, or None if it is active or succeeded."""
+    found = read_results([run_id], get_run_context().using).get(run_id)
+    return found.failure(WorkflowCancelled) if found is not None and found.has_ended else None
+
+
+@contextmanager
+def default_locale() -> Iterator[None]:
+    """Ignore the language and time zone that the current run has inherited, if any."""
+    headers = json.loads(get_run_context().run.headers)
+    with ExitStack() as stack:
+        if LANGUAGE_HEADER in headers:
+            stack.enter_context(translation.override(django_settings.LANGUAGE_CODE))
+        if TIMEZONE_HEADER in headers:
+            stack.enter_context(timezone.override(None))
+        yield

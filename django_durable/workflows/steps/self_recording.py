@@ -1,0 +1,213 @@
+"""Calls a step that may write its own checkpoint, instead of leaving that to the writer.
+
+An attempt of a Celery task is such a step. Its checkpoint must commit together with its result and the next
+tasks, before Celery calls the task's hooks.
+"""
+
+from __future__ import annotations
+
+import json
+import time
+from collections.abc import Callable, Mapping
+from typing import Any, Protocol
+
+from django_durable.conf import settings
+from django_durable.core.header_keys import BEGUN_HEADER, FORMAT_HEADER
+from django_durable.core.run import Deferred
+from django_durable.database.retry import (
+    remember_outage,
+)
+from django_durable.database.statements import fetch
+from django_durable.exceptions import Superseded
+from django_durable.instrumentation import Span, mark_as_expected, report
+from django_durable.models import WorkflowStatus
+from django_durable.payloads import serializer
+from django_durable.payloads.serializer import encode_error
+from django_durable.registry import StepDeclaration
+from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
+from django_durable.runs.writes import Change, CommittedBefore, Deferral
+from django_durable.workflows.calls.sleep import to_seconds
+from django_durable.workflows.current_run import get_run_context
+from django_durable.workflows.processes.process import pausing_timeouts
+from django_durable.workflows.replay.history import read_step
+from django_durable.workflows.replay.records import Operation, raised, replayed
+from django_durable.workflows.runtime.context import (
+    required,
+    step_context,
+    step_here,
+)
+from django_durable.workflows.runtime.driver import perform
+from django_durable.workflows.runtime.hosting import call_package_code
+from django_durable.workflows.steps.call import RecordedStepCall
+
+# In the value of a self-recording step, the key of an encoded error that makes it a failed attempt.
+RETRIED_ERROR = "exception"
+BEGUN_FORMAT = 6  # An older worker would repeat the step.
+
+
+class StepFunction(Protocol):
+    """A function with the `@step` decorator that takes one argument."""
+
+    @property
+    def declaration(self) -> StepDeclaration: ...
+
+    def __call__(self, argument: Any, /) -> Any: ...
+
+
+def mark_as_begun() -> None:
+    """Record that the current step's code is starting. Raise Superseded if the run is no longer owned."""
+    context = get_run_context()
+    headers = json.dumps({BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
+    with pausing_timeouts():
+        call_package_code(context.commit, Change(context.fence, "update_added_headers", {"headers": headers}))
+
+
+def has_begun() -> bool:
+    """Return whether this or an earlier execution of the run has marked the current step as begun."""
+    context = get_run_context()
+    runs = WorkflowStatus.objects.using(context.using)
+    return bool(runs.filter(pk=context.run.id, headers__contains={BEGUN_HEADER: _identify_step()}).exists())
+
+
+def _identify_step() -> str:
+    run = get_run_context().run
+    return f"{run.id}/{run.restarts}/{step_context().number}"  # A fork has the same headers, but another id.
+
+
+class OwnCheckpoint:
+    """The checkpoint of the current step, which the step writes itself. See `call_self_recording()`."""
+
+    def __init__(self, value: Any, error: BaseException | None, seconds: float) -> None:
+        self._context = get_run_context()
+        step = step_context()
+        run = self._context.run
+        title = f"the result of step {step.name!r}"
+        self._params: dict[str, Any] = {
+            "id": run.id,
+            "token": run.token,
+            "step": int(step.number or 0),
+            "name": step.name,
+            "output": serializer.encode(value, title, run.serialization) if error is None else None,
+            "error": None if error is None else encode_error(error),
+            "serialization": run.serialization,
+            "seconds": seconds,
+        }
+
+    def write(self, statement: str = "insert_own_step", more: Mapping[str, Any] = {}) -> bool:
+        """Insert the checkpoint and lock the run. Return False if an earlier call has committed it.
+
+        Raise Superseded if the run is no longer ours, and CommittedBefore if the step has another outcome.
+        """
+        context = self._context
+        params = self._params
+        rows = fetch(statement, {**params, **more}, context.using)
+        if not rows:
+            raise Superseded(context.fence)
+        is_new = rows[0][0]
+        if is_new:
+            return True
+        stored = read_step(context.run.id, params["step"], context.using)
+        if (stored.output, stored.error) != (params["output"], params["error"]):
+            raise CommittedBefore
+        return False
+
+
+def call_self_recording(
+    step: StepFunction,
+    argument: Any,
+    *,
+    on_error: Callable[..., Any],
+    expected: tuple[type[BaseException], ...],
+) -> Any:
+    """Call a step that returns a dict. An `OwnCheckpoint` that it writes overrides any later error.
+
+    If it fails without one, `on_error` is called with the error and the step's arguments. It may return a
+    value to record instead. Errors that are `expected` are logged as information.
+    """
+    context = required("call_self_recording()")
+    declaration = step.declaration
+    if context.is_dry_run or context.numbering.next in context.history:
+        return step(argument)
+
+    def begin() -> Operation:
+        number, _ = context.begin_call(declaration.name, declaration.title)
+        call = _SelfRecordingCall(context, number, declaration, (argument,), {})
+        call.on_error = on_error
+        call.expected = expected
+        return call.execute()
+
+    try:
+        return perform(declaration.title, begin)
+    except expected as error:  # This is a copy of the step's error.
+        mark_as_expected(error)
+        raise
+
+
+class _SelfRecordingCall(RecordedStepCall):
+    on_error: Callable[..., Any]
+    expected: tuple[type[BaseException], ...]
+    _stored: StoredCheckpoint | None = None
+
+    def recover(self, error: BaseException) -> Operation:
+        remember_outage(error, self.context.using)  # The lookup may replace the connection.
+        rows = self.context.commit(self.build_lookup())
+        if rows:
+            self._stored = StoredCheckpoint(*rows[0])
+            return False
+        return (yield from super().recover(error))
+
+    def report_failure(self, error: BaseException, delay: float | None) -> None:
+        """Leave the report to `finish()`, because the error may not be the step's outcome."""
+
+    def finish(self, value: Any, error: BaseException | None) -> Any:
+        if error is None:
+            return self._return(value)
+        stored = self._stored
+        args, kwargs = self.arguments
+        if stored is None:
+            token = step_here.set(self.build_context())
+            try:
+                value = self.on_error(error, *args, **kwargs)
+            finally:
+                step_here.reset(token)
+            if value is not None:
+                return self._return(value)
+        if isinstance(error, self.expected):
+            mark_as_expected(error)
+        super().report_failure(error, None)
+        if stored is None:
+            return super().finish(None, error)
+        return replayed(stored) if stored.error is None else raised(error, stored.error, self.number)
+
+    def submit_checkpoint(self, checkpoint: Checkpoint) -> None:
+        self.context.record(checkpoint, is_last=checkpoint.error is None and not self.has_recorded_attempts)
+
+    def _return(self, value: Mapping[str, Any]) -> Any:
+        if RETRIED_ERROR in value:
+            self.record_single_failure(value[RETRIED_ERROR])
+        self.failures = 0
+        return super().finish(value, None)
+
+
+def retry_later(step: str, due: float, error: str) -> None:
+    """Delay the run until the Unix time `due`, and then put it at the back of its queue.
+
+    In a replay, return at once, because the run is due or an operator has started it early. After a crash,
+    the delay may not have been stored, so the rest of it is applied.
+    """
+    context = required("retry_later()")
+    run = context.run
+    seconds = to_seconds("the delay of a retry", max(due - time.time(), 0))
+    is_replay = context.numbering.last in context.history
+    context.take_number()  # A worker of version 0.4.0 records a sleep here.
+    if not is_replay:
+        facts = {"step": step, "attempt": run.attempt + 1, "max_attempts": None, "next_in": seconds}
+        cause = serializer.decode_error(error)
+        report(Span("step.failed", facts | {"id": run.id, "workflow": run.name}, 0.0, cause))
+    elif not (run.crashes and seconds) or context.is_dry_run or context.numbering.next in context.history:
+        return
+    is_short = seconds <= settings().suspend_after
+    if is_short and not context.in_worker:  # drain() waits for a short sleep.
+        time.sleep(seconds)
+        seconds = 0.0
+    raise Deferral(Deferred(seconds, failures=1, forgiven=run.claims, error=error, is_short_sleep=is_short))
