@@ -13,6 +13,7 @@ MODULES = {
     "django_durable.claimed_run": "django_durable.core.run",
     "django_durable.claims.reason_types": "django_durable.diagnostics.reasons",
     "django_durable.claims.waiting_reasons": "django_durable.diagnostics.reasons",
+    "django_durable.contrib.celery.backend": "django_durable.contrib.celery.results.backend",
     "django_durable.core.payloads.codecs": "django_durable.payloads.supported_types",
     "django_durable.core.payloads.serialization": "django_durable.payloads.serializer",
     "django_durable.engine.declared": "django_durable.registry",

@@ -26,7 +26,9 @@ def _installed(django_db_setup, django_db_blocker):
         mock.patch("django_durable.logs.connect"),
         modify_settings(INSTALLED_APPS={"append": project.ADAPTER}),
     ):
-        from django_durable.contrib.celery import beat, checks, pool, runs, worker
+        from django_durable.contrib.celery import checks, worker
+        from django_durable.contrib.celery.executing import pool, runs
+        from django_durable.contrib.celery.sending import beat
 
         code_loaded.disconnect(worker.load_project)  # Each test loads the project, and forgets it again.
         with django_db_blocker.unblock():
@@ -45,7 +47,9 @@ def _installed(django_db_setup, django_db_blocker):
 @pytest.fixture(autouse=True)
 def app(_installed, db):
     """The Celery app, whose settings a test may change."""
-    from django_durable.contrib.celery import attempts, beat, channel, runs, worker
+    from django_durable.contrib.celery import worker
+    from django_durable.contrib.celery.executing import attempts, runs
+    from django_durable.contrib.celery.sending import beat, channel
 
     for each in (beat.send_entry, runs.report_ending):
         workflows.add(each.declaration)

@@ -42,7 +42,7 @@ CANVASES = {
 
 @pytest.mark.parametrize("name", CANVASES)
 def test_the_next_task_is_sent_once_although_each_sender_crashes(name, monkeypatch):
-    from django_durable.contrib.celery import attempts
+    from django_durable.contrib.celery.executing import attempts
 
     trace, crashed = attempts._trace, set()
 

@@ -54,7 +54,7 @@ def once(request):
 
 @pytest.fixture
 def attempt_step():
-    from django_durable.contrib.celery.attempts import make_attempt
+    from django_durable.contrib.celery.executing.attempts import make_attempt
 
     return make_attempt
 
@@ -62,7 +62,7 @@ def attempt_step():
 @pytest.fixture(autouse=True)
 def _no_pauses(monkeypatch):
     monkeypatch.setattr("django_durable.database.retry.LOSS_BACKOFF", Backoff(0.001, 0.001))
-    monkeypatch.setattr("django_durable.contrib.celery.redelivery.BACKOFF", Backoff(0.001, 0.001))
+    monkeypatch.setattr("django_durable.contrib.celery.executing.redelivery.BACKOFF", Backoff(0.001, 0.001))
 
 
 def lose_connection():
@@ -165,7 +165,7 @@ def test_a_crash_does_not_give_a_task_a_second_outcome(task, once, signal, faili
     ("charge", "effect"), [(add.si(1, 1), "ship"), (fail.si(), "refund")], ids=["ok", "bad"]
 )
 def test_losing_the_process_in_a_hook_changes_nothing(monkeypatch, error, charge, effect):
-    from django_durable.contrib.celery import attempts
+    from django_durable.contrib.celery.executing import attempts
 
     def trace_and_fail(*arguments, trace=attempts._trace):
         trace(*arguments)
@@ -370,7 +370,7 @@ def test_a_killed_task_is_repeated_with_growing_pauses(
         pass
 
     # With hours for seconds, the time that the test itself takes doesn't matter.
-    monkeypatch.setattr("django_durable.contrib.celery.redelivery.BACKOFF", Backoff(3600, 86400))
+    monkeypatch.setattr("django_durable.contrib.celery.executing.redelivery.BACKOFF", Backoff(3600, 86400))
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 4}
     result = place_order(charge)
     with fail_step(attempt_step, DEATH, times=len(pauses) + 1):
@@ -430,7 +430,7 @@ def test_a_task_with_at_most_once_can_ask_for_retries(task, monkeypatch):
         if self.request.retries < 2:
             raise self.retry(countdown=0)
 
-    monkeypatch.setattr("django_durable.contrib.celery.runs.RECORDED_ATTEMPTS", 1)
+    monkeypatch.setattr("django_durable.contrib.celery.executing.runs.RECORDED_ATTEMPTS", 1)
     place_order(charge)
     drain()
     assert calls == [0, 1, 2, "ship"]

@@ -154,7 +154,7 @@ def test_the_last_error_fails_the_run_and_is_reported_once():
 
 
 def test_endless_retries_change_their_arguments_and_do_not_grow_the_history(monkeypatch):
-    monkeypatch.setattr(f"{project.ADAPTER}.runs.RECORDED_ATTEMPTS", 3)
+    monkeypatch.setattr(f"{project.ADAPTER}.executing.runs.RECORDED_ATTEMPTS", 3)
     result = count_down.delay(7)
     drain()
     assert (result.get(), runs("count_down").count()) == (7, 1)
@@ -195,7 +195,7 @@ def test_the_hooks_see_the_attempt_that_has_reached_its_time_limit(app):
     def export(self, page):
         raise self.retry(args=[page + 1], countdown=60)
 
-    from django_durable.contrib.celery.attempts import make_attempt
+    from django_durable.contrib.celery.executing.attempts import make_attempt
 
     export.delay(1)
     drain()
@@ -505,7 +505,7 @@ def test_a_task_starts_with_the_default_time_zone_and_language(app, settings):
     with timezone.override("Pacific/Auckland"), translation.override("de"):
         sent = retrieve(locale.delay().id)
         # Version 0.4.0 stored both with the run.
-        import_module(f"{project.ADAPTER}.runs").declare("locale").enqueue(**sent.arguments())
+        import_module(f"{project.ADAPTER}.executing.runs").declare("locale").enqueue(**sent.arguments())
         drain()
     assert calls == [(settings.TIME_ZONE, settings.LANGUAGE_CODE)] * 2
 

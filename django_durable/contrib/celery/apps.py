@@ -26,7 +26,9 @@ class CeleryConfig(AppConfig):
 
         # These need the models.
         from django_durable import integration
-        from django_durable.contrib.celery import beat, checks, pool, privacy, replacements, worker
+        from django_durable.contrib.celery import checks, privacy, worker
+        from django_durable.contrib.celery.executing import pool, replacements
+        from django_durable.contrib.celery.sending import beat
         from django_durable.integration import adapters
 
         for app in project.list_apps():

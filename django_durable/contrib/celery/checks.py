@@ -6,7 +6,6 @@ import os
 from collections.abc import Iterator, Mapping
 from itertools import takewhile
 from typing import Any
-from weakref import ReferenceType
 
 from celery import Task, signals
 from celery.app import backends
@@ -24,8 +23,11 @@ from kombu.common import Broadcast
 from kombu.transport.base import to_rabbitmq_queue_arguments
 
 from django_durable import Status, integration
-from django_durable.contrib.celery import beat, gradual, pool, project, support
-from django_durable.contrib.celery.backend import Backend
+from django_durable.contrib.celery import gradual, project, support
+from django_durable.contrib.celery.executing import pool
+from django_durable.contrib.celery.executing.loading import list_receivers
+from django_durable.contrib.celery.results.backend import Backend
+from django_durable.contrib.celery.sending import beat
 
 BACKEND = "django_durable.contrib.celery.results:Backend"
 # The receivers in these packages are known to be harmless if they aren't called.
@@ -269,9 +271,3 @@ def _check_locks(tasks: list[Any]) -> Iterator[CheckMessage]:
                 "rewrite it as a Django task with unique=True.",
                 id="durable.W034",
             )
-
-
-def list_receivers(signal: Any) -> list[Any]:
-    """Return the receivers of a Celery signal, for all senders."""
-    found = (each() if isinstance(each, ReferenceType) else each for _, each in signal.receivers)
-    return [each for each in found if each is not None]

@@ -55,7 +55,7 @@ class Control(control.Control):  # type: ignore[misc]
         self, task_id: Any, destination: Any = None, terminate: bool = False, *args: Any, **kwargs: Any
     ) -> Any:
         """Revoke the task on both sides, because its id doesn't say where it is."""
-        from django_durable.contrib.celery import revocations
+        from django_durable.contrib.celery.executing import revocations
 
         revocations.revoke(task_id, terminate=terminate, signal=args[0] if args else kwargs.get("signal"))
         return super().revoke(task_id, destination, terminate, *args, **kwargs)

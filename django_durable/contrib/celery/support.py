@@ -11,7 +11,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any, Literal
 
-from django_durable.contrib.celery.pool import PREFORK
+from django_durable.contrib.celery.executing.pool import PREFORK
 
 
 @dataclass(frozen=True)

@@ -23,7 +23,7 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 
     def __init__(self, client: Any, **kwargs: Any) -> None:
         set_up_django()
-        from django_durable.contrib.celery.channel import Channel  # It needs the models.
+        from django_durable.contrib.celery.sending.channel import Channel  # It needs the models.
 
         self.Channel = Channel
         super().__init__(client, **kwargs)

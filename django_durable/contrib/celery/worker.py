@@ -8,13 +8,16 @@ from functools import cache
 from typing import Any
 
 from celery import signals
-from celery.fixups.django import DjangoFixup
 from celery.utils.nodenames import gethostname
 
 from django_durable import integration
-from django_durable.contrib.celery import beat, checks, limits, pool, runs, support, waits
-from django_durable.contrib.celery.backend import Backend
+from django_durable.contrib.celery import checks, support
+from django_durable.contrib.celery.executing import limits, pool, runs
+from django_durable.contrib.celery.executing.loading import import_tasks
 from django_durable.contrib.celery.project import get_app, get_bootsteps, uses_adapter
+from django_durable.contrib.celery.results import waits
+from django_durable.contrib.celery.results.backend import Backend
+from django_durable.contrib.celery.sending import beat
 
 logger = logging.getLogger("django_durable.celery")
 
@@ -40,15 +43,6 @@ def load_app(app: Any) -> None:
     for problem in checks.check_celery():
         if problem not in reported and not problem.is_silenced():
             logger.log(problem.level, "%s %s", problem.msg, problem.hint, extra={"event": "celery_check"})
-
-
-def import_tasks(app: Any) -> None:
-    for receiver in checks.list_receivers(signals.import_modules):
-        # It would call django.setup() again, which resets the worker's logging, and repeat all checks.
-        if isinstance(getattr(receiver, "__self__", None), DjangoFixup):
-            signals.import_modules.disconnect(receiver, sender=app)
-            signals.import_modules.disconnect(receiver)
-    app.loader.init_worker()
 
 
 @cache

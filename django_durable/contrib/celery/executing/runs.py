@@ -22,7 +22,6 @@ from django.db import Error
 from kombu.exceptions import SerializationError, SerializerNotInstalled
 
 from django_durable import continue_as_new, control, integration, sleep, step, workflow
-from django_durable.contrib.celery import attempts, limits, outcomes, pool, revocations
 from django_durable.contrib.celery.context import (
     Attempt,
     AttemptRecord,
@@ -31,6 +30,7 @@ from django_durable.contrib.celery.context import (
     keep_trying,
     recover_connection,
 )
+from django_durable.contrib.celery.executing import attempts, limits, outcomes, pool, revocations
 from django_durable.contrib.celery.messages import HIGHEST_PRIORITY, Message, clamp_priority
 from django_durable.contrib.celery.project import get_app
 from django_durable.decorators import Enqueuer, Step, Workflow

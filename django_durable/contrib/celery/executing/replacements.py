@@ -11,8 +11,8 @@ from celery.exceptions import Ignore
 from django.db import transaction
 
 from django_durable import control
-from django_durable.contrib.celery import outcomes, runs
 from django_durable.contrib.celery.context import current_attempt, keep_trying
+from django_durable.contrib.celery.executing import outcomes, runs
 from django_durable.contrib.celery.messages import Message
 
 IN_TRANSACTION = "Call replace() outside atomic(). It raises Ignore, which would roll the replacement back."

@@ -18,8 +18,6 @@ from celery.exceptions import Reject, Retry, TimeLimitExceeded, WorkerLostError
 from celery.utils.nodenames import default_nodename
 
 from django_durable import Cancel, control, integration, step
-from django_durable.contrib.celery import limits, outcomes, redelivery, revocations
-from django_durable.contrib.celery.backend import Backend
 from django_durable.contrib.celery.context import (
     Attempt,
     AttemptRecord,
@@ -27,9 +25,11 @@ from django_durable.contrib.celery.context import (
     executing,
     keep_trying,
 )
+from django_durable.contrib.celery.executing import limits, outcomes, redelivery, revocations
 from django_durable.contrib.celery.messages import Message, clamp_priority
 from django_durable.contrib.celery.models import Result
 from django_durable.contrib.celery.project import get_app
+from django_durable.contrib.celery.results.backend import Backend
 from django_durable.exceptions import StepProcessDied, StepTimeout
 from django_durable.models import Executor
 

@@ -21,8 +21,10 @@ from kombu.matcher import match
 from kombu.utils import json as typed_json
 
 from django_durable import Status, control
-from django_durable.contrib.celery import revocations, runs, support, worker
+from django_durable.contrib.celery import support
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
+from django_durable.contrib.celery.executing import revocations, runs
+from django_durable.contrib.celery.executing.loading import import_tasks
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.models import Result, get_rows, has_atomic_block
 from django_durable.contrib.celery.project import get_app
@@ -62,7 +64,7 @@ def execute(command: dict[str, Any]) -> list[dict[str, Any]]:
         hint = support.COMMANDS.get(name, support.OTHER_COMMAND).hint
         raise NotImplementedError(f"`run_queues` doesn't receive Celery's remote command {name!r}. {hint}")
     if ANSWERS[name] is _list_registered:
-        worker.import_tasks(get_app())
+        import_tasks(get_app())
     # Health checks ask from thread pools, in which Django would never replace a broken connection.
     return _ask_nodes(command) if has_atomic_block() else call_on_thread(partial(_ask_nodes, command))
 

@@ -23,7 +23,6 @@ from celery.local import Proxy
 from celery.utils.saferepr import saferepr
 
 from django_durable import integration
-from django_durable.contrib.celery.backend import Backend
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.context import (
     Attempt,
@@ -33,8 +32,9 @@ from django_durable.contrib.celery.context import (
     keep_trying,
     result_transaction,
 )
+from django_durable.contrib.celery.executing.redelivery import refuses_repeats
 from django_durable.contrib.celery.models import Result, get_results_alias, get_rows
-from django_durable.contrib.celery.redelivery import refuses_repeats
+from django_durable.contrib.celery.results.backend import Backend
 from django_durable.exceptions import Superseded
 
 UNREPORTED = "unreported-"  # followed by the run's id. The note's value is the key of the attempt.

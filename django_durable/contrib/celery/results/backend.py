@@ -20,7 +20,7 @@ from django.db.models.functions import Now
 from kombu.utils.encoding import bytes_to_str, ensure_bytes
 
 from django_durable import integration
-from django_durable.contrib.celery import project, waits
+from django_durable.contrib.celery import project
 from django_durable.contrib.celery.blocking import allow_on_event_loop, call_on_thread
 from django_durable.contrib.celery.context import (
     current_attempt,
@@ -37,6 +37,7 @@ from django_durable.contrib.celery.models import (
     get_rows,
     has_atomic_block,
 )
+from django_durable.contrib.celery.results import waits
 
 CLEANUP_BATCH = 1000
 LEFTOVER_URL = (

@@ -12,9 +12,9 @@ from django.db.models.functions import Now
 
 from django_durable import Status, control
 from django_durable.contrib.celery.blocking import allow_on_event_loop
-from django_durable.contrib.celery.limits import get_time_limits
+from django_durable.contrib.celery.executing.limits import get_time_limits
+from django_durable.contrib.celery.executing.pool import asks_for_prefork
 from django_durable.contrib.celery.models import Result, get_rows
-from django_durable.contrib.celery.pool import asks_for_prefork
 from django_durable.contrib.celery.project import get_app
 from django_durable.exceptions import TransitionRefused
 

@@ -13,7 +13,7 @@ from celery.app.defaults import DEFAULTS
 from celery.beat import ScheduleEntry, Scheduler, SchedulingError
 
 from django_durable import retrieve, schedule, step, workflow, workflow_id
-from django_durable.contrib.celery import runs
+from django_durable.contrib.celery.executing import runs
 from django_durable.contrib.celery.messages import clamp_priority
 from django_durable.contrib.celery.project import get_app, has_transport
 from django_durable.schedules import occurrence

@@ -14,11 +14,12 @@ from kombu.serialization import dumps, loads
 from kombu.transport import virtual
 from kombu.transport.virtual.base import queue_declare_ok_t
 
-from django_durable.contrib.celery import remote, runs
 from django_durable.contrib.celery.blocking import allow_on_event_loop
 from django_durable.contrib.celery.context import keep_trying
+from django_durable.contrib.celery.executing import runs
 from django_durable.contrib.celery.messages import Message
 from django_durable.contrib.celery.project import get_app
+from django_durable.contrib.celery.sending import remote
 
 NO_CONSUMERS = "Tasks in PostgreSQL have no Celery workers or monitors. Run `manage.py run_queues` instead."
 NO_PURGE = "To empty the queue {!r}, cancel its runs in the admin or with django_durable.control.cancel()."

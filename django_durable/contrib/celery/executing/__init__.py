@@ -1,0 +1,1 @@
+"""Executes each task as a run, with a step for each attempt."""

@@ -1,0 +1,1 @@
+"""Handles what Celery would send to a broker: tasks, periodic tasks and remote commands."""
