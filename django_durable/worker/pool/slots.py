@@ -134,7 +134,7 @@ class Slots:
         self.on_superseded = on_superseded
         self.event_loop = EventLoop(using)
         self.runner = Runner(writer, using, self.event_loop.await_step, in_worker=True)
-        self._defaults = hosting.build_context(using)
+        self._defaults = hosting.build_slot_context(using)
         # For each queue, when it last had a sync run (False) and an async run (True).
         self._kinds: dict[str, dict[bool, float]] = {}
         self._stuck_since: dict[Execution, float] = {}

@@ -346,7 +346,7 @@ class CallServer:
         return max_bytes is not None and measure_resident_memory(os.getpid()) > max_bytes
 
 
-_build_context = cache(hosting.build_context)
+_build_context = cache(hosting.build_slot_context)
 
 
 def _encode(result: IsolatedResult) -> bytes:

@@ -95,7 +95,7 @@ def is_adopted() -> bool:
     return _here.guard is not None
 
 
-def build_context(using: str) -> Context:
+def build_slot_context(using: str) -> Context:
     """Build the `contextvars` context that is copied for each sync run."""
     from django_durable.runs.headers import default_context  # This import needs the models.
 
