@@ -24,7 +24,7 @@ from django_durable.database.statements import aware
 from django_durable.exceptions import DurableError, InvalidOption
 from django_durable.models.schedule import Schedule
 from django_durable.registry import Call, workflows
-from django_durable.schedules.declare import Target, declared, resolve_target
+from django_durable.schedules.declare import ScheduleTarget, declared, resolve_target
 from django_durable.schedules.management import explain_not_schedulable, set_schedule, upcoming
 
 APP = "django_celery_beat"
@@ -115,7 +115,7 @@ def _load(text: str) -> Any:
     return import_module("kombu.utils.json").loads(text) if "__type__" in text else json.loads(text)
 
 
-def _read_target(row: Any, call: Call) -> Target:
+def _read_target(row: Any, call: Call) -> ScheduleTarget:
     if row.task == CELERY_CLEANUP_TASK:
         raise InvalidOption("it only cleans up Celery's results; use DURABLE['RETENTION'] instead")
     if not workflows.knows(row.task):

@@ -142,15 +142,15 @@ def _add(new: DeclaredSchedule) -> None:
 
 
 @dataclass
-class Target:
+class ScheduleTarget:
     """The workflow that a schedule starts, and the options of each run."""
 
     declaration: WorkflowDeclaration
     options: Options
 
 
-def resolve_target(given: Any, call: Call) -> Target:
-    """Resolve a workflow, a task or the name of either to a Target.
+def resolve_target(given: Any, call: Call) -> ScheduleTarget:
+    """Resolve a workflow, a task or the name of either to a ScheduleTarget.
 
     Raise UnknownWorkflow for an unknown name, and TypeError for any other object or for arguments that do not
     match.
@@ -162,7 +162,7 @@ def resolve_target(given: Any, call: Call) -> Target:
     if not isinstance(declaration, WorkflowDeclaration):
         raise TypeError(f"expected a workflow or a task of DurableBackend, got {quoted(given)}")
     declaration.check_call(*call)
-    return Target(declaration, found.options)
+    return ScheduleTarget(declaration, found.options)
 
 
 def occurrence() -> datetime | None:

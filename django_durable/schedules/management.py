@@ -23,7 +23,7 @@ from django_durable.exceptions.messages import closest, did_you_mean, quoted
 from django_durable.models.schedule import Schedule
 from django_durable.payloads import serializer
 from django_durable.registry import Call, workflows
-from django_durable.schedules.declare import Target, check_catch_up, declared, resolve_target
+from django_durable.schedules.declare import ScheduleTarget, check_catch_up, declared, resolve_target
 from django_durable.schedules.firing import (
     DueSchedule,
     Fired,
@@ -208,7 +208,7 @@ def _set_call(
     row.input, row.serialization = encode_arguments(target, *call), serializer.own().tag
 
 
-def _update_options(row: Schedule, target: Target) -> dict[str, Any]:
+def _update_options(row: Schedule, target: ScheduleTarget) -> dict[str, Any]:
     """Keep the options that `using()` set, and recompute a task's keys from its new arguments."""
     if not row.options:
         return {}
