@@ -323,6 +323,14 @@ def leave_atomic_blocks(connection: BaseDatabaseWrapper) -> None:
     connection.atomic_blocks = []
 
 
+def execute_script(raw: Any, script: bytes) -> Any:
+    """Execute statements on a psycopg connection without the cost of a cursor. Return libpq's last result."""
+    from psycopg.generators import execute
+
+    raw.pgconn.send_query(script)
+    return raw.wait(execute(raw.pgconn))[-1]
+
+
 def is_busy(raw: Any) -> bool:
     """Return whether a thread is using this psycopg connection, for example to wait for a result."""
     return bool(raw.lock.locked())

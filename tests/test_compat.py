@@ -169,6 +169,13 @@ def test_errors_of_the_driver_are_wrapped(other):
         other.connection.execute("nonsense")
 
 
+def test_a_script_returns_its_last_result_or_its_error(other):
+    failed = compat.execute_script(other.connection, b"SELECT 1; SELECT 1 / 0; SELECT 3")
+    assert failed.error_message
+    result = compat.execute_script(other.connection, b"SELECT 1; SELECT 2")
+    assert result.get_value(0, 0) == b"2"
+
+
 def test_a_connection_is_busy_while_it_executes_a_query(other):
     seen = []
     other.connection.add_notice_handler(lambda notice: seen.append(compat.is_busy(other.connection)))

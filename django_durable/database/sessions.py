@@ -46,6 +46,8 @@ _SESSION_CHANGE = re.compile(
     """,
     re.IGNORECASE | re.VERBOSE | re.DOTALL,
 )
+# A change that isn't at the start of a statement contains one of these. They are much faster to search for.
+_CHANGE_MARKERS = (";", "*/", "--", "temp", "set_config", "advisory_lock")
 # A reset can't undo these statements, or they invalidate the package's own prepared statements.
 _PERMANENT_CHANGE = re.compile(r"\b(?:prepare|discard|load)\s", re.IGNORECASE)
 # Once a custom setting has been set, even locally, a reset leaves it empty instead of undefined.
@@ -79,7 +81,10 @@ _sessions: WeakKeyDictionary[Connection[Any], Session] = WeakKeyDictionary()
 
 def changes_session(statement: str) -> bool:
     """Guess from its text whether a statement changes the session. This misses stored functions."""
-    return _SESSION_CHANGE.search(statement) is not None
+    lowered = statement.lower()
+    if any(marker in lowered for marker in _CHANGE_MARKERS):
+        return _SESSION_CHANGE.search(statement) is not None
+    return _SESSION_CHANGE.match(statement) is not None
 
 
 class Access(NamedTuple):
@@ -158,9 +163,8 @@ class Session:
             return  # A pool has handed out this connection before.
         restoring = []
         if connection.timezone_name:
-            template = connection.ops.set_time_zone_sql()
-            self._django_statements.add(template)
-            restoring.append(_bind(template, [connection.timezone_name], self._raw))
+            self._django_statements.add(connection.ops.set_time_zone_sql())
+            restoring.append(_bind(sql.load("set_time_zone"), {"name": connection.timezone_name}, self._raw))
         role = connection.settings_dict["OPTIONS"].get("assume_role")
         if role:
             set_role = _bind("SET ROLE %s", [role], self._raw)  # as Django spells it
@@ -181,7 +185,7 @@ class Session:
             resetting = self._build_shared_reset(description.digests, client_settings)
         else:
             resetting = [sql.load(name) for name in RESET_SETTINGS + RELEASE_OBJECTS]
-            if description.restoring and description.restoring not in restoring:
+            if description.restoring:
                 resetting.append(description.restoring)  # A pool or a custom backend has made settings.
         self._reset_statements = resetting + restoring
 
@@ -323,17 +327,15 @@ class Session:
 
     def _send(self, script: bytes) -> PGresult | None:
         """Send statements in one round trip. Return the last result, or None if one of them has failed."""
-        from psycopg import Cursor, Error
+        from psycopg import Error
 
         try:
             if threading.current_thread() is threading.main_thread():
                 # Only psycopg's own wait lets signal handlers run.
-                cursor = Cursor(self._raw).execute(script, prepare=False)
-                while cursor.nextset():
-                    pass
-                return cursor.pgresult
-            # This releases the GIL once instead of for each result, which matters when many threads want it.
-            result = self._raw.pgconn.exec_(script)
+                result: PGresult = compat.execute_script(self._raw, script)
+            else:
+                # This releases the GIL only once, which matters when many threads want it.
+                result = self._raw.pgconn.exec_(script)
         except Error:
             return None
         return None if result.error_message else result
