@@ -46,7 +46,7 @@ from django_durable.registry import (
 from django_durable.tasks import contract
 from django_durable.tasks.arguments import keeps_types
 from django_durable.tasks.attempts import TaskContext, build_context
-from django_durable.tasks.contract import AnyTask, GenericTask, TaskResult, task_backends
+from django_durable.tasks.contract import AnyTask, BaseTaskBackend, GenericTask, TaskResult, task_backends
 from django_durable.tasks.results import create_local_result, mark_started
 
 if TYPE_CHECKING:
@@ -312,10 +312,10 @@ def check_values(options: Mapping[str, Any]) -> None:
         check_isolation(options["isolated"])
 
 
-def get_limits(task: AnyTask) -> Limits | None:
+def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits | None:
     """Return the limits of each attempt if the task is isolated, or else None. May raise InvalidOption."""
     own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
-    defaults = dict(task.get_backend().options)
+    defaults = dict((backend or task.get_backend()).options)
     isolated = own.get("isolated", defaults.get("isolated")) or False
     if not isolated and not own:
         return None

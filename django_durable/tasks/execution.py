@@ -9,13 +9,14 @@ from collections.abc import Callable, Iterator, Mapping
 from contextlib import AbstractContextManager, contextmanager, nullcontext
 from contextvars import ContextVar
 from dataclasses import dataclass
-from functools import partial
+from functools import cache, partial
 from inspect import iscoroutinefunction
 from typing import Any
 
 from asgiref.sync import sync_to_async
+from django.core.signals import setting_changed
 from django.db import connections
-from django.dispatch import Signal
+from django.dispatch import Signal, receiver
 
 from django_durable import compat
 from django_durable.core.options import Options
@@ -36,6 +37,7 @@ from django_durable.tasks.attempts import Retry, build_context
 from django_durable.tasks.backend import DurableBackend
 from django_durable.tasks.contract import (
     AnyTask,
+    BaseTaskBackend,
     TaskResult,
     TaskResultStatus,
     log_task_finished,
@@ -56,7 +58,7 @@ from django_durable.tasks.declaration import (
     get_run_name,
     takes_task_result,
 )
-from django_durable.tasks.results import describe_error, update_result
+from django_durable.tasks.results import create_result, describe_error
 from django_durable.tasks.storage import (
     TaskNotFound,
     build_first_result,
@@ -126,8 +128,8 @@ class TaskDeclaration(BaseTaskDeclaration):
         return isinstance(outcome, Completed) and compat.is_only_receiver(task_finished, log_task_finished)
 
     def log_finished(self, run: Run) -> None:
-        result = build_first_result(run, [], {})  # The log line uses only the id, path and status.
-        update_result(result, status=TaskResultStatus.SUCCESSFUL)
+        # The log line uses only the id, path and status.
+        result = create_result(self.task, [], {}, id=run.id, status=TaskResultStatus.SUCCESSFUL)
         task_finished.send_robust(None, task_result=result)
 
     def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
@@ -295,8 +297,9 @@ class TaskAttempt:
         self.run = context.run
         self.result = result
         self.task = result.task
+        backend = _get_shared_backend(result.backend) if context.in_worker else None  # A test may patch it.
         # A run that recorded calls before its task became isolated has to replay them in the worker.
-        self.limits = None if context.history or context.is_dry_run else get_limits(self.task)
+        self.limits = None if context.history or context.is_dry_run else get_limits(self.task, backend)
         self.target: Target | None = None
         if self.limits is not None and self._may_start_process():
             self.target = Target("task", self.run.name, self.task.func.__module__, bind_task, self.limits)
@@ -339,4 +342,16 @@ class TaskAttempt:
 def _send(signal: Signal, result: TaskResult[..., Any]) -> None:
     """Send a signal outside any body, so that receivers add no steps. Their errors are logged."""
     with running_workflow(None):
-        signal.send_robust(type(task_backends[result.backend]), task_result=result)
+        signal.send_robust(type(_get_shared_backend(result.backend)), task_result=result)
+
+
+@cache
+def _get_shared_backend(alias: str) -> BaseTaskBackend:
+    """Return a backend whose class and options any thread may read. Django would create one for each run."""
+    return task_backends[alias]
+
+
+@receiver(setting_changed)
+def _forget_backends(setting: str, **_: object) -> None:
+    if setting == "TASKS":
+        _get_shared_backend.cache_clear()

@@ -194,6 +194,7 @@ def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
 def build_first_result(run: Run, args: list[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
     """Build the TaskResult of a run that was just claimed, without a query."""
     task = _rebuild_task(run.name, run.queue, -run.rank, run.headers)
+    started_at = _match_use_tz(run.started_at)
     return create_result(
         task,
         args,
@@ -201,8 +202,8 @@ def build_first_result(run: Run, args: list[Any], kwargs: dict[str, Any]) -> Tas
         id=run.id,
         status=TaskResultStatus.RUNNING,
         enqueued_at=_match_use_tz(run.created_at),
-        started_at=_match_use_tz(run.started_at),
-        last_attempted_at=_match_use_tz(run.started_at),
+        started_at=started_at,
+        last_attempted_at=started_at,
         worker_ids=[UNKNOWN_WORKER if run.executor is None else str(run.executor)],
     )
 
