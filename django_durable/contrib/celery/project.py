@@ -6,6 +6,7 @@ Celery's `current_app` is the app that was created last, which may only be a cli
 from __future__ import annotations
 
 from typing import Any
+from weakref import WeakSet
 
 import django
 from celery import _state
@@ -14,6 +15,8 @@ from celery.utils.imports import qualname, symbol_by_name
 from django.apps import apps
 
 TRANSPORT = "django_durable.contrib.celery.transport:Transport"
+
+_adapter_apps: WeakSet[Any] = WeakSet()  # known to use the adapter; Celery's settings are slow to read
 
 
 def set_up_django() -> None:
@@ -25,7 +28,8 @@ def set_up_django() -> None:
 def get_app() -> Any:
     """Return the app that sends tasks to PostgreSQL. The current app is preferred, and is the fallback."""
     current = _state.get_current_app()
-    if uses_adapter(current):
+    if current in _adapter_apps or uses_adapter(current):
+        _adapter_apps.add(current)
         return current
     return next(filter(uses_adapter, list_apps()), current)
 
