@@ -2,7 +2,7 @@
 -- Every role may read the horizon of all sessions. Standbys have no database, and autovacuum, which holds nothing back,
 -- has no user.
 --   indexes    none
---   planner    long-lived
+--   planner    ignores sorts, long-lived
 --   locks      nothing
 --   returns    the dead rows by the server's statistics, and the age of the horizon
 SELECT pg_stat_get_dead_tuples('durable_workflow_status'::regclass), greatest(
