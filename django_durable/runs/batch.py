@@ -1,4 +1,4 @@
-"""Turns the writes of many executions into statements for one round trip, and reads their answers.
+"""Combines the writes of many runs into one round trip to the database, and reads the results.
 
 A batch never waits for a lock. Its first statements take every lock that the writes need, and collect the
 ids of the runs that can't write now, because a row is locked or the execution has been superseded. The list
@@ -84,7 +84,7 @@ class Batch:
         self._readers: list[tuple[int, Callable[[Rows], object]]] = []  # with the index of the statement
 
     def read(self, results: Sequence[Rows]) -> None:
-        """Work out the answer of each write from the rows that the statements returned."""
+        """Determine the result of each write from the rows that the statements returned."""
         for index, reader in self._readers:
             reader(results[index])
         self._readers.clear()  # They refer to this batch, which would leave it to the garbage collector.
@@ -129,7 +129,7 @@ class CheckpointBatch(Batch):
 
 
 class MixedBatch(Batch):
-    """The statements for writes of any kind."""
+    """A batch that can hold writes of any kind."""
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool) -> None:
         super().__init__(receipts, witnesses)

@@ -135,7 +135,7 @@ class Cursor(NamedTuple):
 
 
 class FailureOrigin(NamedTuple):
-    """The checkpoints that a retry drops: those numbered in `steps`, and all from step `then` onward."""
+    """The checkpoints to delete for a retry: the failed `steps`, and all from the number `then` onward."""
 
     steps: tuple[int, ...]
     then: int

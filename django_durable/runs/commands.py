@@ -70,7 +70,7 @@ Origins = Mapping[str, FailureOrigin | None]
 
 @contextmanager
 def acting_as(user: str, reason: str = "") -> Iterator[None]:
-    """Attribute the activity that is recorded inside the block to this user, who may give a reason."""
+    """Within the block, add this user and reason to every new entry in a run's activity log."""
     token = _attribution.set({"by": user, "reason": reason or None})
     try:
         yield
@@ -165,7 +165,7 @@ def preview(
 
 
 def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, object], using: str) -> Rows:
-    """Apply a statement to runs that `lock_allowed()` has returned, and announce their transition.
+    """Run a statement on runs that are already locked, and send the `transition` signal for them.
 
     Rows that begin with one of the `ids` are returned in that order, whatever the query plan is.
     """
@@ -180,7 +180,7 @@ def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, obje
 def _update(
     verb: str, statement: str, ids: Sequence[str], params: Mapping[str, object], using: str
 ) -> Changes:
-    """Carry out a command that takes a single statement."""
+    """Lock the runs, and apply a command that consists of a single statement."""
 
     def write() -> Changes:
         allowed = lock_allowed(verb, ids, using)

@@ -69,7 +69,7 @@ OTHER_ARGUMENTS = (
 NO_COLUMNS = dict.fromkeys(
     ("limit_keys", "partition_keys", "schedules", "own_headers", "starts"), text_array(())
 )
-INSERT_TRIES = 1000  # Each repetition means that a conflicting run has just ended, so others make progress.
+INSERT_TRIES = 1000  # An insert is retried only if the run that it conflicted with has just ended.
 TURNS_FORMAT = 3  # Older workers would not pass the turn on.
 HOUR = timedelta(hours=1)
 
@@ -360,7 +360,7 @@ def build_children(
     restarts: int,
     is_many: bool,
 ) -> list[dict[str, Any]]:
-    """Return the columns of new children with their default ids, for a batch to insert."""
+    """Build the rows of new children, with default ids, for the writer to insert."""
     routing.for_enqueue(options.queue, from_body=True)
     _warn_about_early_expiry(name, options)
     shared = run_params(name, options, parent)
@@ -521,7 +521,7 @@ def run_params(
 
 
 def _in_seconds(length: timedelta | float | None) -> str | None:
-    """Format a duration as an interval without days. A day's length depends on the session's time zone."""
+    """Format a duration as an SQL interval. Avoid days, whose length depends on the time zone."""
     if length is None:
         return None
     length = check_duration("a duration", length)

@@ -67,7 +67,7 @@ def build_publisher_mark(publisher: str) -> str:
 
 
 def must_hide_arguments() -> bool:
-    """Return whether the serializer may encrypt arguments. A plain hash would let readers guess them."""
+    """Return whether hashes need a secret, because the project's serializer may encrypt arguments."""
     return serializer.own() is not serializer.json_serializer
 
 

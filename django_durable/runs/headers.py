@@ -139,7 +139,7 @@ def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, 
 
 
 def read_keep(headers: Mapping[str, Any]) -> timedelta | None:
-    """Return the run's option `keep`. An imported run can have arbitrary headers."""
+    """Return the run's `keep` option, or None if it is missing or invalid, as it may be after an import."""
     seconds = headers.get(KEEP_HEADER)
     if is_number(seconds) and 0 < seconds <= LONGEST_DURATION.total_seconds():
         return timedelta(seconds=seconds)
@@ -218,7 +218,7 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
 
 
 def default_context(using: str) -> Context:
-    """Return a context for the runs of a database, with Django's default language and time zone.
+    """Build a `contextvars` context for this database, with Django's default language and time zone.
 
     Django keeps the language and time zone behind a lock that all threads share. In this context, `restored`
     can avoid that lock by setting only what a run overrides.
@@ -264,7 +264,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
 
 
 def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:
-    """Copy the schema that a project's own tenant hook has stored to the header of the package's hook.
+    """Translate the header of a project's former tenant hook into that of the built-in hook.
 
     Up to version 0.5.0, projects copied a class named Tenant from the manual.
     """

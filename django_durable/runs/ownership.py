@@ -46,7 +46,7 @@ class Witnesses:
         self._lock = threading.Lock()
 
     def find(self, fences: Iterable[Fence]) -> dict[Fence, tuple[Witness, ...]]:
-        """Return the witnesses of those executions that have any."""
+        """Return the witnesses of these executions, leaving out the executions that have none."""
         known = self._witnesses
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
 
@@ -90,7 +90,7 @@ def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages
 
 
 def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:
-    """Return the fences that still own their runs, without taking a lock."""
+    """Return the fences (run id and claim token) that are still valid. This takes no lock."""
     if not fences:
         return set()
     ids = [fence.workflow_id for fence in fences]

@@ -128,7 +128,7 @@ class PersonalRuns:
         return any(each and each.isdisjoint(self.keys) for each in owners)
 
     def _find_owners(self, key: str) -> set[str]:
-        """Return the keys of the people whom a row belongs to, as an order belongs to its customer."""
+        """Return the keys of the people who own a row. For example, an order is owned by its customer."""
         if _get_label(key) in self._labels:
             return {key}
         if key not in self._owners:
@@ -229,7 +229,7 @@ class PersonalRuns:
             self._keep(users, Kept.NEEDED)
 
     def erase(self) -> int:
-        """Delete the runs that aren't kept, and the copies of their values. Call this in a transaction."""
+        """Delete the erasable runs, and other runs' copies of their results. Call this in a transaction."""
         wanted = sorted(self.runs.keys() - self.kept.keys())
         ids = commands.lock_allowed("delete", wanted, self.using)
         self._keep(set(wanted).difference(ids), Kept.UNFINISHED)  # They have just been restarted.
@@ -253,7 +253,7 @@ class PersonalRuns:
 
 
 def _iter_references(steps: QuerySet[StepOutput], ids: Collection[str]) -> Iterator[tuple[StepOutput, str]]:
-    """Yield each step that has started or awaited one of these runs or read its event, with that run's id."""
+    """Yield (step, run id) for each step that started one of these runs, or read its result or event."""
     marks: dict[str | None, str] = {build_publisher_mark(each): each for each in ids}
     for step in steps.filter(Q(child__in=ids) | Q(fingerprints__in=marks)).defer("output", "error"):
         yield step, step.child or marks[step.fingerprints]

@@ -37,7 +37,7 @@ def resolve_duplicate(
     headers: Mapping[str, Any],
     caller: str | None,
 ) -> EnqueueResult:
-    """Call `insert`, and follow or replace the other runs of the deduplication id if the options say so.
+    """Call `insert`, and handle a duplicate as on_duplicate="follow" or "replace" requires.
 
     `caller` is the id of the run that makes the call. It is never cancelled; the new run waits for it.
     Raise Deduplicated if the id belongs to an ordered run, or a run of another workflow is waiting with it.

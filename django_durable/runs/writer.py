@@ -33,7 +33,7 @@ Send = Callable[[Sequence[Statement]], list[Rows]]
 
 
 class Writer:
-    """Checks ownership, and retries writes after an outage, a conflict or a locked row."""
+    """Sends writes to the database, and retries them after an outage, a conflict or a locked row."""
 
     has_receivers = staticmethod(has_receivers)
 

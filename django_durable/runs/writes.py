@@ -17,7 +17,7 @@ from django_durable.runs.checkpoints import Checkpoint
 
 
 class Children(NamedTuple):
-    """New runs, and the checkpoint of the call that starts them. `runs` holds the columns of each."""
+    """A write that inserts child runs, together with the checkpoint of the call that starts them."""
 
     checkpoint: Checkpoint
     runs: Sequence[Mapping[str, Any]]
@@ -36,7 +36,7 @@ class ChildrenRejected(ControlFlow):
 
 
 class Deferral(ControlFlow):
-    """Ends an execution whose body has chosen when the run is retried."""
+    """Raised by a body to end its execution, and to have the run retried after a delay."""
 
     def __init__(self, outcome: Deferred) -> None:
         super().__init__()
@@ -44,7 +44,7 @@ class Deferral(ControlFlow):
 
 
 class CommittedBefore(Exception):
-    """Rolls back an attempt because an earlier one committed, although its response was lost."""
+    """Raised to roll back a repeated transaction when it turns out that the first one did commit."""
 
 
 class Evidence(Enum):

@@ -40,7 +40,7 @@ after_bodies: list[Callable[[WorkflowContext, BaseException | None], None]] = []
 
 
 class Body:
-    """One call of a workflow function. As a context manager, it decides how the call ends.
+    """Calls a workflow function once, with the run's arguments and context.
 
     The arguments may refer to the rows of a tenant, so they are decoded only after the run's context is
     restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the body.

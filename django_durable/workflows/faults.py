@@ -59,7 +59,7 @@ def blame(
     *,
     is_atomic: bool = False,
 ) -> Verdict:
-    """Return whose fault an error of this run is. Asking changes nothing, so any caller may ask again.
+    """Return whether the run's code, the infrastructure, a conflict or a deploy has caused an error.
 
     `stopping` is set once the worker shuts down. `is_atomic` says that the error has rolled back all the work
     of the code. This function may block, so don't call it on an event loop.
@@ -137,7 +137,7 @@ def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: 
 
 
 def is_row_missing(error: BaseException) -> bool:
-    """Return whether the error comes from a deleted row, which can fail a replay without any deploy."""
+    """Return whether a deleted row has caused the error. That can break a replay of unchanged code."""
     missing = (exceptions.ReferenceLost, exceptions.TenantNotFound, ObjectDoesNotExist)
     return any(isinstance(each, missing) for each in walk_causes(error))
 
@@ -154,9 +154,10 @@ def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail
 
 
 def check_awaited_error(error: BaseException | None, awaited: str, run: Run, using: str) -> None:
-    """Raise the error of an awaited run if a deploy caused it, and recording it could start an undo.
+    """Raise an awaited run's error without recording it, if a deploy caused it and this run has undos.
 
-    The waiting run is then deferred, and gets the result once the other one has been retried.
+    Recording the error could fail this run and start its undo. The run is deferred instead, and gets the
+    result once the awaited run has been retried.
     """
     if error is not None and is_deploy_error(error, run) and _has_undos(run.id, using):
         error.add_note(RETRY_AWAITED.format(awaited))

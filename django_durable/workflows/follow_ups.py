@@ -86,7 +86,7 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
 
 
 def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call: Call) -> str:
-    """Return the fingerprint under which an earlier execution stored this call's undo, or else a new one.
+    """Return the fingerprint that identifies this call's undo. Reuse the stored one if there is one.
 
     A retry of the run may pass other arguments with the same idempotency key. That call needs its own undo.
     """

@@ -221,7 +221,7 @@ def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -
 
 
 class Deferrals:
-    """Spreads out the runs that one process defers. Times are in seconds on the monotonic clock."""
+    """Staggers the delays of runs that this worker can't execute, so that they don't all return at once."""
 
     def __init__(self) -> None:
         self._last = 0.0  # when the last deferred run is due, at a steady rate

@@ -127,7 +127,7 @@ class Execution:
                 task.get_loop().call_soon_threadsafe(self._cancel)
 
     def end(self, crash: BaseException | None = None) -> None:
-        """Stop the clock. If the execution crashed without an outcome, report that at once."""
+        """Record the execution's duration. If it crashed without an outcome, report that at once."""
         self.last_context = None
         if self.started_at is not None:
             self._seconds = time.monotonic() - self.started_at
@@ -373,7 +373,7 @@ class Runner:
         return written
 
     def _send_task_finished(self, execution: Execution, was_owned: bool) -> None:
-        """Send the signal, then report the run as done, so that an exiting worker waits for receivers."""
+        """Send `task_finished` before marking the run as done, so that a stopping worker waits for it."""
         stored = WorkflowStatus.objects.using(self.using).filter(pk=execution.run.id)
         try:
             if not was_owned:

@@ -183,7 +183,7 @@ def build_unrecorded_change(context: WorkflowContext, statement: str, params: Ma
 
 
 def build_poll(context: WorkflowContext, statement: str, params: Mapping[str, Any]) -> Change:
-    """Build a statement that looks for what the run waits for, and changes nothing."""
+    """Build a read-only statement that checks whether the run's wait is over."""
     return Change(context.fence, statement, params, Evidence.NONE, is_poll=True)
 
 

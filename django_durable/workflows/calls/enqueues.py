@@ -52,7 +52,7 @@ from django_durable.workflows.runtime.guards import warn_about_arguments
 
 
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
-    """Number repeated fingerprints, because a second call with the same arguments is a separate job."""
+    """Add a suffix such as ".2" to repeated fingerprints, so that identical calls get distinct keys."""
     keys = []
     for fingerprint in fingerprints:
         seen[fingerprint] += 1
@@ -83,7 +83,7 @@ class Enqueue(NamedTuple):
             return None
 
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
-        """Return the fingerprint under which these calls were recorded, or else their current one."""
+        """Return the calls' fingerprint, preferring an older form of it that appears in `recorded`."""
         chosen_id = None if self.options is None else self.options.id
         fingerprints = with_copies(iter_fingerprints(self.name, chosen_id, *texts))
         current = next(fingerprints)
@@ -159,7 +159,7 @@ def _enqueue_in_workflow(
 def _start_children(
     context: WorkflowContext, enqueue: Enqueue, number: int, to_write: Callable[[Checkpoint], Checkpoint]
 ) -> Any:
-    """Start children in a batch if their ids can't be in use, and otherwise in a transaction of their own.
+    """Insert children in the writer's batch, or in a separate transaction if their ids may be taken.
 
     An insert waits for any open transaction that has inserted the same id, which a batch must never do.
     """
@@ -297,7 +297,7 @@ class TaskState:
         }
 
     def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
-        """Count an enqueue of this execution, and return the keys of its calls."""
+        """Register an enqueue of this execution, and return a unique key for each run that it asks for."""
         with self._lock:
             self.last_step = max(self.last_step, step)
             return number_repeats(fingerprints, self._seen)
@@ -347,7 +347,7 @@ class TaskState:
         }
 
     def _add_missing_keys(self) -> None:
-        """Compute the keys that checkpoints of earlier releases lack, from the runs that they list."""
+        """Compute the fingerprints that older releases didn't store, from the enqueued runs' arguments."""
         steps = [step for step, each in self.fingerprints.items() if each.keys is None and self._ids[step]]
         if not steps:
             return

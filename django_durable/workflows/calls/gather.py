@@ -1,4 +1,4 @@
-"""gather() and wait_first(), which wait for all of several runs or for whatever happens first."""
+"""Implements gather(), which waits for all given runs, and wait_first(), which waits for any."""
 
 from __future__ import annotations
 

@@ -116,7 +116,7 @@ def read_results(ids: Sequence[str], using: str, most: float = math.inf) -> dict
 def poll_results(
     context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
 ) -> dict[str, RunResult]:
-    """Read runs for a body, with their payloads if all have ended. This may raise PayloadTooLarge."""
+    """Poll the awaited runs, and load their results if all have ended. This may raise PayloadTooLarge."""
     found = poll_statuses(context, ids, suspension)
     if _count_final_bytes(found) > BYTES_IN_BATCH:
         # A single result is never refused, because it was accepted when it was stored.
@@ -339,7 +339,7 @@ def _await_run(
 
 
 def _poll_for_branches(context: WorkflowContext, calls: Sequence[ResultCall]) -> Remaining:
-    """Read the runs that the branches of an async body wait for, and record the calls that are over."""
+    """Poll all runs that an async body is waiting for, and record the result of each wait that is over."""
     ids = [call.run_id for call in calls]
     has_timers = any(call.until is not None for call in calls)
     now = database_time(context) if has_timers else 0.0
@@ -371,7 +371,7 @@ def _poll_for_branches(context: WorkflowContext, calls: Sequence[ResultCall]) ->
 
 
 def _record_answers(context: WorkflowContext, answers: dict[ResultCall, RunResult | Raised]) -> None:
-    """Record the calls that haven't been cancelled, and give each its value."""
+    """Record the result of each call that hasn't been cancelled, and resolve the call's future."""
     checkpoints = {}
     for call, answer in answers.items():
         is_wanted = call.value.set_running_or_notify_cancel()
@@ -421,7 +421,7 @@ def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) 
 
 
 def _record_in_batches(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> None:
-    """Record checkpoints, and let other runs write between two batches of them."""
+    """Record checkpoints in batches of limited size, so that other runs can write in between."""
     for part in batch_slices([checkpoint.size for checkpoint in checkpoints]):
         if part.start:
             context.await_writes()

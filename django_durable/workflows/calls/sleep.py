@@ -1,4 +1,4 @@
-"""sleep(), timers, and the loop in which every call waits. A long wait suspends the run."""
+"""Implements sleep(), timeouts, and the polling loop that all waiting calls share."""
 
 from __future__ import annotations
 

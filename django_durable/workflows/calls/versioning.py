@@ -66,7 +66,7 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
 
 
 def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
-    """Reset the run and suspend it with no delay, so that other runs or a shutdown can go first."""
+    """Reset the run for continue_as_new(). Suspend it briefly, so that it doesn't keep its slot forever."""
     params = {"input": given.input, "serialization": given.serialization, "headers": given.headers}
     context.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
     return Waiting(Wait(until=context.run.started_at, purpose="its next round"))

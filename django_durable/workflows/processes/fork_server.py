@@ -97,7 +97,7 @@ def warn_on_macos() -> None:
 
 
 class ForkServer:
-    """The worker's handle on its fork server, which exits when `_requests` closes.
+    """The worker's handle on its fork server. The server exits when the request socket is closed.
 
     If no server has been started, or if it has died, a new interpreter starts on demand.
     """
@@ -197,7 +197,7 @@ def _stop(requests: socket.socket, try_to_reap: Callable[[], bool]) -> None:
 
 
 def _describe_this_process() -> dict[str, Any]:
-    """Return what the fork server has to load. The main module may configure settings or declare steps."""
+    """Describe this process's import path and modules, so that a fork server can load the same code."""
     description: dict[str, Any] = {"sys_path": sys.path, "sys_argv": sys.argv}
     description["modules"] = [name for name in sys.modules.copy() if name.startswith(PRELOADED)]
     description["task_modules"] = discovery.list_task_modules()
@@ -275,7 +275,7 @@ def prepare_for_forks(modules: list[str]) -> None:
 
 
 def _warm_up(modules: list[str]) -> None:
-    """Load once what every process would otherwise load before it can call the code."""
+    """Import modules and translations before forking, so that the task processes don't have to."""
     discovery.import_all()
     for name in modules:
         import_module(name)

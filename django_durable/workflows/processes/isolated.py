@@ -166,7 +166,7 @@ def _unpack(target: Target, ending: ProcessEnding) -> Any:
 
 
 class ProcessEnding(NamedTuple):
-    """What became of one call. It has no result if its process died."""
+    """The outcome of one isolated call. `result` is None if the process died."""
 
     result: IsolatedResult | None
     exit_code: int
@@ -221,7 +221,7 @@ def _sleep(seconds: float, check: Callable[[], None]) -> None:
 
 
 def _wait_for_process_slot() -> AbstractAsyncContextManager[None]:
-    """Limit the processes of async runs, so that more runs don't need more connections or memory."""
+    """Return a context manager that limits how many task processes async runs may use at once."""
     context = enclosing_workflow()
     if context is None or not context.is_async:
         return nullcontext()

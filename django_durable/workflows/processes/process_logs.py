@@ -41,7 +41,7 @@ def get_levels() -> LogLevels:
 
 
 def adopt_levels(levels: LogLevels, previous: LogLevels) -> None:
-    """Set the worker's levels, except for those that this process has changed from the `previous` ones."""
+    """Apply the worker's log levels, except where this process has set its own since the last call."""
     for name, level in levels.loggers.items():
         each = logging.getLogger(name)
         if each.level != level and each.level == previous.loggers.get(name, logging.NOTSET):
@@ -321,7 +321,7 @@ def _emit(fields: dict[str, Any], keys: dict[str, str], text: str | None) -> Non
 
 
 class PreparedFormatter:
-    """Stands in for a formatter while its handler emits a record that a task process has formatted."""
+    """A temporary formatter that returns the text which the task process has already formatted."""
 
     def __init__(self, original: logging.Formatter | None, record: logging.LogRecord, text: str) -> None:
         self.original = original

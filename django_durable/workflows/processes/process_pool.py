@@ -202,7 +202,7 @@ def _describe_environment(recycling: Recycling) -> Environment:
 
 
 class ProcessPool:
-    """Lends task processes to any thread. The callers' slots limit how many there are."""
+    """A thread-safe pool of task processes. Its size is limited only by the worker's slots."""
 
     def __init__(self) -> None:
         self.fork_server = ForkServer()

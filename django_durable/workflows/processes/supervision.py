@@ -54,7 +54,7 @@ def fork(function: Callable[[], None], *, closing: socket.socket) -> int:
 
 
 def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.socket) -> None:
-    """Run one task process, for as long as it lives."""
+    """Fork a task process, wait for it to exit, kill its descendants, and report how it ended."""
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     _adopt_orphans()
     child = fork(partial(main, channel, logs), closing=lifeline)

@@ -167,7 +167,7 @@ def cancelled_when(loss: Callable[[], BaseException | None]) -> Iterator[None]:
 
 @dataclass(slots=True)
 class Caller:
-    """The positions of one task's first and last calls, and the tasks whose calls overlapped with its own."""
+    """Tracks when one asyncio task made its durable calls, and which tasks made calls at the same time."""
 
     first: int
     last: int
@@ -277,7 +277,7 @@ class ResultOrder:
                 self._schedule_delivery()
 
     def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
-        """Order a task's next result as if the task had called `wait_for_earlier()` now."""
+        """Reserve the next place in the delivery order for a task that is about to wake up."""
         self._reserved[task] = next(self._arrivals)
         self._schedule_delivery()
 

@@ -28,7 +28,7 @@ LENGTH = 8  # hex digits of each hash
 
 
 class OutlinedCall(NamedTuple):
-    """The outlines of a call's arguments."""
+    """A call's arguments, reduced to the parts that a replay can compare. See `payloads.outlines`."""
 
     args: list[Outline]
     kwargs: dict[str, Outline]

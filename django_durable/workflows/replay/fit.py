@@ -108,7 +108,7 @@ class Fit:
         )
 
     def check_end(self) -> None:
-        """Check a body that has returned. If it merely made fewer calls, log a warning."""
+        """Compare a body that has returned with its history. If it only made fewer calls, log a warning."""
         context = self._context
         self.check_branches()
         if context.broken_by is not None:

@@ -49,7 +49,7 @@ def is_keyed(branch_name: str) -> bool:
 
 @dataclass(slots=True, eq=False)
 class Branch:
-    """A sequence of calls: those of the body (with an empty name), of one task, or under one key."""
+    """The sequence of durable calls made by the body itself, one asyncio task, or one `keyed()` block."""
 
     name: str = ""
     calls: int = 0
@@ -128,7 +128,7 @@ class NumbersInOrder:
         return call if recorded is not None and recorded.key is None else None
 
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
-        """Find an unfinished wait by its timer, which has the next number and is recorded first."""
+        """Return the number of an unfinished wait. Only its timer is recorded, under the next number."""
         timer = self._recorded.get(branch.build_key(call + 1))
         recorded = None if timer is None else self._history.get(timer)
         return recorded.step - 1 if recorded is not None and recorded.name in TIMERS else None
@@ -354,7 +354,7 @@ class WaitFor(NamedTuple):
 
 @dataclass(slots=True, eq=False)
 class TaskScope:
-    """Ties a branch to one task: the first that makes a durable call in this scope."""
+    """Links an asyncio task to its branch. The first task that makes a durable call owns the scope."""
 
     numbering: Numbering
     branch: Branch

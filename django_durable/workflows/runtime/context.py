@@ -406,7 +406,7 @@ class WorkflowContext:
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Let a call stay on the event loop if all its step numbers can be replayed without a query.
+        """Mark a call as `NonBlocking` if an async body can replay it without a query.
 
         `numbers` defaults to the last number that was taken.
         """
@@ -528,7 +528,11 @@ class WorkflowContext:
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
     def check_result_wanted(self, number: int) -> None:
-        """Raise if the body cancelled this call, or if the step may have quit early due to cancelled()."""
+        """Raise an exception if this step's result must not be recorded.
+
+        That is the case if the body has cancelled the call, or if cancelled() may have made the step return
+        early.
+        """
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
         if number in self.given_up:

@@ -99,7 +99,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 def warn_if_thread_of_body() -> None:
-    """Warn, once per workflow, if the current thread appears to work for a body."""
+    """Warn, once per workflow, if a workflow body seems to have started the current thread."""
     if not sync_bodies or enclosing_workflow() is not None:
         return
     thread = threading.current_thread()
@@ -250,7 +250,7 @@ def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> N
 
 
 def has_long_history(context: WorkflowContext) -> bool:
-    """Return whether the run should continue as new.
+    """Return whether the history is long enough to recommend continue_as_new().
 
     A fan-out is exempt while it only collects results, because its history stops growing with the last one.
     """

@@ -64,7 +64,7 @@ _here = _ThreadState()
 
 @contextmanager
 def guard_connection_wait() -> Iterator[Callable[[], None]]:
-    """Report the current run's wait for a connection, and end it at a cancel or a time limit."""
+    """Mark the run as waiting for a connection. Yield a check that raises on a cancel or a timeout."""
     if (context := enclosing_workflow()) is None:
         yield lambda: None
         return
@@ -146,7 +146,7 @@ def hide_left_loop() -> None:
 
 
 def call_package_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
-    """Call a function of the package, which may query even if its caller has left a loop running."""
+    """Call the package's own code, hiding any leftover event loop so that Django allows queries."""
     is_from_project = _here.hidden_loop is None
     hide_left_loop()
     try:
@@ -157,7 +157,7 @@ def call_package_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kw
 
 
 def call_project_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
-    """Call a synchronous function of the project, which sees the loop that earlier code has left."""
+    """Call the project's sync code, restoring any event loop that earlier code left in this thread."""
     show_left_loop()
     try:
         return function(*args, **kwargs)
@@ -228,14 +228,14 @@ class Companion:
 
 
 def _lend_connections_until(future: Future[Any], loop: asyncio.AbstractEventLoop) -> None:
-    """Give up this thread's connections if they are scarce, because its companion may be waiting for one."""
+    """Until `future` is done, close this thread's connections whenever another thread needs one."""
     if not future.done() and has_open_connections():
         call_despite_loop(lend_connections)
         loop.call_later(CHECK_INTERVAL, _lend_connections_until, future, loop)
 
 
 def call_despite_loop(function: Callable[[], R]) -> R:
-    """Call a function that closes this thread's connections, which Django refuses to do under a loop."""
+    """Call a function with the running event loop hidden, so that Django lets it close connections."""
     loop = compat.get_running_loop()
     compat.set_running_loop(None)
     try:

@@ -54,7 +54,7 @@ ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branc
 
 
 class tasks_as_branches:
-    """Makes each task that the body starts within the block a branch of it.
+    """A context manager that gives each asyncio task of the body its own branch of durable calls.
 
     The error that ends an execution is raised in its durable calls. It doesn't reach a body that awaits
     something else, such as a queue which those calls were to fill. Such a body is cancelled.
@@ -114,7 +114,7 @@ class tasks_as_branches:
 
 
 class CountingTaskFactory:
-    """Wraps the task factory `before`, and assigns each task to a branch of its run."""
+    """An asyncio task factory that gives each task of a body its own branch. It wraps the previous one."""
 
     def __init__(self, before: Any = None) -> None:
         self.before = before
@@ -179,7 +179,7 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
 
 
 async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
-    """Wait for the recorded cancellation to repeat. If it does not, delete its record and return."""
+    """In a replay, wait for the body to cancel this call again. If it doesn't, delete the old record."""
     recorded = json.loads(context.history[call.number].output or "{}")
     if recorded["call"] != call.title:
         context.fit.reject_call(call.number, recorded["call"], call.title)

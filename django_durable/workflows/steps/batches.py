@@ -165,7 +165,7 @@ class BatchLoop:
         return record_result(context, self.number, self.bound.step.name, cursor.rows)
 
     def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
-        """Write the cursor, and the progress with it, so that the two agree however the run stops."""
+        """Write the cursor together with the run's progress, so that the two always agree."""
         fraction = 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1)
         set_from_step(PROGRESS, fraction)
         params = {

@@ -96,7 +96,10 @@ def _begin(
 
 
 class RecordedStepCall(StepCall):
-    """A step that a workflow body calls. Its failed attempts are recorded under its negated number."""
+    """A call of a step by a workflow body, whose result is recorded.
+
+    The failed attempts of step number n are stored in a separate record with the number -n.
+    """
 
     receipt: Receipt | None = None  # An async body waits for the checkpoint with this.
     digest: str | None = None  # of the arguments, before the step could change them
@@ -153,7 +156,7 @@ class RecordedStepCall(StepCall):
         return result
 
     def _store_undo(self) -> None:
-        """Store the undo just before the first attempt, because a crash can lose the record of an effect.
+        """Store the undo before the first attempt, so that it exists even if the worker then crashes.
 
         An atomic step stores it in its own transaction instead, because a rollback leaves nothing to undo.
         """
@@ -231,7 +234,7 @@ class RecordedStepCall(StepCall):
         return output
 
     def build_lookup(self) -> Change:
-        """Build the statement that reads the record of `write_result()`."""
+        """Build the query for the checkpoint that `write_result()` stores."""
         return Change(self.context.fence, "select_step", {"step": self.number}, Evidence.CHECKPOINT)
 
     def has_committed(self, output: str) -> bool:

@@ -119,7 +119,9 @@ def call_self_recording(
     on_error: Callable[..., Any],
     expected: tuple[type[BaseException], ...],
 ) -> Any:
-    """Call a step that returns a dict. An `OwnCheckpoint` that it writes overrides any later error.
+    """Call a step that may record its own result with `OwnCheckpoint`. The step must return a dict.
+
+    Once it has written that checkpoint, a later error no longer changes its outcome.
 
     If it fails without one, `on_error` is called with the error and the step's arguments. It may return a
     value to record instead. Errors that are `expected` are logged as information.
