@@ -16,6 +16,7 @@ from django.db import ProgrammingError, connections, models, router
 from django_durable.database import statements
 from django_durable.database.errors import get_sqlstate
 from django_durable.database.notifications import ANYTHING, notify_workers
+from django_durable.database.retry import transaction
 from django_durable.database.statements import ROWS_PER_STATEMENT, plain_array, text_array
 from django_durable.exceptions.messages import first_line
 from django_durable.models.queue import Turn
@@ -101,9 +102,12 @@ def _has_runs(using: str) -> bool:
 def _replace_foreign_xids(using: str) -> bool:
     """Replace the transaction ids of another server, and return whether there were any."""
     found = False
-    while statements.change("update_enqueued_xids", {"batch": ROWS_PER_STATEMENT}, using):
+    while True:
+        with transaction(using):  # On a read-only replica, the error must not abort the caller's transaction.
+            changed = statements.change("update_enqueued_xids", {"batch": ROWS_PER_STATEMENT}, using)
+        if not changed:
+            return found
         found = True
-    return found
 
 
 def _advance(sequence: str, highest: int, using: str) -> None:

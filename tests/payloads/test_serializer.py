@@ -246,7 +246,7 @@ def test_the_size_limit_counts_bytes(at_most):
     at_most(201)
     with pytest.raises(PayloadTooLarge) as caught:
         encode(text, "the result of step 'charge'", "json")
-    assert "step 'charge': 202 bytes" in str(caught.value)
+    assert "step 'charge': at least 202 bytes" in str(caught.value)
     with pytest.raises(PayloadTooLarge):
         write("a" * 1000)
 
