@@ -30,7 +30,7 @@ def test_a_valid_project_gets_no_messages():
     assert told() == []
 
 
-def test_the_checks_run_with_all_others(settings):
+def test_the_check_command_runs_the_package_checks(settings):
     settings.DURABLE = {"LEESE": 1}
     with pytest.raises(SystemCheckError, match=r"durable\.E003"):
         call_command("check")
@@ -77,7 +77,7 @@ def test_the_checks_run_with_all_others(settings):
     ],
     ids=str,
 )
-def test_a_setting_that_cannot_be_used_is_named_with_what_is_wrong(settings, durable, part):
+def test_an_invalid_setting_is_reported_with_the_reason_and_a_hint(settings, durable, part):
     settings.DURABLE = durable
     (message,) = told()
     assert message.id == "durable.E003"
@@ -85,7 +85,7 @@ def test_a_setting_that_cannot_be_used_is_named_with_what_is_wrong(settings, dur
     assert message.hint
 
 
-def test_another_database_than_postgresql_is_an_error(settings, monkeypatch):
+def test_a_database_other_than_postgresql_is_an_error(settings, monkeypatch):
     lite = {**settings.DATABASES["default"], "ENGINE": "django.db.backends.sqlite3", "OPTIONS": {}}
     monkeypatch.setitem(settings.DATABASES, "lite", lite)
     settings.DURABLE = {"DATABASE": "lite"}
@@ -97,7 +97,7 @@ def test_another_database_than_postgresql_is_an_error(settings, monkeypatch):
 
 
 @pytest.mark.parametrize("key", ["DATABASE", "LISTEN_DATABASE"])
-def test_a_database_that_does_not_exist_is_named_with_those_that_do(settings, key):
+def test_an_unknown_database_alias_is_reported_with_the_valid_aliases(settings, key):
     settings.DURABLE = {key: "nowhere"}
     (message,) = told()
     assert message.id == "durable.E004"
@@ -113,7 +113,7 @@ def test_a_missing_psycopg_3_is_an_error(monkeypatch):
 
 
 @pytest.mark.parametrize(("version", "is_enough"), [("3.1.18", False), ("3.2", True), ("4.0.0.dev1", True)])
-def test_a_psycopg_too_old_is_an_error(monkeypatch, version, is_enough):
+def test_an_outdated_psycopg_is_an_error(monkeypatch, version, is_enough):
     monkeypatch.setattr("psycopg.__version__", version)
     assert ids() == ([] if is_enough else ["durable.E002"])
 
@@ -133,7 +133,7 @@ def test_a_psycopg_too_old_is_an_error(monkeypatch, version, is_enough):
     ],
     ids=str,
 )
-def test_values_that_do_not_fit_together_are_warned_of(settings, durable, warned):
+def test_inconsistent_settings_cause_a_warning(settings, durable, warned):
     settings.DURABLE = durable
     assert ids() == warned
 
@@ -157,7 +157,7 @@ def test_the_deployment_checks_warn_if_successful_runs_are_kept_forever(settings
 
 
 @pytest.mark.django_db
-class TestTheServer:
+class TestServerVersion:
     @pytest.fixture(autouse=True)
     def _queues(self):
         """Create the queues of the workflows that other test modules declare on import."""
@@ -190,7 +190,7 @@ def test_an_invalid_serializer_is_reported_with_its_settings_key(path):
 
 
 @pytest.mark.django_db
-def test_queues_that_are_not_as_the_settings_say_are_warned_of_until_migrate_ran(settings):
+def test_queues_that_differ_from_the_settings_cause_a_warning_until_migrate_runs(settings):
     @workflow(name="checks.lonely", queue="nowhere")
     def lonely(): ...
 
@@ -206,7 +206,7 @@ def test_queues_that_are_not_as_the_settings_say_are_warned_of_until_migrate_ran
     assert [text for text in left if "'mail'" in text or "'post'" in text] == []
 
 
-def test_a_database_apart_from_the_default_is_warned_of(settings, monkeypatch):
+def test_a_non_default_database_causes_a_warning(settings, monkeypatch):
     monkeypatch.setitem(settings.DATABASES, "apart", settings.DATABASES["default"])
     settings.DURABLE = {"DATABASE": "apart"}
     (message,) = told()
@@ -215,7 +215,7 @@ def test_a_database_apart_from_the_default_is_warned_of(settings, monkeypatch):
     assert "on_commit" in message.hint
 
 
-def test_an_alias_to_listen_on_that_would_break_the_tests_of_the_project_is_warned_of(settings, monkeypatch):
+def test_a_listen_database_without_a_test_mirror_causes_a_warning(settings, monkeypatch):
     direct = {**settings.DATABASES["default"], "TEST": {}}
     monkeypatch.setitem(settings.DATABASES, "direct", direct)
     settings.DURABLE = {"LISTEN_DATABASE": "direct"}

@@ -86,7 +86,7 @@ def test_tasks_of_as_completed_and_of_abandoned_generators_are_recognized():
     assert asyncio.run(main()) == [(False, False), (True, False), (False, True)]
 
 
-def test_wait_for_either_starts_a_task_or_is_on_the_stack():
+def test_asyncio_wait_for_is_detected_whether_or_not_it_starts_a_task():
     started = []
 
     def create_task(loop, work, **options):
@@ -220,7 +220,7 @@ def test_a_test_case_runs_no_commit_hooks(db):
         assert not compat.runs_commit_hooks(connection)
 
 
-def test_a_block_like_that_of_a_test_case_allows_a_durable_block_inside_it(db):
+def test_atomic_as_test_case_allows_a_nested_durable_atomic_block(db):
     with transaction.atomic(), compat.atomic_as_test_case("default"), transaction.atomic(durable=True):
         assert not compat.needs_rollback(connection)
         transaction.set_rollback(True)
@@ -239,7 +239,7 @@ def test_only_a_configured_database_has_an_engine():
     )
 
 
-def test_atomic_blocks_and_their_commit_hooks_are_seen_until_the_connection_is_forgotten(db):
+def test_atomic_blocks_and_commit_hooks_can_be_inspected_and_abandoned(db):
     def check():
         own = connections["default"]
         assert (compat.get_atomic_depth(own), compat.runs_commit_hooks(own)) == (0, False)
@@ -292,7 +292,7 @@ def test_a_connection_has_no_pool_by_default():
     assert compat.get_pool(connection) is None
 
 
-def test_only_using_sets_an_explicit_database():
+def test_a_queryset_has_an_explicit_database_only_after_using():
     assert compat.get_explicit_database(Ledger.objects.all()) is None
     assert compat.get_explicit_database(Ledger.objects.using("other")) == "other"
 
@@ -312,7 +312,7 @@ def test_only_using_sets_an_explicit_database():
     ],
     ids=lambda value: "+".join(value) if isinstance(value, set) else "",
 )
-def test_the_features_of_a_queryset_are_found(queryset, features):
+def test_inspect_query_reports_the_features_that_a_queryset_uses(queryset, features):
     assert {name for name, is_used in compat.inspect_query(queryset)._asdict().items() if is_used} == features
 
 
@@ -324,7 +324,7 @@ def test_the_only_receiver_of_a_signal_is_recognized():
     assert not compat.is_only_receiver(signal, first)
 
 
-def test_the_arguments_of_a_parent_are_taken_over(monkeypatch):
+def test_imitate_parent_copies_sys_argv(monkeypatch):
     monkeypatch.setattr(sys, "argv", [])
     compat.imitate_parent({"sys_argv": ["manage.py"]})
     assert sys.argv == ["manage.py"]
@@ -339,11 +339,11 @@ def test_all_loggers_and_the_disabled_level_are_found():
         logging.disable(logging.NOTSET)
 
 
-def test_the_version_is_that_of_the_server(execute):
+def test_get_server_version_matches_the_server(execute):
     assert [(str(compat.get_server_version(connection)),)] == execute("SHOW server_version_num")
 
 
-def test_the_stream_of_a_command_is_the_one_that_it_was_given():
+def test_get_stream_returns_the_underlying_stdout_of_a_command():
     stream = StringIO()
     assert compat.get_stream(BaseCommand(stdout=stream).stdout) is stream
 

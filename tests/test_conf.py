@@ -41,7 +41,7 @@ def test_the_settings_object_is_immutable(settings):
         durable().lease = 1  # type: ignore[misc]
 
 
-def test_a_value_that_was_refused_is_refused_again_and_a_right_one_is_taken(settings):
+def test_an_invalid_setting_keeps_raising_until_it_is_corrected(settings):
     settings.DURABLE = {"LEASE": 0}
     for _ in range(2):
         with pytest.raises(ImproperlyConfigured):
@@ -50,18 +50,18 @@ def test_a_value_that_was_refused_is_refused_again_and_a_right_one_is_taken(sett
     assert durable().lease == 30
 
 
-def test_every_field_has_its_key_in_capitals():
+def test_every_settings_field_has_an_uppercase_key():
     assert {key.lower() for key in KEYS} == {field.name for field in fields(Settings)}
 
 
-def test_the_lease_is_renewed_three_times():
+def test_the_heartbeat_interval_is_a_third_of_the_lease():
     assert Settings(lease=30).heartbeat_interval == 10
 
 
 @pytest.mark.parametrize(
     "retention", [{"SUCCESS": 0}, {"ERROR": None}, dict.fromkeys(FINAL_STATUSES, 86_400.5)]
 )
-def test_a_retention_is_seconds_or_for_ever(retention):
+def test_retention_accepts_seconds_or_none(retention):
     assert Settings(retention=retention).retention == retention
 
 

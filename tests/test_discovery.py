@@ -51,7 +51,7 @@ def test_modules_that_use_the_package_are_imported_at_startup(start, module):
     assert "bakery.urls" not in sys.modules
 
 
-def test_the_tasks_of_another_queue_are_not_imported_at_startup(start):
+def test_the_tasks_module_of_another_task_library_is_not_imported_at_startup(start):
     start(tasks="import bakery.ovens", ovens="")
     call_command("check", tags=["durable"])
     assert "bakery.ovens" not in sys.modules
@@ -72,7 +72,7 @@ def test_a_module_in_an_import_cycle_is_imported_after_the_urlconf(start):
     assert "bakery.bake" in {each.name for each in workflows}
 
 
-def test_a_broken_module_of_another_queue_is_logged_once(start, caplog):
+def test_a_broken_module_of_another_task_library_is_logged_once(start, caplog):
     start(tasks="import a_queue_that_is_not_installed")
     discovery.import_all()
     discovery.import_all()
@@ -80,7 +80,7 @@ def test_a_broken_module_of_another_queue_is_logged_once(start, caplog):
 
 
 @pytest.mark.parametrize("code", [0, 1, "bye"])
-def test_a_module_that_exits_is_an_error_that_shows_where(start, code):
+def test_system_exit_during_import_raises_an_error_that_shows_the_module(start, code):
     start(workflows=f"{USES_PACKAGE}raise SystemExit({code!r})")
     with pytest.raises(ImproperlyConfigured, match=r"SystemExit\(") as raised:
         discovery.import_all()
@@ -103,7 +103,7 @@ def test_the_checks_raise_the_error_of_a_broken_module(start, text, error):
 
 
 @pytest.mark.django_db
-def test_migrate_does_not_sync_schedules_without_a_broken_module(start):
+def test_a_broken_workflows_module_fails_the_schedule_sync_after_migrate(start):
     start(workflows=USES_PACKAGE + "raise ValueError('broken')")
     with pytest.raises(ValueError, match="broken"):
         emit_post_migrate_signal(verbosity=0, interactive=False, db="default")

@@ -43,7 +43,7 @@ def charge():
     return charge
 
 
-def test_the_fleet_metrics_come_from_the_database(registry, charge):
+def test_metrics_for_all_workers_are_read_from_the_database(registry, charge):
     registry.register(metrics.Fleet())
     ExecutorFactory()
     charge.enqueue_many([((True,), {})] * 3)
@@ -58,7 +58,7 @@ def test_the_fleet_metrics_come_from_the_database(registry, charge):
     assert registry.get_sample_value("durable_workers") == 1
 
 
-def test_what_runs_is_shown_beside_its_limit(registry, charge):
+def test_metrics_export_running_counts_and_concurrency_limits(registry, charge):
     registry.register(metrics.Fleet())
     Queue.objects.set("default", concurrency=5)
     Limit.objects.set("card", max_running=2)
@@ -71,7 +71,7 @@ def test_what_runs_is_shown_beside_its_limit(registry, charge):
     assert registry.get_sample_value("durable_limit_key_limit_runs", {"limit_key": "mail"}) is None
 
 
-def test_a_schedule_says_when_it_last_started_a_run(registry, charge):
+def test_metrics_export_when_a_schedule_last_started_a_run(registry, charge):
     registry.register(metrics.Fleet())
     instant = datetime(2026, 3, 1, tzinfo=UTC)
     Schedule.objects.create(
@@ -107,7 +107,7 @@ def test_the_docs_name_every_event():
     assert set(re.findall(r"^\| `([\w.]+)` \|", events, re.MULTILINE)) == sent
 
 
-def test_a_worker_answers_scrapes_on_a_port_of_its_own(registry, charge, unused_port):
+def test_a_worker_answers_scrapes_on_its_own_port(registry, charge, unused_port):
     stop = metrics.serve(unused_port, registry)
     try:
         charge.enqueue(True)

@@ -38,7 +38,7 @@ def test_an_old_module_path_gives_the_same_objects_as_the_current_one(module, na
     assert getattr(import_module(module), name) is getattr(import_module(old_paths.MODULES[module]), name)
 
 
-def test_a_status_that_was_stored_under_its_former_path_is_read():
+def test_a_status_stored_under_its_old_import_path_can_be_decoded():
     now = serializer.encode(Status.SUCCESS, "x", "json")
     assert "django_durable:Status" in now
     before = now.replace("django_durable:Status", "django_durable.core.states:Status")

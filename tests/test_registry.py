@@ -28,7 +28,7 @@ def test_a_function_is_found_by_its_name_and_its_former_names(registry):
     assert list(registry) == [fulfil]
 
 
-def test_a_module_that_is_loaded_again_declares_its_functions_anew(registry):
+def test_reloading_a_module_replaces_its_declarations(registry):
     registry.add(Declared("fulfil"))
     again = Declared("fulfil")
     registry.add(again)
@@ -39,7 +39,7 @@ def test_a_module_that_is_loaded_again_declares_its_functions_anew(registry):
 @pytest.mark.parametrize(
     "other", [Declared("fulfil", origin="b"), Declared("x", ("fulfil",), "b"), Declared("ship", (), "b")]
 )
-def test_a_second_function_under_a_name_is_refused_with_both_places_and_changes_nothing(registry, other):
+def test_a_duplicate_name_is_rejected_with_both_locations_and_is_not_registered(registry, other):
     first = Declared("fulfil", ("ship",), "a")
     registry.add(first)
     with pytest.raises(DuplicateDeclaration) as refused:
@@ -49,12 +49,12 @@ def test_a_second_function_under_a_name_is_refused_with_both_places_and_changes_
     assert "x" not in registry
 
 
-def test_a_name_that_nobody_declared_says_where_declarations_are_looked_for(registry):
+def test_the_error_for_an_unknown_workflow_says_which_modules_are_searched(registry):
     with pytest.raises(UnknownWorkflow, match=r"workflows\.py or tasks\.py"):
         registry.get("nothing")
 
 
-def test_a_removed_function_is_gone_under_all_its_names(registry):
+def test_removing_a_workflow_also_removes_its_aliases(registry):
     fulfil = Declared("fulfil", ("ship",))
     registry.add(fulfil)
     registry.remove(fulfil)
@@ -63,7 +63,7 @@ def test_a_removed_function_is_gone_under_all_its_names(registry):
     registry.remove(fulfil)
 
 
-def test_removing_a_former_declaration_leaves_its_successor(registry):
+def test_removing_a_replaced_declaration_keeps_its_replacement(registry):
     former, successor = Declared("fulfil", ("old",)), Declared("fulfil")
     registry.add(former)
     registry.add(successor)

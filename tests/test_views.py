@@ -86,7 +86,7 @@ def test_under_wsgi_the_event_stream_has_one_event_and_a_retry_interval(load):
     assert json.loads(data.removeprefix("data: "))["note"] == "reading the file"
 
 
-def test_under_asgi_one_answer_has_an_event_for_each_change_until_the_run_ends(load, monkeypatch):
+def test_under_asgi_the_response_streams_each_change_until_the_run_ends(load, monkeypatch):
     monkeypatch.setattr("django_durable.views.PAUSE", 0)
     run = load.enqueue(0.5)
     request = AsyncRequestFactory().get("/", **ACCEPTS_EVENTS)
@@ -108,7 +108,7 @@ def test_under_asgi_one_answer_has_an_event_for_each_change_until_the_run_ends(l
     ("done", "shown"),
     [(0.5, 'value="50"'), (7, 'value="100"'), ("reading", "reading"), ("<b>", "&lt;b&gt;"), (True, "max=")],
 )
-def test_the_tags_show_state_and_progress(load, done, shown):
+def test_the_template_tags_show_status_and_progress(load, done, shown):
     run = load.enqueue(done)
     drain()
     page = "{% load durable %}{% run_state run %}{% run_progress run '/runs/1' %}"
@@ -118,7 +118,7 @@ def test_the_tags_show_state_and_progress(load, done, shown):
     assert shown in html
 
 
-def test_the_tags_say_so_when_a_run_is_gone():
+def test_the_template_tags_show_a_message_for_a_deleted_run():
     page = Template("{% load durable %}{% run_progress 'gone' '/runs/gone' %}").render(Context())
     assert "Unknown" in page
     assert "data-run" not in page

@@ -83,7 +83,7 @@ def test_an_action_ignores_a_selected_id_with_a_nul_character(admin_client, mode
 
 
 @pytest.mark.parametrize("name", ["", " ", NUL, "x" * 300, "a\nb", "<b>x</b>" * 40])
-def test_a_name_that_no_queue_or_limit_can_have_comes_back_with_an_error(admin_client, name):
+def test_an_invalid_queue_or_limit_name_gives_a_form_error(admin_client, name):
     limit = {"key": name, "max_running": 1, "max_starts": "", "window": ""}
     for model, form in (("queue", {"name": name}), ("limit", limit)):
         response = admin_client.post(f"/admin/durable/{model}/add/", form)

@@ -58,7 +58,7 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_search_that_older_workers_would_misread_is_left_to_newer_ones(admin_client):
+def test_a_bulk_action_with_new_search_syntax_requires_an_upgraded_worker(admin_client):
     ExecutorFactory(format=5)
     failed(3, raised=ConnectionError("status=502"))
     assert not ask(admin_client, "retry", q="502").context["lacks_worker"]
@@ -71,7 +71,7 @@ def test_a_search_that_older_workers_would_misread_is_left_to_newer_ones(admin_c
     assert statuses(name="admin.job") == [Status.ENQUEUED]
 
 
-def test_a_list_without_a_filter_is_never_changed(admin_client):
+def test_a_bulk_action_is_refused_on_an_unfiltered_list(admin_client):
     failed(1)
     response = ask(admin_client, "retry")
     assert response.request["PATH_INFO"] == LIST
@@ -158,25 +158,25 @@ def test_an_unknown_command_returns_404(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404
 
 
-class TestASearchKeepsItsKind:
+class TestSearchTypeIsPreserved:
     @pytest.fixture(autouse=True)
     def _runs(self):
         QueueFactory(name="mail", paused_at=Now())
         queued(id="shown", queue="mail", deduplication_id="customer-7")
         queued(id="other", queue="mail", partition_key="customer-7")
 
-    def test_the_kind_is_kept_from_the_confirmation_page_to_the_change(self, admin_client):
+    def test_the_search_type_is_kept_when_a_bulk_action_is_confirmed(self, admin_client):
         address = ask(admin_client, "cancel", q="customer-7").context["address"]
         control.cancel("shown")
         admin_client.post(address)
         assert statuses(pk="other") == [Status.ENQUEUED]
 
-    def test_the_kind_is_kept_from_a_button_of_the_list_to_the_confirmation_page(self, admin_client):
+    def test_a_bulk_button_passes_the_search_type_to_the_confirmation_page(self, admin_client):
         buttons = dict(admin_client.get(LIST, {"q": "customer-7"}).context["durable_commands"])
         control.cancel("shown")
         assert admin_client.get(buttons["Cancel"]).context["words"] == "deduplication id 'customer-7'"
 
-    def test_the_kind_is_kept_from_selecting_all_rows_to_the_confirmation_page(self, admin_client):
+    def test_select_all_passes_the_search_type_to_the_confirmation_page(self, admin_client):
         address = f"{LIST}?q=customer-7"
         hidden = re.findall(r'type="hidden" name="(\w+)" value="(.*?)"', admin_client.get(address).text)
         control.cancel("shown")
@@ -185,7 +185,7 @@ class TestASearchKeepsItsKind:
         assert question.context["words"] == "deduplication id 'customer-7'"
 
     @pytest.mark.usefixtures("_few_at_once")
-    def test_the_kind_is_kept_from_batch_to_batch(self, admin_client, drain):
+    def test_every_batch_of_a_bulk_action_uses_the_same_search_type(self, admin_client, drain):
         for queue in "abc":
             QueueFactory(name=queue, paused_at=Now())
             queued(queue=queue, deduplication_id="customer-7")
@@ -196,7 +196,9 @@ class TestASearchKeepsItsKind:
         assert statuses(pk="other") == [Status.ENQUEUED]
 
     @pytest.mark.parametrize("term", ["shown", "id:shown"])
-    def test_a_whole_id_does_not_become_a_prefix(self, admin_client, term):
+    def test_an_exact_id_search_does_not_become_a_prefix_search_if_the_run_is_deleted(
+        self, admin_client, term
+    ):
         queued(id="shown-2")
         address = ask(admin_client, "cancel", q=term).context["address"]
         WorkflowStatus.objects.filter(pk="shown").delete()
@@ -213,7 +215,7 @@ def test_a_command_on_a_short_list_writes_one_log_entry(admin_client):
     assert "Retry: queue" in admin_client.get("/admin/").text
 
 
-class TestAnErrorForOneRun:
+class TestErrorInOneRun:
     @pytest.fixture(autouse=True)
     def _runs(self):
         QueueFactory(name="mail", paused_at=Now())
@@ -226,7 +228,9 @@ class TestAnErrorForOneRun:
     def cancel(self, client):
         return client.post(ask(client, "cancel", queue="mail").context["address"], follow=True)
 
-    def test_the_request_still_changes_the_other_runs(self, admin_client, caplog):
+    def test_an_error_in_one_run_does_not_stop_the_request_from_changing_the_others(
+        self, admin_client, caplog
+    ):
         told = [str(message) for message in self.cancel(admin_client).context["messages"]]
         assert "4 runs" in told[0]
         assert "failed for 1" in told[1]
@@ -245,7 +249,7 @@ class TestAnErrorForOneRun:
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_deadlock_is_tried_again_and_counts_no_run_as_failed(admin_client, drain, monkeypatch):
+def test_a_deadlock_is_retried_and_counts_no_run_as_failed(admin_client, drain, monkeypatch):
     QueueFactory(name="mail", paused_at=Now())
     failed(3, queue="mail")
     retry, deadlocks = control.retry, [psycopg.errors.DeadlockDetected() for _ in range(2)]

@@ -1,4 +1,4 @@
-"""The page of a run links to its follow-ups, and says which steps were undone."""
+"""The page of a run links to its undo and failure handler, and shows which steps were undone."""
 
 from __future__ import annotations
 
@@ -20,7 +20,7 @@ def command(run, name):
     return reverse("admin:durable_workflowstatus_do", args=[run.id, name])
 
 
-def test_a_run_and_its_follow_ups_link_to_each_other(admin_client, shop):  # noqa: F811
+def test_the_pages_of_a_run_its_undo_and_its_failure_handler_link_to_each_other(admin_client, shop):  # noqa: F811
     with fail_step(shop.release, OSError):
         run = shop.buy.enqueue(7)
         drain()
@@ -33,7 +33,7 @@ def test_a_run_and_its_follow_ups_link_to_each_other(admin_client, shop):  # noq
         assert page(run) in admin_client.get(page(follow_up)).text
 
 
-def test_a_cancel_warns_of_the_undo_and_a_refused_fork_is_explained(admin_client, shop):  # noqa: F811
+def test_the_admin_warns_that_cancelling_starts_an_undo_and_explains_a_refused_fork(admin_client, shop):  # noqa: F811
     run = shop.buy.enqueue(7, "wait")
     drain()
     assert "cannot resume" in admin_client.get(command(run, "cancel")).text
@@ -43,7 +43,7 @@ def test_a_cancel_warns_of_the_undo_and_a_refused_fork_is_explained(admin_client
     assert "has not been undone yet" in response.text
 
 
-def test_the_list_says_what_became_of_each_undo_and_offers_no_retry(admin_client, shop):  # noqa: F811
+def test_the_list_shows_the_undo_status_of_runs_and_hides_their_retry_button(admin_client, shop):  # noqa: F811
     with fail_step(shop.refund, OSError):
         shop.buy.using(id="sale-1").enqueue(1)
         drain()

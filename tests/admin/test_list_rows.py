@@ -22,7 +22,7 @@ def read_rows(client, **filters):
     return {run.name: run for run in client.get(LIST, filters).context["cl"].result_list}
 
 
-def test_a_child_links_to_its_parent_and_its_rows_and_can_be_left_out(admin_client, admin_user):
+def test_a_child_run_links_to_its_parent_and_related_rows_and_can_be_filtered_out(admin_client, admin_user):
     child = workflow(name="child", priority=3)(lambda: None)
     rows = [admin_user, f"acme/auth.user:{admin_user.pk}"]
     parent = workflow(name="parent")(lambda: child()).using(about=rows).enqueue()
@@ -40,7 +40,7 @@ def test_a_running_run_shows_its_step_and_its_worker(admin_client):
     assert "upload on web-1" in read_rows(admin_client)[run.name].summary
 
 
-def test_only_the_time_in_the_queue_counts_as_the_wait(admin_client):
+def test_the_displayed_wait_time_includes_only_time_spent_in_the_queue(admin_client):
     workflow(name="quick")(lambda: None).enqueue()
     patient = workflow(name="patient")(lambda: recv()).enqueue()
     drain()
@@ -52,7 +52,7 @@ def test_only_the_time_in_the_queue_counts_as_the_wait(admin_client):
     assert "waited" not in rows["patient"].time
 
 
-def test_the_filter_offers_the_projects_workflows_first(admin_client):
+def test_the_workflow_filter_lists_project_workflows_first(admin_client):
     workflow(name="zebra")(lambda: None)
     html = admin_client.get(LIST).text
     assert html.index("name=zebra") < html.index("name=django_durable.undo")

@@ -33,7 +33,7 @@ def test_pages_of_another_admin_site_never_link_to_the_default_site(admin_client
 
 
 @pytest.mark.django_db
-def test_a_reader_of_german_gets_german(admin_client, settings):
+def test_the_admin_is_translated_into_german(admin_client, settings):
     settings.MIDDLEWARE = [*settings.MIDDLEWARE, "django.middleware.locale.LocaleMiddleware"]
     run = run_in(Status.ENQUEUED)
     address = reverse("admin:durable_workflowstatus_change", args=[run.pk])

@@ -59,7 +59,7 @@ def mail():
     run_in(Status.SUCCESS, queue="mail")
 
 
-def test_each_number_of_a_queue_leads_to_just_the_runs_that_it_counts(admin_client, mail):
+def test_each_queue_count_links_to_exactly_the_runs_that_it_counts(admin_client, mail):
     queue = row(admin_client, "mail")
     numbers = {"waiting": 3, "running": 1, "in_flight": 2, "failed": 1}
     for name, expected in numbers.items():
@@ -80,7 +80,7 @@ def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client
     assert queue.oldest_url.endswith(f"/{old.pk}/change/")
 
 
-def test_the_page_lists_problems_that_need_a_person_and_can_unpause_a_queue(admin_client):
+def test_the_page_lists_problems_that_need_an_operator_and_can_unpause_a_queue(admin_client):
     enqueue_by_name("gone.away")
     drain()
     QueueFactory(name="mail", paused_at=Now())
@@ -128,7 +128,7 @@ def test_a_retry_is_offered_only_if_some_of_the_runs_may_be_retried(admin_client
     assert count_buttons() == 2
 
 
-def test_what_holds_up_several_queues_is_reported_once(admin_client):
+def test_a_problem_that_affects_several_queues_is_reported_once(admin_client):
     for name, hours in (("mail", 2), ("billing", 5)):
         QueueFactory(name=name)
         altered(run_in(Status.ENQUEUED, queue=name), updated_at=Now() - timedelta(hours=hours))
@@ -137,7 +137,7 @@ def test_what_holds_up_several_queues_is_reported_once(admin_client):
     assert admin_client.get(line.runs.url).context["cl"].result_count == 2
 
 
-def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(admin_client):
+def test_a_missing_queue_is_reported_with_its_waiting_runs(admin_client):
     QueueFactory(name="mail")
     for queue in ("mail", "mial", "mial"):
         run_in(Status.ENQUEUED, queue=queue)
@@ -147,7 +147,7 @@ def test_a_queue_that_nobody_has_made_is_reported_with_the_runs_that_wait_there(
 
 
 @pytest.mark.parametrize(("span", "count"), [("hour", 1), ("day", 2), ("week", 3), ("", 1), ("year", 1)])
-def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
+def test_the_time_range_for_recent_failures_can_be_chosen(admin_client, span, count):
     for age in (timedelta(), timedelta(hours=2), timedelta(days=3), timedelta(days=30)):
         failed(ValueError("no"), ago=age)
     (group,) = shown(admin_client, f"{FRONT}?failures={span}")["failures"]
@@ -156,7 +156,7 @@ def test_the_time_of_the_failures_can_be_chosen(admin_client, span, count):
 
 
 @pytest.mark.parametrize("span", ["hour", "day", "week"])
-def test_each_bar_of_the_charts_leads_to_the_runs_that_it_counts(admin_client, mail, span):
+def test_each_bar_of_the_charts_links_to_the_runs_that_it_counts(admin_client, mail, span):
     failed(ValueError("no"), ago=timedelta(minutes=40))
     for chart, total in zip(shown(admin_client, f"{FRONT}?failures={span}")["charts"], (3, 2), strict=True):
         bars = re.findall(r'href="([^"]*)".*?: (\d+)</title>', chart.bars)
@@ -164,7 +164,7 @@ def test_each_bar_of_the_charts_leads_to_the_runs_that_it_counts(admin_client, m
         assert all(count_listed(admin_client, unescape(address)) == int(count) for address, count in bars)
 
 
-def test_counts_that_were_cut_short_say_so(admin_client, mail, monkeypatch):
+def test_capped_counts_are_shown_with_a_plus_sign(admin_client, mail, monkeypatch):
     monkeypatch.setattr(overview, "MAX_CHARTED", 2)
     monkeypatch.setattr(overview, "MAX_COUNTED", 2)
     page = shown(admin_client)
@@ -183,7 +183,7 @@ def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client,
     assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
 
 
-def test_each_status_and_label_has_a_count_that_leads_to_its_runs(admin_client):
+def test_each_status_and_label_has_a_count_that_links_to_its_runs(admin_client):
     errors = [ConnectionError()] * 2
 
     @step(max_attempts=3, interval=1800)
@@ -243,7 +243,7 @@ def test_failures_are_grouped_by_the_last_error_of_a_step_whichever_release_stor
     assert ["ConnectionError" in run.summary and "no answer" in run.summary for run in listed] == [True] * 3
 
 
-def test_the_menu_of_the_admin_leads_to_the_overview(admin_client):
+def test_the_menu_of_the_admin_links_to_the_overview(admin_client):
     (address,) = re.findall(r'href="([^"]*)">Overview<', admin_client.get("/admin/").text)
     assert admin_client.get(address).headers["Location"] == FRONT
 
@@ -257,7 +257,7 @@ def test_the_page_accepts_only_the_refresh_intervals_that_it_offers(admin_client
     ("permission", "parts"),
     [("view_workflowstatus", {"failures"}), ("view_queue", set()), ("view_limit", set())],
 )
-def test_each_part_asks_for_the_permission_to_view_what_it_shows(client, mail, permission, parts):
+def test_each_overview_section_requires_its_own_view_permission(client, mail, permission, parts):
     user = User.objects.create_user("staff", is_staff=True)
     user.user_permissions.add(Permission.objects.get(codename=permission))
     client.force_login(user)

@@ -25,7 +25,7 @@ def run():
 
 
 @pytest.mark.parametrize("page", [*PAGES, PAUSES])
-def test_a_page_shows_the_pause_and_can_end_it(admin_client, page):
+def test_admin_pages_show_a_paused_workflow_with_a_button_to_resume_it(admin_client, page):
     assert PAUSES in admin_client.get(page).text
     admin_client.post(PAUSES, {"name": NAME})
     (resume,) = re.findall(rf'action="({PAUSES}\?resume[^"]+)"', admin_client.get(page).text)
@@ -37,12 +37,12 @@ def test_a_page_shows_the_pause_and_can_end_it(admin_client, page):
 
 
 @pytest.mark.parametrize("name", ["", "typo", "a\0b", "x" * 1000])
-def test_an_unknown_name_is_rejected(admin_client, name):
+def test_pausing_an_unknown_workflow_is_rejected(admin_client, name):
     response = admin_client.post(PAUSES, {"name": name})
     assert [message.level_tag for message in response.context["messages"]] == ["error"]
 
 
-def test_it_needs_the_permission_to_pause_queues(client):
+def test_pausing_a_workflow_requires_the_permission_to_pause_queues(client):
     user = User.objects.create(username="viewer", is_staff=True)
     user.user_permissions.set(Permission.objects.filter(codename__startswith="view_"))
     client.force_login(user)

@@ -47,13 +47,13 @@ def log_in(client, user, permission):
     client.force_login(account)
 
 
-def test_each_command_is_in_the_table():
+def test_the_permission_tests_cover_every_run_action():
     assert set(COMMANDED) == set(COMMANDS)
 
 
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("name", COMMANDED)
-def test_a_command_needs_its_right_and_a_post(client, user, name):
+def test_a_run_action_requires_its_permission_and_a_post_request(client, user, name):
     run = run_in(COMMANDED[name], does=back_off if name == "retry_now" else None)
     before = list(WorkflowStatus.objects.values())
     log_in(client, user, COMMANDS[name].permission)
@@ -70,7 +70,7 @@ def test_a_command_needs_its_right_and_a_post(client, user, name):
 
 
 @pytest.mark.parametrize("user", USERS)
-def test_a_pause_needs_its_right_and_a_post(client, user):
+def test_unpausing_a_queue_requires_permission_and_a_post_request(client, user):
     QueueFactory(name="mail", paused_at=Now())
     log_in(client, user, "pause_queue")
     address = reverse("admin:durable_queue_unpause", args=["mail"])
@@ -83,7 +83,7 @@ def test_a_pause_needs_its_right_and_a_post(client, user):
 
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize(("page", "permission"), [("send", "send_message"), ("again", "fork_workflow")])
-def test_messages_and_new_runs_need_their_right(client, user, page, permission):
+def test_sending_a_message_and_running_again_require_permission(client, user, page, permission):
     run = run_in(Status.WAITING)
     log_in(client, user, permission)
     address = reverse(f"admin:durable_workflowstatus_{page}", args=[run.pk])
@@ -111,7 +111,7 @@ def only_a_post_changes(client, address, form):
 
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("verb", ["add", "change", "delete"])
-def test_editing_a_limit_needs_its_right_and_a_post(client, user, verb):
+def test_editing_a_limit_requires_permission_and_a_post_request(client, user, verb):
     LimitFactory(key="mail", max_running=1)
     log_in(client, user, f"{verb}_limit")
     address = reverse(f"admin:durable_limit_{verb}", args=[] if verb == "add" else ["mail"])
@@ -121,7 +121,7 @@ def test_editing_a_limit_needs_its_right_and_a_post(client, user, verb):
 
 @pytest.mark.parametrize("user", USERS)
 @pytest.mark.parametrize("action", ["pause", "resume", "run_now"])
-def test_an_action_on_a_schedule_needs_its_right_and_a_post(client, user, action):
+def test_a_schedule_action_requires_permission_and_a_post_request(client, user, action):
     @workflow(schedulable=True)
     def report():
         pass
@@ -136,6 +136,6 @@ def test_an_action_on_a_schedule_needs_its_right_and_a_post(client, user, action
 
 
 @pytest.mark.parametrize("verb", ["change", "delete"])
-def test_not_even_a_superuser_edits_a_worker(admin_client, verb):
+def test_even_a_superuser_cannot_edit_a_worker(admin_client, verb):
     address = reverse(f"admin:durable_executor_{verb}", args=[ExecutorFactory().pk])
     assert admin_client.post(address, {"post": "yes"}).status_code == 403

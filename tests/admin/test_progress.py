@@ -26,7 +26,7 @@ def visit(db):
     )
 
 
-def test_batches_that_are_under_way_show_their_progress(admin_client, visit):
+def test_batches_that_are_in_progress_show_their_progress(admin_client, visit):
     run = visit.enqueue()
     drain()
     assert shown(admin_client, run)["percent"] == 20
@@ -47,7 +47,7 @@ def test_the_pauses_between_batches_count_as_waiting(admin_client, visit):
     assert "done, 10 of 10 rows" in command("show", run.id)
 
 
-def test_a_run_with_a_selection_cannot_be_run_again(admin_client, visit):
+def test_run_again_is_disabled_for_a_run_over_selected_rows(admin_client, visit):
     run = enqueue_selection(visit, Ledger.objects.all())
     (again,) = (button for button in shown(admin_client, run)["buttons"] if button.name == "again")
     assert "selection" in again.why_disabled

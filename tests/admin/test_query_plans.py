@@ -162,7 +162,7 @@ def test_a_search_of_payloads_reads_only_the_newest_runs(admin_client, monkeypat
     assert 0 < removed <= filters_module.MAX_SEARCHED + 1, plans
 
 
-def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():
+def test_the_index_of_unsuccessful_runs_excludes_active_and_successful_runs():
     with connection.cursor() as cursor:
         cursor.execute("SELECT indexdef FROM pg_indexes WHERE indexname = 'durable_unsuccessful'")
         ((definition,),) = cursor.fetchall()
@@ -170,7 +170,7 @@ def test_a_run_that_has_not_failed_is_not_in_the_index_of_those_that_have():
         assert f"'{status}'" not in definition
 
 
-class TestFewRunsOfAQueueOrWorkflow:
+class TestFilterWithFewMatches:
     """No index finds ended runs by them: the newest are looked through, and the page says how many."""
 
     @pytest.fixture(autouse=True)
@@ -185,7 +185,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         return WorkflowFactory(created_at=Now() - timedelta(days=days), **columns)
 
     @pytest.mark.parametrize("column", ["queue", "name"])
-    def test_the_page_shows_those_that_have_not_ended_and_the_newest(self, admin_client, column):
+    def test_a_filter_with_few_matches_shows_unfinished_and_recent_runs_only(self, admin_client, column):
         for number, status in enumerate(FEW[:4]):
             self.old(90, id=f"waits-{number}", status=status, **{column: "rare"})
         self.old(90, id="hidden", **{column: "rare"})
@@ -196,7 +196,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         assert shown == ["newest", "waits-0", "waits-1", "waits-2", "waits-3"]
         assert "Look further back" in response.content.decode()
 
-    def test_the_link_leads_further_back_until_all_are_looked_through(self, admin_client):
+    def test_the_look_further_back_link_finds_older_runs(self, admin_client):
         self.old(10, id="hidden", queue="rare")
         for _ in range(3):
             self.old(1)
@@ -206,7 +206,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         assert [run.pk for run in further.context["cl"].result_list] == ["hidden"]
         assert "Look further back" not in further.content.decode()
 
-    def test_a_command_on_all_runs_covers_only_the_period_that_the_list_searched(self, admin_client):
+    def test_a_bulk_action_covers_only_the_period_that_the_list_searched(self, admin_client):
         self.old(10, status=Status.ERROR, queue="rare")
         for _ in range(3):
             WorkflowFactory(status=Status.ERROR, queue="rare")
@@ -215,9 +215,7 @@ class TestFewRunsOfAQueueOrWorkflow:
         assert "created since" in html
 
     @pytest.mark.parametrize("query", ["error=KeyError", "q=KeyError", "error=KeyError&queue=default"])
-    def test_a_command_on_all_runs_with_one_error_covers_runs_of_any_age(
-        self, admin_client, monkeypatch, query
-    ):
+    def test_a_bulk_action_filtered_by_error_covers_runs_of_any_age(self, admin_client, monkeypatch, query):
         monkeypatch.setattr(filters_module, "MAX_SEARCHED", 2)
         for days in range(5):
             self.old(30 * days, status=Status.ERROR, error=describe(KeyError()))

@@ -1,4 +1,4 @@
-"""Queues, limits and executors in the admin."""
+"""Queues, limits and workers in the admin."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def test_the_list_of_queues_shows_their_load_and_a_missing_worker(admin_client):
     assert html.index(">Active<") < html.index(">No worker<")
 
 
-class TestLimitsOfAQueue:
+class TestQueueLimits:
     def test_the_form_saves_the_limits(self, admin_client):
         queue = QueueFactory.create()
         assert (
@@ -147,12 +147,12 @@ class TestLimitsOfAQueue:
         queue.refresh_from_db()
         assert queue.rate_period == timedelta(seconds=90)
 
-    def test_a_name_cannot_be_changed(self, admin_client):
+    def test_a_queue_cannot_be_renamed(self, admin_client):
         queue = QueueFactory.create()
         save(admin_client, queue, name="other", concurrency=3)
         assert set(Queue.objects.values_list("name", flat=True)) == {"default", queue.name}
 
-    def test_a_pause_that_comes_between_reading_and_saving_stays(self, admin_client, monkeypatch):
+    def test_saving_a_queue_does_not_overwrite_a_concurrent_pause(self, admin_client, monkeypatch):
         queue = QueueFactory.create()
         cleaned = Queue.clean
 
@@ -174,7 +174,7 @@ class TestLimitsOfAQueue:
         assert "declared in DURABLE[" in html
         assert 'name="_save"' not in html
 
-    def test_the_list_says_the_limits_in_words(self, admin_client):
+    def test_the_queue_list_describes_limits_in_plain_language(self, admin_client):
         QueueFactory(concurrency=5, worker_concurrency=2, rate_limit=10, rate_period=timedelta(minutes=1))
         assert "Concurrency 5, 2 per worker, 10 per minute" in admin_client.get(QUEUES).content.decode()
 
@@ -216,7 +216,7 @@ class TestDeletingAQueue:
         run_in(status, queue=queue.name)
         assert not self.delete(admin_client, queue)
 
-    def test_the_default_one_and_a_declared_one_stay(self, admin_client):
+    def test_the_default_queue_and_queues_from_settings_cannot_be_deleted(self, admin_client):
         assert not self.delete(admin_client, Queue.objects.get(name="default"))
         assert not self.delete(admin_client, QueueFactory.create(code_owned=True))
 
@@ -233,7 +233,7 @@ class TestLimits:
         admin_client.post(reverse("admin:durable_limit_delete", args=["stripe"]), {"post": "yes"})
         assert not Limit.objects.exists()
 
-    def test_the_list_says_what_is_in_use(self, admin_client):
+    def test_the_limit_list_shows_current_usage(self, admin_client):
         LimitFactory(key="full", max_running=2)
         LimitFactory(key="rate", max_running=None, max_starts=3, window=timedelta(minutes=1))
         for key in ("full", "full", "rate"):
@@ -267,7 +267,7 @@ class TestLimits:
         assert not Limit.objects.exists()
 
 
-def test_executors_are_alive_or_lost_by_the_databases_clock_and_cannot_be_edited(admin_client):
+def test_workers_are_shown_as_alive_or_lost_and_cannot_be_edited(admin_client):
     alive, lost = ExecutorFactory.create(hostname="alive"), ExecutorFactory.create(hostname="lost", lost=True)
     html = admin_client.get("/admin/durable/executor/").content.decode()
     assert html.count(">Alive</span>") == html.count(">Lost</span>") == 1
@@ -288,7 +288,7 @@ def test_the_run_count_of_a_worker_links_to_its_runs(admin_client):
 
 
 @pytest.mark.parametrize("url", [QUEUES, LIMITS, f"{QUEUES}add/", "/admin/durable/workflowstatus/"])
-def test_a_page_takes_its_style_from_a_file_and_has_no_script_of_its_own(admin_client, url):
+def test_a_page_uses_a_stylesheet_and_has_no_script_of_its_own(admin_client, url):
     LimitFactory()
     html = admin_client.get(url).content.decode()
     assert "django_durable/admin.css" in html
@@ -303,8 +303,8 @@ def test_every_page_of_the_app_opens(admin_client):
         assert name in html
 
 
-class TestWhatTheHeadWaitsFor:
-    def test_the_page_says_why_the_first_in_line_does_not_run(self, admin_client):
+class TestQueueWaitReason:
+    def test_the_queue_page_explains_why_its_first_run_is_waiting(self, admin_client):
         queue = QueueFactory.create(concurrency=1)
         ExecutorFactory.create()
         run_in(Status.PENDING, queue=queue.name)
@@ -341,7 +341,7 @@ class TestRunsLeftWithoutAWorker:
         ExecutorFactory.create(app_version="1", lost=True)
         assert self.told(admin_client, queue) == [("2", "1"), ("1", "3")]
 
-    def test_no_run_is_reported_if_a_worker_takes_any_version(self, admin_client):
+    def test_no_version_problem_is_reported_if_a_worker_accepts_any_version(self, admin_client):
         queue = QueueFactory.create()
         self.waiting(queue, "1")
         ExecutorFactory.create(app_version=None, queues=[queue.name])
@@ -355,7 +355,7 @@ class TestRunsLeftWithoutAWorker:
         ("de", ["Parallelität", "Ratenlimit", "Zeitraum"]),
     ],
 )
-def test_the_form_of_a_limit_uses_the_words_of_a_queue(admin_client, language, labels):
+def test_the_limit_form_uses_the_same_labels_as_the_queue_form(admin_client, language, labels):
     with translation.override(language):
         form = admin_client.get("/admin/durable/limit/add/").context["adminform"].form
         assert [form[name].label for name in ("max_running", "max_starts", "window")] == labels

@@ -83,8 +83,8 @@ def minutes(*numbers):
     return [BEGIN + timedelta(minutes=number) for number in numbers]
 
 
-class TestTheReason:
-    def test_the_reason_names_the_full_limit_and_links_to_the_runs_that_fill_it(self, admin_client):
+class TestWaitReason:
+    def test_the_wait_reason_shows_the_full_limit_and_links_to_the_runs_that_fill_it(self, admin_client):
         ExecutorFactory()
         LimitFactory(key="acme", max_running=1)
         holder = run_in(Status.PENDING, id="holder", limit_key="acme")
@@ -96,7 +96,7 @@ class TestTheReason:
         held = admin_client.get(addresses["View running"]).context["cl"].result_list
         assert [row.pk for row in held] == [holder.pk]
 
-    def test_a_wait_behind_other_runs_is_not_promised_to_end_by_itself(self, admin_client):
+    def test_the_page_does_not_predict_when_a_wait_behind_other_runs_will_end(self, admin_client):
         ExecutorFactory()
         LimitFactory(key="acme", max_running=1)
         run_in(Status.WAITING, limit_key="acme")
@@ -120,7 +120,7 @@ class TestTheReason:
         assert response.headers["Location"] == page(run)
         assert Queue.objects.get(pk="mail").paused_at is None
 
-    def test_a_button_leads_back_to_this_site_only(self, admin_client):
+    def test_an_action_never_redirects_to_an_external_site(self, admin_client):
         QueueFactory(name="mail", paused_at=Now())
         address = reverse("admin:durable_queue_unpause", args=["mail"])
         response = admin_client.post(address, {"back": "https://elsewhere.example/"})
@@ -160,7 +160,7 @@ class TestCommands:
     def test_only_the_buttons_that_apply_are_shown(self, admin_client, status, names):
         assert [button.name for button in shown(admin_client, run_in(status))["buttons"]] == names
 
-    def test_a_fork_asks_first_and_links_both_runs(self, admin_client):
+    def test_forking_asks_for_confirmation_and_links_both_runs(self, admin_client):
         run = run_in(Status.ERROR, does=three_steps)
         address = f"{command(run, 'fork')}?from_step=2"
         assert [row.title for row in admin_client.get(address).context["rows"]] == ["pay", "ship"]
@@ -173,7 +173,7 @@ class TestCommands:
         assert page(copy) in shown(admin_client, run)["activity"][0].link
         assert page(run) in shown(admin_client, copy)["activity"][0].link
 
-    def test_a_button_of_the_list_leads_back_to_the_list_as_it_was(self, admin_client):
+    def test_a_list_action_redirects_back_with_the_same_filters(self, admin_client):
         run = run_in(Status.ERROR, queue="mail")
         listed = admin_client.get("/admin/durable/workflowstatus/?status=ERROR&queue=mail")
         button = listed.context["cl"].result_list[0].button
@@ -183,7 +183,7 @@ class TestCommands:
         run.refresh_from_db()
         assert run.status == Status.ENQUEUED
 
-    def test_a_cancelled_run_takes_its_children_along(self, admin_client):
+    def test_cancelling_a_run_also_cancels_its_children(self, admin_client):
         parent = run_in(Status.WAITING, does=lambda: echo(1))
         child = parent.children.get()
         assert admin_client.get(command(parent, "cancel")).context["children"] == 1
@@ -201,20 +201,20 @@ class TestCommands:
         (entry,) = shown(admin_client, run)["activity"]
         assert (entry.by, entry.reason) == ("admin", "wrong address")
 
-    def test_a_delayed_run_starts_now(self, admin_client):
+    def test_a_delayed_run_can_be_started_now_from_its_page(self, admin_client):
         run = run_in(Status.DELAYED)
         admin_client.post(shown(admin_client, run)["buttons"][0].address)
         run.refresh_from_db()
         assert run.delay_until <= run.updated_at + timedelta(seconds=1)
 
-    def test_a_message_arrives(self, admin_client):
+    def test_a_message_can_be_sent_to_a_run_from_its_page(self, admin_client):
         run = run_in(Status.WAITING, topic="paid")
         message = shown(admin_client, run)["message"]
         assert message["form"].initial["topic"] == "paid"
         admin_client.post(message["address"], {"topic": "paid", "message": '{"sum": 3}'})
         assert Message.objects.get().payload == '{"sum":3}'
 
-    def test_a_message_that_is_no_json_is_refused_in_words(self, admin_client):
+    def test_a_message_with_invalid_json_is_rejected_with_an_error(self, admin_client):
         run = run_in(Status.WAITING)
         address = shown(admin_client, run)["message"]["address"]
         for given, error in (("{", "Enter a valid JSON."), ("", "This field is required.")):
@@ -266,7 +266,7 @@ class TestCommands:
         found = [(entry.by, entry.text) for entry in shown(admin_client, run)["activity"]]
         assert found == [("admin", "Cancelled"), ("admin", "Queued again")]
 
-    def test_a_parked_run_shows_its_lost_workers_and_where_they_died(self, admin_client):
+    def test_a_quarantined_run_shows_its_lost_workers_and_where_they_died(self, admin_client):
         run = run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, worker=ExecutorFactory(hostname="web-1", pid=7))
         found = shown(admin_client, run)
         assert found["headline"] == "Lost its worker 3 times"
@@ -274,7 +274,7 @@ class TestCommands:
 
 
 class TestRetries:
-    def test_a_step_in_its_back_off_is_named_with_its_error_and_next_attempt(self, admin_client):
+    def test_a_step_awaiting_retry_is_shown_with_its_error_and_next_attempt(self, admin_client):
         run = run_in(Status.WAITING, does=back_off)
         shift(timedelta(minutes=10, seconds=5))
         found = shown(admin_client, run)
@@ -316,7 +316,7 @@ class TestRetries:
         assert texts == ["Attempt 2 failed", "Retried without waiting", "Attempt 1 failed"]
 
     @pytest.mark.parametrize("status", [Status.WAITING, Status.DELAYED])
-    def test_retry_now_ends_no_sleep_and_no_delay(self, admin_client, status):
+    def test_retry_now_does_not_affect_a_sleeping_or_delayed_run(self, admin_client, status):
         def work():
             call_step("pay", raised=ValueError(), max_attempts=2, interval=0)
             sleep(3600)
@@ -354,7 +354,7 @@ class TestEventsStreamsAndMessages:
         last = {"c": "65432", "b": "10", "a": "54321"}
         assert published == [(f"Stream '{key}'", text) for key in last for text in last[key]]
 
-    def test_a_message_that_nobody_has_received_is_shown_until_somebody_has(self, admin_client):
+    def test_a_message_is_shown_as_unread_until_the_run_receives_it(self, admin_client):
         run = run_in(Status.WAITING, does=lambda: [recv("approval"), recv("aproval")])
         send(run.pk, {"ok": True}, "aproval")
         (sent,) = shown(admin_client, run)["unread"]
@@ -391,13 +391,13 @@ class TestArguments:
         expected += 'to = Address(city="Bonn")\nstatus = Status.ERROR'
         assert expected in unescape(admin_client.get(page(run)).text)
 
-    def test_arguments_of_unknown_code_are_numbered(self, admin_client):
+    def test_arguments_of_an_unknown_workflow_are_shown_by_position(self, admin_client):
         run = altered(run_in(Status.ENQUEUED, 77), name="gone")
         assert shown(admin_client, run)["arguments"] == [("args[0]", "77")]
 
 
 class TestSteps:
-    def test_each_sleep_wait_and_child_is_one_row_with_its_true_length(self, admin_client):
+    def test_each_sleep_wait_and_child_is_one_timeline_row_with_its_actual_duration(self, admin_client):
         @workflow(name="shop.pack")
         def pack():
             sleep(timedelta(minutes=5))
@@ -432,7 +432,9 @@ class TestSteps:
         ]
         assert times(admin_client, run) == {"Waiting": 20, "In queue": 9, "Total": 30}
 
-    def test_a_running_step_counts_as_work_and_is_not_shortened(self, admin_client):
+    def test_a_running_step_is_shown_as_working_time_and_is_not_compressed_in_the_timeline(
+        self, admin_client
+    ):
         run = run_in(Status.WAITING, does=lambda: call_step("load_invoice"))
         claimed_at = run.started_at
         control.resume(control.cancel(run.pk))
@@ -444,7 +446,7 @@ class TestSteps:
         assert (found["steps"].rows[-1].title, found["steps"].is_shortened) == ("Running", False)
         assert times(admin_client, run) == {"Working": 22, "Total so far": 22}
 
-    def test_the_step_of_the_last_heartbeat_is_named_until_it_has_a_record(self, admin_client):
+    def test_the_step_reported_by_the_last_heartbeat_is_shown_as_in_progress(self, admin_client):
         worker = ExecutorFactory()
         run = run_in(Status.WAITING, does=lambda: call_step("load"))
         control.resume(control.cancel(run.pk))
@@ -462,7 +464,7 @@ class TestSteps:
         recover_all()
         assert shown(admin_client, run)["problems"][0].title.endswith("died in step upload")
 
-    def test_the_time_after_the_last_heartbeat_of_a_lost_worker_is_not_work(self, admin_client):
+    def test_time_after_a_dead_workers_last_heartbeat_is_not_counted_as_working_time(self, admin_client):
         worker = ExecutorFactory()
         run = run_in(Status.PENDING, worker=worker)
         shift(timedelta(minutes=22))
@@ -482,7 +484,7 @@ class TestSteps:
         shift(timedelta(minutes=13))
         assert [(row.title, row.duration[:5]) for row in rows(admin_client, run)] == [("Queued", "3 min")]
 
-    def test_no_attempt_is_promised_while_the_key_of_a_failed_step_is_on_hold(self, admin_client):
+    def test_no_retry_time_is_shown_while_the_limit_key_of_a_failed_step_is_on_hold(self, admin_client):
         @step(limit_key="stripe", max_attempts=2, interval=0)
         def charge():
             Limit.objects.hold("stripe", until=600)
@@ -491,7 +493,7 @@ class TestSteps:
         (problem,) = shown(admin_client, run_in(Status.WAITING, does=charge))["problems"]
         assert problem.outlook == ""
 
-    def test_a_wait_beside_a_sleep_has_its_true_length(self, admin_client):
+    def test_a_concurrent_wait_and_sleep_each_show_their_actual_duration(self, admin_client):
         @workflow(name="shop.remind")
         async def remind():
             await asyncio.gather(asleep(timedelta(hours=1)), arecv("paid"))
@@ -501,7 +503,7 @@ class TestSteps:
         shift(timedelta(minutes=20))
         assert [row.duration[:6] for row in rows(admin_client, run)] == ["20 min", "20 min"]
 
-    def test_the_times_cover_the_steps_that_the_page_did_not_read(self, admin_client, monkeypatch):
+    def test_time_totals_include_steps_that_the_page_does_not_display(self, admin_client, monkeypatch):
         monkeypatch.setattr(history, "RECORDS_READ", 2)
         run = run_in(Status.WAITING, does=three_steps)
         shift(timedelta(minutes=20))
@@ -515,7 +517,7 @@ class TestSteps:
         drain()
         assert times(admin_client, run) == {"Waiting": 60, "In queue": 7, "Total": 67}
 
-    def test_a_run_that_timed_out_says_so_and_claims_no_work(self, admin_client):
+    def test_a_run_that_timed_out_waiting_shows_the_timeout_and_no_working_time(self, admin_client):
         run = run_in(Status.WAITING, timeout=timedelta(minutes=3))
         shift(timedelta(minutes=3))
         drain()
@@ -523,7 +525,7 @@ class TestSteps:
         assert "Timed out" in shown(admin_client, run)["status"]
         assert times(admin_client, run) == {"Not recorded": 3, "Total": 3}
 
-    def test_earlier_rounds_are_not_counted_as_time_in_the_queue(self, admin_client):
+    def test_time_before_continue_as_new_is_not_counted_as_queue_time(self, admin_client):
         @workflow(name="shop.poll")
         def poll(round):
             sleep(timedelta(hours=1))
@@ -535,7 +537,7 @@ class TestSteps:
         drain()
         assert times(admin_client, run) == {"Not recorded": 60, "Total so far": 60}
 
-    def test_a_parent_sums_up_its_children(self, admin_client):
+    def test_the_page_of_a_parent_summarizes_the_statuses_of_its_children(self, admin_client):
         @workflow(name="shop.invert")
         def invert(number):
             return 1 / number
@@ -554,7 +556,7 @@ class TestSteps:
         assert [row.kind for row in found["steps"].rows] == ["call", "child", "child", "child"]
 
     @pytest.mark.parametrize("records_read", [4, 500])
-    def test_a_failed_run_opens_at_its_failure(self, admin_client, monkeypatch, records_read):
+    def test_the_page_of_a_failed_run_opens_at_the_failure(self, admin_client, monkeypatch, records_read):
         monkeypatch.setattr(history, "RECORDS_READ", records_read)
         monkeypatch.setattr(steps, "STEPS_PER_PAGE", 3)
         monkeypatch.setattr(steps, "STEPS_BEFORE_FAILURE", 1)
@@ -601,8 +603,8 @@ class TestSteps:
         assert lengths == {"Sleep": "10 min", "Wait for message": "30 min"}
 
 
-class TestTheScale:
-    def test_the_scale_is_linear_if_nothing_is_shortened(self):
+class TestTimelineScale:
+    def test_the_timeline_is_linear_when_no_idle_time_is_compressed(self):
         start, middle, end = minutes(0, 30, 60)
         scale = TimeScale(TimeRange(start, end), [TimeRange(start, end)])
         assert [*map(scale.locate, (start, middle, end))] == [0, FULL_WIDTH / 2, FULL_WIDTH]
@@ -621,7 +623,7 @@ class TestTheScale:
         done = start + timedelta(milliseconds=1)
         assert TimeScale(TimeRange(start, end), [TimeRange(start, done)]).locate(done) < FULL_WIDTH / 100
 
-    def test_a_range_of_zero_length_maps_to_position_0(self):
+    def test_an_empty_time_range_maps_to_the_start_of_the_timeline(self):
         (moment,) = minutes(0)
         assert TimeScale(TimeRange(moment, moment), []).locate(moment) == 0
 

@@ -53,7 +53,7 @@ def act(client, action, *runs, **more):
     return [str(message) for message in response.context["messages"]]
 
 
-class TestTheList:
+class TestRunList:
     def test_the_list_shows_the_label_of_each_status(self, admin_client):
         for status in Status:
             run_in(status)
@@ -62,7 +62,7 @@ class TestTheList:
             assert f">{label}</span>" in html
 
     @pytest.mark.parametrize(("last_event", "crashes"), [("park", 3), ("recover", 2)])
-    def test_the_claim_of_a_worker_that_quarantines_a_run_is_no_crash(
+    def test_quarantining_a_run_does_not_add_to_its_displayed_crash_count(
         self, admin_client, last_event, crashes
     ):
         run = run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
@@ -72,7 +72,7 @@ class TestTheList:
         for address in (LIST, f"{LIST}{run.pk}/change/"):
             assert f"Lost its worker {crashes} times" in admin_client.get(address).text
 
-    def test_the_newest_come_first(self, admin_client):
+    def test_the_newest_runs_are_listed_first(self, admin_client):
         run_in(id="old")
         run_in(id="new")
         rows = admin_client.get(LIST).context["cl"].result_list
@@ -109,7 +109,7 @@ class TestTheList:
             ("status=ERROR&queue=mail", []),
         ],
     )
-    def test_filters_and_search_find_exactly_what_they_name(self, admin_client, query, found):
+    def test_filters_and_search_return_only_matching_runs(self, admin_client, query, found):
         QueueFactory(name="mail")
         run_in(id="a")
         run_in(Status.ERROR, id="b")
@@ -146,7 +146,7 @@ class TestTheList:
         assert response.context["cl"].result_count == 3
         assert "Only the first 3 are listed" in response.content.decode()
 
-    def test_a_run_without_code_here_says_so(self, admin_client):
+    def test_the_page_of_a_run_says_when_its_workflow_is_not_registered(self, admin_client):
         for name, is_told in (("gone.app", True), ("testapp.echo", False)):
             html = admin_client.get(page(enqueue_by_name(name).record)).content.decode()
             assert ("does not have the workflow" in html) == is_told
@@ -156,7 +156,7 @@ class TestTheList:
         assert "took 0 ms<" in admin_client.get(LIST).content.decode()
 
 
-class TestThePageOfARun:
+class TestRunPage:
     def test_the_page_shows_the_input_the_output_and_each_step(self, admin_client):
         def work():
             call_step("pay", "receipt")
@@ -210,7 +210,7 @@ class TestThePageOfARun:
         assert response.status_code == 200
         assert "exist" in str(next(iter(response.context["messages"])))
 
-    def test_a_run_of_an_executor_and_a_parent_that_are_gone_is_shown(self, admin_client):
+    def test_the_page_of_a_run_renders_when_its_worker_and_parent_no_longer_exist(self, admin_client):
         run = altered(run_in(Status.PENDING), parent_id="gone")
         html = admin_client.get(page(run)).content.decode()
         assert str(WorkflowStatus.objects.get().executor_id) in html
@@ -252,7 +252,7 @@ DAMAGED = [
 
 
 @pytest.mark.parametrize("columns", DAMAGED, ids=lambda columns: repr(columns)[:40])
-def test_a_row_of_any_content_is_shown_on_every_page_and_none_grows_large(admin_client, columns):
+def test_pages_render_with_a_bounded_size_whatever_a_run_contains(admin_client, columns):
     run = altered(run_in(Status.ERROR, does=three_steps), **columns)
     run.steps.filter(step=1).update(output=columns.get("input", "1"))
     run.steps.filter(step=2).update(output=None, error=columns.get("error", "{}"))
@@ -267,7 +267,7 @@ def test_a_row_of_any_content_is_shown_on_every_page_and_none_grows_large(admin_
 EVIL = """<img src=x onerror=alert(1)>"'</script><script>alert(1)</script>{{7*7}}"""
 
 
-def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
+def test_text_from_a_run_is_escaped_on_every_page(admin_client):
     kind = type(EVIL, (Exception,), {})
     QueueFactory(name=EVIL)
     parent = run_in(id="parent")
@@ -307,7 +307,7 @@ def test_no_text_of_a_run_is_markup_on_any_page(admin_client):
     refuse_markup(admin_client.post(LIST, {"action": "cancel", "_selected_action": chosen}, follow=True))
 
 
-def test_no_event_stream_or_approval_is_markup(admin_client):
+def test_events_streams_and_approvals_are_escaped(admin_client):
     def publish():
         set_event(EVIL, EVIL)
         set_event("approval", [{"id": EVIL, "tool": EVIL, "arguments": {EVIL: EVIL}}])
@@ -320,7 +320,7 @@ def test_no_event_stream_or_approval_is_markup(admin_client):
         refuse_markup(admin_client.get(url))
 
 
-def test_no_name_of_anything_else_is_markup_on_any_page(admin_client):
+def test_names_of_other_objects_are_escaped_on_every_page(admin_client):
     ExecutorFactory(hostname=EVIL, app_version=EVIL, queues=[EVIL])
     QueueFactory(name=EVIL)
     LimitFactory(key=EVIL)
@@ -341,10 +341,12 @@ def refuse_markup(response):
     assert "{{7*7}}" in html or "alert(1)" not in html
 
 
-class TestVerbs:
+class TestActions:
     @pytest.mark.parametrize("verb", ["cancel", "resume", "retry"])
     @pytest.mark.parametrize("status", Status)
-    def test_each_changes_a_run_where_the_table_allows_it_and_says_so(self, admin_client, verb, status):
+    def test_an_action_changes_a_run_only_if_its_status_allows_it_and_reports_the_result(
+        self, admin_client, verb, status
+    ):
         run = run_in(status)
         told = act(admin_client, verb, run)
         now = WorkflowStatus.objects.get().status
@@ -364,7 +366,7 @@ class TestVerbs:
         assert "1 failed, 1 succeeded" in skipped
         assert LogEntry.objects.count() == 2
 
-    def test_all_rows_of_a_filter_can_be_chosen(self, admin_client):
+    def test_an_action_can_apply_to_all_runs_that_match_a_filter(self, admin_client):
         runs = [run_in(Status.CANCELLED) for _ in range(3)]
         run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED)
         form = {"action": "resume", "_selected_action": [runs[0].pk], "select_across": "1"}
@@ -374,13 +376,13 @@ class TestVerbs:
         admin_client.post(question.context["address"])
         assert WorkflowStatus.objects.filter(status=Status.ENQUEUED).count() == 3
 
-    def test_the_reason_names_who_cancelled(self, admin_client):
+    def test_the_cancel_reason_includes_the_admin_user(self, admin_client):
         run = run_in(Status.ENQUEUED)
         act(admin_client, "cancel", run)
         assert "cancelled in the admin by admin" in WorkflowStatus.objects.get().error
 
     @pytest.mark.parametrize("verb", ["cancel", "resume", "retry"])
-    def test_each_needs_its_own_permission(self, staff, verb):
+    def test_each_action_requires_its_own_permission(self, staff, verb):
         others = {"cancel_workflow", "resume_workflow", "retry_workflow"} - {f"{verb}_workflow"}
         run = run_in({"cancel": Status.ENQUEUED, "resume": Status.CANCELLED, "retry": Status.ERROR}[verb])
         client = staff("view_workflowstatus", "view_payload", *others)
@@ -392,7 +394,7 @@ class TestVerbs:
         act(client, verb, run)
         assert WorkflowStatus.objects.values().get() != before
 
-    def test_there_is_no_way_to_delete_a_run_here(self, admin_client):
+    def test_the_admin_has_no_action_to_delete_runs(self, admin_client):
         run = run_in()
         admin_client.post(LIST, {"action": "delete_selected", "_selected_action": [run.pk], "post": "yes"})
         assert WorkflowStatus.objects.exists()
@@ -427,7 +429,7 @@ def test_an_anonymous_visitor_is_redirected_to_the_login_page(client):
     assert response.headers["Location"].startswith("/admin/login/")
 
 
-def test_a_run_that_waits_for_its_turn_cannot_be_started_early(admin_client):
+def test_an_ordered_run_waiting_behind_another_cannot_be_started_early(admin_client):
     _first, second = (enqueue_by_name("any", options=Options(limit_key="k", ordered=True)) for _ in range(2))
     (row,) = admin_client.get(LIST, {"q": second.id}).context["cl"].result_list
     assert "Start now" not in row.button

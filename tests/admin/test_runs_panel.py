@@ -1,4 +1,4 @@
-"""The panel of runs on the page of a row, and the link back from the page of a run."""
+"""The admin page of a model instance lists its runs, and each run links back to it."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ def log_in(client, *permissions):
     client.force_login(user)
 
 
-def test_the_pages_link_to_each_other(client, order, run):
+def test_the_pages_of_a_model_instance_and_its_runs_link_to_each_other(client, order, run):
     log_in(client, "view_order", "view_workflowstatus")
     order_url, run_url = f"/admin/testapp/order/{order.pk}/change/", f"{RUNS}related/change/"
     list_url = f"{RUNS}?about=testapp.order%3A{order.pk}"
@@ -53,25 +53,25 @@ def test_the_panel_needs_the_permission_to_view_runs(client, order, run):
     assert "fulfil" not in response.text
 
 
-def test_the_link_back_needs_the_permission_to_view_the_row(client, order, run):
+def test_the_link_from_a_run_to_an_instance_requires_permission_to_view_the_instance(client, order, run):
     log_in(client, "view_workflowstatus")
     html = client.get(f"{RUNS}related/change/").text
     assert f"testapp.order:{order.pk}" in html
     assert str(order) not in html
 
 
-def test_a_deleted_row_is_named_without_a_link(admin_client, order, run):
+def test_a_deleted_row_is_shown_without_a_link(admin_client, order, run):
     Order.objects.all().delete()
     html = admin_client.get(f"{RUNS}related/change/").text
     assert f"testapp.order:{order.pk} was deleted" in html
     assert f"/admin/testapp/order/{order.pk}/" not in html
 
 
-def test_the_page_for_adding_a_row_has_no_panel(admin_client):
+def test_the_add_page_of_a_model_has_no_runs_panel(admin_client):
     assert "durable-runs-panel" not in admin_client.get("/admin/testapp/order/add/").text
 
 
-def test_running_again_with_another_row_moves_the_new_run_to_it(admin_client, order, run):
+def test_run_again_with_another_instance_links_the_new_run_to_that_instance(admin_client, order, run):
     other = Order.objects.create(customer=order.customer)
     arguments = {"args": [{"$": "model", "v": ["testapp.Order", other.pk, "default"]}], "kwargs": {}}
     admin_client.post(f"{RUNS}related/again/", {"arguments": json.dumps(arguments)})

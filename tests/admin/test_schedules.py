@@ -50,7 +50,7 @@ def test_a_new_schedule_is_offered_the_projects_time_zone(admin_client, settings
         assert admin_client.get(f"{LIST}{page}").context["adminform"].form["zone"].value() == zone
 
 
-def test_typed_arguments_cannot_name_a_class(admin_client):
+def test_arguments_entered_in_the_schedule_form_cannot_refer_to_a_class(admin_client):
     arguments = serializer.encode({"shop": Status.SUCCESS}, "arguments", "json")
     response = admin_client.post(f"{LIST}add/", {**FORM, "arguments": arguments})
     assert "arguments" in response.context["adminform"].form.errors

@@ -197,7 +197,7 @@ def test_a_term_with_an_equals_sign_reveals_nothing_that_is_redacted(admin_clien
 
 
 @pytest.mark.usefixtures("_orders")
-def test_an_attribute_is_found_beyond_the_runs_whose_payloads_are_searched(admin_client, monkeypatch):
+def test_attribute_search_also_finds_runs_too_old_for_the_payload_search(admin_client, monkeypatch):
     monkeypatch.setattr("django_durable.admin.runs.filters.MAX_SEARCHED", 1)
     run_in(Status.ERROR, id="old failure", attributes={"order": 4711})
     for _ in range(2):
@@ -209,7 +209,7 @@ def test_an_attribute_is_found_beyond_the_runs_whose_payloads_are_searched(admin
     assert find(admin_client, status="ERROR") == ["error"]
 
 
-def test_an_instance_is_found_by_its_parameter_and_by_its_key(admin_client):
+def test_search_finds_runs_by_the_primary_key_of_a_model_argument(admin_client):
     fulfil = workflow(name="fulfil", about="order")(lambda items, customer, order: None)
     customer, items = Customer.objects.create(), [{"price": Decimal(1), "name": 'a "b"], 4711'}]
     order, other = (Order.objects.create(pk=pk, customer=customer) for pk in (4711, 47110))

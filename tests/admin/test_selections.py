@@ -1,4 +1,4 @@
-"""Admin actions that hand their rows to a workflow."""
+"""Admin actions that pass the selected rows to a workflow."""
 
 from __future__ import annotations
 
@@ -50,7 +50,7 @@ def amounts():
 
 
 @pytest.mark.parametrize("size", [1, 3, 4, 7, 100])
-def test_the_selection_is_fixed_at_the_enqueue_and_deleted_after_its_last_batch(change, size):
+def test_selected_rows_are_stored_at_enqueue_and_the_selection_is_deleted_when_done(change, size):
     run = enqueue_selection(change, CHOSEN, size=size)
     Ledger.objects.update(step=F("run_id"))
     Ledger.objects.filter(pk=Ledger.objects.latest("pk").pk).update(step="chosen")
@@ -72,7 +72,7 @@ def test_a_failed_run_and_its_fork_keep_the_selection_until_they_are_deleted(cha
     assert (copy.result(timeout=0), amounts(), StreamEntry.objects.count()) == (8, ONCE, 0)
 
 
-def test_a_selection_that_was_used_up_fails_a_fork(change):
+def test_a_fork_fails_if_the_original_run_already_consumed_its_row_selection(change):
     run = enqueue_selection(change, CHOSEN)
     drain()
     copy = run.fork()
@@ -90,7 +90,7 @@ def test_a_rejected_enqueue_leaves_no_selection(change):
     assert not StreamEntry.objects.exists()
 
 
-def test_eager_mode_finds_the_selection(change):
+def test_enqueue_selection_works_in_eager_mode(change):
     with eager(), transaction.atomic():
         assert enqueue_selection(change, CHOSEN).result(timeout=0) == 8
 
@@ -143,7 +143,7 @@ def test_a_batch_has_the_class_of_the_selected_queryset_but_not_its_filters(remo
     assert (amounts(), WorkflowStatus.objects.get().headers["min_format"]) == (ONCE, 4)
 
 
-def test_a_selection_without_a_class_gets_that_of_the_default_manager(remove, monkeypatch):
+def test_a_selection_stored_without_a_queryset_class_uses_the_default_manager(remove, monkeypatch):
     run = enqueue_selection(remove, CHOSEN)
     stored = WorkflowStatus.objects.filter(pk=run.id)
     as_in_0_3, count = re.subn(r', ?"queryset_class": ?"[^"]*"', "", stored.get().input)

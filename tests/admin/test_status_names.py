@@ -31,13 +31,13 @@ def test_a_queryset_refuses_a_label_that_is_not_a_stored_status(label):
             WorkflowStatus.objects.filter(status__in=["failed", name])
 
 
-def test_the_list_accepts_every_name_that_it_shows(admin_client):
+def test_the_list_can_be_filtered_by_every_displayed_status_name(admin_client):
     for value, name in STATUS_NAMES.items():
         response = admin_client.get(LIST, {"status": str(name).lower()}, follow=True)
         assert response.context["cl"].chosen.filters == {"status": value}
 
 
-def test_the_list_keeps_its_other_filters_with_a_name(admin_client):
+def test_filtering_by_status_name_keeps_the_other_filters(admin_client):
     failed = run_in(Status.ERROR, partition_key="acme")
     run_in(Status.ERROR)
     run_in(Status.SUCCESS, partition_key="acme")

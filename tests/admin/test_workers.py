@@ -13,14 +13,14 @@ from tests.admin.runs import run_in
 from tests.factories import ExecutorFactory
 
 
-def test_the_admin_and_the_command_name_the_queues_that_a_worker_leaves_out(admin_client, capsys):
+def test_the_admin_and_durable_status_show_a_workers_excluded_queues(admin_client, capsys):
     ExecutorFactory.create(excluded_queues=["mail"])
     assert "all except mail" in admin_client.get("/admin/durable/executor/").text
     call_command("durable_status")
     assert "all except mail" in capsys.readouterr().out
 
 
-def test_the_page_of_a_worker_says_how_to_change_it(admin_client):
+def test_the_worker_page_says_to_restart_run_queues_to_change_its_options(admin_client):
     worker = ExecutorFactory.create()
     assert "restart run_queues" in admin_client.get(f"/admin/durable/executor/{worker.pk}/change/").text
 
@@ -34,7 +34,7 @@ def test_the_list_shows_capacity_and_missed_heartbeats_and_finds_a_worker_by_its
     assert "No heartbeat" in response.text
 
 
-def test_a_single_slot_is_in_the_singular(admin_client):
+def test_a_slot_count_of_one_is_not_pluralized(admin_client):
     ExecutorFactory.create(slots=1, async_slots=1)
     page = admin_client.get("/admin/durable/executor/").text
     assert "of 1 slot<" in page

@@ -136,7 +136,7 @@ def test_a_deploy_that_adds_a_capability_to_a_waiting_agent_repeats_nothing(supp
     ("answer", "told"),
     [(False, "The tool call was denied."), ("It was used", "It was used"), (1, "The tool call was denied.")],
 )
-def test_only_true_approves_a_call(support, answer, told):
+def test_a_tool_call_is_not_approved_by_any_answer_other_than_true(support, answer, told):
     support.agent = support.deployed(approve=True)
     run = support.workflow.enqueue("My cup is broken")
     drain()
@@ -221,7 +221,7 @@ def test_a_second_click_does_not_approve_a_call_after_continue_as_new(support):
         assert support.done["refund"] == refunds
 
 
-def test_concurrent_agents_whose_calls_share_an_id_are_decided_separately(support):
+def test_concurrent_agents_with_the_same_tool_call_id_are_approved_separately(support):
     agents = [support.deployed(approve=True, respond=refund_in_turn(order)) for order in (1, 2)]
 
     @workflow(name="pair")
@@ -240,7 +240,7 @@ def test_concurrent_agents_whose_calls_share_an_id_are_decided_separately(suppor
     assert run.result() == ["No", "refunded order 2"]
 
 
-def test_a_call_that_nobody_decides_in_time_is_refused(support):
+def test_a_tool_call_is_denied_when_its_approval_times_out(support):
     support.agent = support.deployed(approve=True, timeout=timedelta(hours=1))
     run = support.workflow.enqueue("My cup is broken")
     drain()
@@ -338,7 +338,7 @@ def test_usage_of_agents_inside_concurrent_tools_survives_replays_and_counts_tow
             run.result()
 
 
-def test_an_agent_outside_of_workflows_runs_as_without_durability(support):
+def test_an_agent_runs_normally_outside_a_workflow(support):
     assert asyncio.run(support.agent.run("My cup is broken")).output == "refunded order 7"
 
 
@@ -351,7 +351,7 @@ def runs_that_wait_for_approval(client):
     return rows
 
 
-def test_the_admin_shows_the_question_and_sends_the_answer(support, admin_client):
+def test_the_admin_shows_a_pending_tool_call_and_can_approve_it(support, admin_client):
     support.agent = support.deployed(approve=True)
     run = support.workflow.enqueue("My cup is broken")
     drain()

@@ -58,7 +58,7 @@ def asked():
 
 
 @pytest.mark.parametrize("send", [answer, async_to_sync(aanswer)])
-def test_the_first_answer_counts(asked, send):
+def test_only_the_first_answer_sent_to_a_token_is_used(asked, send):
     run, tokens = asked
     send(tokens[0], APPROVED)
     send(tokens[0], {"approvals": {"a": False}})
@@ -67,7 +67,7 @@ def test_the_first_answer_counts(asked, send):
 
 
 @pytest.mark.parametrize("send", [decline, async_to_sync(adecline)])
-def test_a_run_goes_on_when_no_answer_will_come(asked, send):
+def test_an_agent_continues_when_sent_an_explanation_instead_of_an_answer(asked, send):
     run, tokens = asked
     send(tokens[0], "the shop has closed")
     drain()

@@ -46,13 +46,13 @@ def answer(db, monkeypatch):
     return answer
 
 
-def test_requests_tools_and_text_come_in_order(answer):
+def test_model_requests_tool_calls_and_text_are_streamed_in_order(answer):
     run = answer.enqueue()
     drain()
     assert list(read_stream(run.id, "agent")) == [*LOOKED_UP, {"request": 2}, {"text": "A print of Oslo"}]
 
 
-def test_text_is_written_in_pieces_while_it_comes(answer, monkeypatch):
+def test_text_is_streamed_in_chunks_as_it_arrives(answer, monkeypatch):
     monkeypatch.setattr(live_events, "PAUSE", 0)
     run = answer.enqueue()
     drain()

@@ -91,7 +91,7 @@ def test_a_request_waits_as_long_as_the_provider_asks_and_records_its_cost(provi
     assert used["cost"] > 0
 
 
-def test_an_account_without_credit_is_asked_once(provider):
+def test_an_insufficient_quota_error_is_not_retried(provider):
     spent = {"error": {"message": "no credit", "code": "insufficient_quota", "type": "insufficient_quota"}}
     run = provider.asked(httpx2.Response(429, json=spent))
     drain()

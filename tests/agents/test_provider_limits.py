@@ -65,7 +65,7 @@ def greeting(begun, waits):
     return greeting
 
 
-def test_requests_begin_as_the_limit_of_their_provider_allows(greeting, begun):
+def test_model_requests_respect_the_rate_limit_of_their_provider(greeting, begun):
     Limit.objects.set("function", max_starts=2, per=PER)
     runs = [greeting.enqueue() for _ in range(5)]
     drain()
@@ -76,7 +76,7 @@ def test_requests_begin_as_the_limit_of_their_provider_allows(greeting, begun):
     assert all(third - first >= PER for first, third in zip(starts, starts[2:], strict=False))
 
 
-def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(greeting, waits, monkeypatch):
+def test_waiting_for_a_rate_limit_does_not_count_toward_the_request_timeout(greeting, waits, monkeypatch):
     take_start = limits.take_start
 
     def skip_the_wait(request, using):
@@ -96,7 +96,7 @@ def test_the_wait_for_a_start_is_no_part_of_the_time_that_a_request_may_take(gre
     assert sum(waits) > 3000
 
 
-def test_simultaneous_requests_to_a_provider_without_a_limit_ask_only_once(waits, monkeypatch):
+def test_concurrent_requests_to_an_unlimited_provider_check_the_limit_only_once(waits, monkeypatch):
     @step
     async def request():
         await asyncio.gather(*(ProviderLimit("function").acquire("test") for _ in range(20)))

@@ -46,7 +46,7 @@ def test_only_transient_errors_are_retried(status, requests):
     assert len(made) == requests
 
 
-def test_a_fallback_whose_models_all_refuse_is_tried_once():
+def test_a_fallback_model_is_not_retried_when_all_its_models_return_401():
     made = []
 
     def respond(messages, info):
@@ -58,7 +58,7 @@ def test_a_fallback_whose_models_all_refuse_is_tried_once():
     assert (run.status, len(made)) == ("ERROR", 2)
 
 
-def test_a_retry_goes_on_from_the_request_that_was_refused():
+def test_a_retry_continues_from_the_request_that_was_refused():
     made = []
 
     async def look_up() -> str:
@@ -100,7 +100,7 @@ def test_the_next_request_waits_as_long_as_the_provider_asks():
 
 
 @pytest.mark.parametrize(("name", "status"), [("look_up", "SUCCESS"), ("another", "ERROR")])
-def test_a_single_tool_has_tries_of_its_own(name, status):
+def test_a_tool_can_have_its_own_retry_options(name, status):
     made = []
 
     async def look_up() -> str:

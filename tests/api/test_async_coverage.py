@@ -63,22 +63,22 @@ def lacking(place):
 
 
 @pytest.mark.parametrize("place", PLACES, ids=lambda place: place.__name__)
-def test_every_blocking_function_has_an_async_twin(place):
+def test_every_blocking_function_has_an_async_version(place):
     assert lacking(place) == set()
 
 
 @pytest.mark.parametrize("place", PLACES, ids=lambda place: place.__name__)
-def test_every_function_that_is_exempt_from_having_a_twin_still_exists(place):
+def test_every_function_exempt_from_needing_an_async_version_still_exists(place):
     assert READS_NOTHING[place] | WITHOUT_A_TWIN.get(place, set()) <= doors(place) | {"step", "workflow"}
 
 
-def test_a_missing_twin_is_reported(monkeypatch):
+def test_a_missing_async_version_is_reported(monkeypatch):
     monkeypatch.delattr(control, "apause")
     monkeypatch.delattr(Handle, "astatus")
     assert (lacking(control), lacking(Handle)) == ({"pause"}, {"status"})
 
 
-def test_the_name_of_a_twin_matches_the_attribute_that_holds_it():
+def test_the_name_of_an_async_version_matches_its_attribute_name():
     for place in PLACES:
         for name in doors(place):
             if twin_of(name) in doors(place):

@@ -41,7 +41,7 @@ def other():
     return other
 
 
-def test_an_async_body_enqueues_a_workflow_by_its_name_once(drain, other):
+def test_an_async_workflow_enqueues_a_workflow_by_its_name_once(drain, other):
     @workflow(name="parent")
     async def parent():
         child = await aenqueue_by_name("other", 3)
@@ -58,7 +58,7 @@ def test_an_async_body_enqueues_a_workflow_by_its_name_once(drain, other):
     assert names_of(run)[0] == "durable.enqueue"
 
 
-def test_an_async_body_looks_a_run_up_and_remembers_that_it_was_there(drain):
+def test_aretrieve_is_replayed_from_history_after_the_run_is_deleted(drain):
     target = WorkflowFactory.create(status=Status.SUCCESS).id
 
     @workflow(name="looks")
@@ -76,7 +76,7 @@ def test_an_async_body_looks_a_run_up_and_remembers_that_it_was_there(drain):
     assert names_of(run)[0] == "durable.status"
 
 
-def test_a_view_calls_the_twins(other):
+def test_the_async_api_works_outside_a_workflow(other):
     AppVersion.objects.create(name="v1", registered_at=LONG_AGO, promoted_at=LONG_AGO)
 
     async def view():
@@ -96,7 +96,7 @@ def test_a_view_calls_the_twins(other):
     assert AppVersion.objects.get().promoted_at > LONG_AGO
 
 
-def test_an_async_body_pauses_queues_and_promotes_versions_in_recorded_steps(drain):
+def test_an_async_workflow_pauses_queues_and_promotes_versions_in_recorded_steps(drain):
     AppVersion.objects.create(name="v1", registered_at=LONG_AGO, promoted_at=LONG_AGO)
     Queue.objects.create(name="mail")
 
@@ -113,7 +113,7 @@ def test_an_async_body_pauses_queues_and_promotes_versions_in_recorded_steps(dra
 
 
 @pytest.mark.parametrize("door", [control.alist_workflows, control.acounts])
-def test_an_async_body_may_not_list_or_count_runs_outside_a_step(drain, door):
+def test_an_async_workflow_may_not_list_or_count_runs_outside_a_step(drain, door):
     @workflow(name="lists")
     async def lists():
         try:
@@ -126,7 +126,7 @@ def test_an_async_body_may_not_list_or_count_runs_outside_a_step(drain, door):
     assert "in a step" in run.result()
 
 
-def test_a_blocking_call_in_an_async_body_raises_an_error_that_names_its_async_twin(drain, other):
+def test_a_blocking_call_in_an_async_workflow_raises_an_error_that_names_its_async_version(drain, other):
     @step(name="billing/charge")
     def charge():
         return 1

@@ -1,4 +1,4 @@
-"""The agents of `agents --scripted` on DBOS's integration, in a process of their own: prints their seconds.
+"""Runs the agents of `agents --scripted` on DBOS in a separate process, and prints the elapsed time.
 
 With `queued`, another process enqueues all of them in one transaction and waits for their end, as for this
 package. With `started`, each is started directly once the start before it has returned.

@@ -1,4 +1,4 @@
-"""Installs the adapter, which the other tests don't have, while the tests of this folder run."""
+"""Installs the Celery adapter for the tests in this folder only."""
 
 from __future__ import annotations
 

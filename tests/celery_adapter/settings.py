@@ -1,4 +1,4 @@
-"""The settings of the workers that run as processes of their own."""
+"""Settings for the worker subprocesses."""
 
 from __future__ import annotations
 

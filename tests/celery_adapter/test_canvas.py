@@ -41,7 +41,7 @@ CANVASES = {
 
 
 @pytest.mark.parametrize("name", CANVASES)
-def test_the_next_task_is_sent_once_although_each_sender_crashes(name, monkeypatch):
+def test_the_next_canvas_task_is_sent_once_even_if_the_previous_task_crashes(name, monkeypatch):
     from django_durable.contrib.celery.executing import attempts
 
     trace, crashed = attempts._trace, set()
@@ -96,7 +96,7 @@ def test_a_cancelled_member_fails_its_chord():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_replacement_that_would_be_rolled_back_fails_the_task():
+def test_replacing_a_task_inside_an_atomic_block_fails_the_task():
     result = double_later.delay(1, in_transaction=True)
     drain()
     with pytest.raises(RuntimeError, match="outside atomic"):

@@ -16,7 +16,9 @@ pytestmark = [pytest.mark.django_db(transaction=True), pytest.mark.slow]
 
 
 @pytest.mark.parametrize("leftover", ["loop", "path"])
-def test_results_and_messages_do_not_depend_on_what_a_task_leaves(app, request, leftover):
+def test_sending_tasks_and_storing_results_work_when_a_task_leaves_an_event_loop_running(
+    app, request, leftover
+):
     loop, sent = asyncio.new_event_loop(), []
     request.addfinalizer(loop.close)
     start_browser = cache(lambda: asyncio._set_running_loop(loop))  # as Playwright's sync API does

@@ -1,4 +1,4 @@
-"""An attempt has one outcome, which its run, its result, its errbacks and the next tasks all follow."""
+"""A task's run, result, errbacks and following tasks all agree on the outcome of each attempt."""
 
 from __future__ import annotations
 
@@ -93,7 +93,7 @@ CANVASES = {
 @pytest.mark.filterwarnings("ignore:task_allow_error_cb_on_chord_header")
 @pytest.mark.parametrize("is_executed", [False, True], ids=["request", "response"])
 @pytest.mark.parametrize("name", CANVASES)
-def test_any_query_of_the_adapter_can_be_lost(name, is_executed):
+def test_a_canvas_finishes_correctly_if_the_connection_is_lost_at_any_adapter_query(name, is_executed):
     from django_durable.contrib.celery.context import current_attempt
 
     def lose_one(execute, *query):
@@ -164,7 +164,7 @@ def test_a_crash_does_not_give_a_task_a_second_outcome(task, once, signal, faili
 @pytest.mark.parametrize(
     ("charge", "effect"), [(add.si(1, 1), "ship"), (fail.si(), "refund")], ids=["ok", "bad"]
 )
-def test_losing_the_process_in_a_hook_changes_nothing(monkeypatch, error, charge, effect):
+def test_a_process_dying_in_a_task_hook_does_not_change_the_outcome(monkeypatch, error, charge, effect):
     from django_durable.contrib.celery.executing import attempts
 
     def trace_and_fail(*arguments, trace=attempts._trace):
@@ -226,7 +226,7 @@ def test_a_cancel_during_the_hooks_does_not_change_the_outcome(task, once, termi
 
 
 @pytest.mark.parametrize(("signal", "warns"), [("SIGUSR1", True), ("SIGTERM", False), (9, False)])
-def test_terminating_with_a_signal_for_the_task_causes_a_warning(app, task, caplog, signal, warns):
+def test_revoke_warns_about_a_termination_signal_that_it_ignores(app, task, caplog, signal, warns):
     @task(bind=True)
     def export(self):
         app.control.revoke(self.request.id, terminate=True, signal=signal)
@@ -394,7 +394,7 @@ def query_in_outage():
     ("disturb", "error"), [(die, WorkerLostError), (sys.exit, WorkerLostError), (query_in_outage, Error)]
 )
 @pytest.mark.parametrize("restart", [control.retry, partial(control.rewind, to_step=1), control.fork])
-def test_only_an_operator_repeats_a_task_with_at_most_once(task, disturb, error, restart):
+def test_an_at_most_once_task_is_repeated_only_by_a_manual_retry(task, disturb, error, restart):
     @task(at_most_once=True, acks_late=True, reject_on_worker_lost=True)
     def charge():
         calls.append("charge")
@@ -447,7 +447,7 @@ def test_a_task_that_exits_can_ask_to_be_delivered_again(task):
     assert calls == ["ship"]
 
 
-def test_a_call_that_asks_for_its_result_gets_the_error_of_a_time_limit(task, attempt_step):
+def test_a_time_limit_error_is_stored_when_the_call_overrides_ignore_result(task, attempt_step):
     @task(ignore_result=True, **LIMITED)
     def charge():
         pass
@@ -498,7 +498,7 @@ def test_an_expected_error_is_logged_as_information(task, caplog, throws):
 
 
 @commits
-def test_a_long_lived_caller_reconnects(app):
+def test_a_long_lived_client_reconnects_after_losing_its_connection(app):
     lose_connection()
     assert app.control.ping() == []
     for signature, value in [(add.s(1, 1), 2), (add.s(1, 2), 3), (chord([add.s(2, 2)], total.s()), 4)]:
@@ -510,7 +510,7 @@ def test_a_long_lived_caller_reconnects(app):
 
 
 @commits
-def test_a_caller_does_not_send_a_task_whose_transaction_is_lost():
+def test_sending_a_task_raises_if_the_connection_was_lost_inside_a_transaction():
     with transaction.atomic():
         lose_connection()
         with pytest.raises(OperationalError):
@@ -558,7 +558,7 @@ def test_a_caller_can_ask_the_backend_to_reconnect(new_app):
     ],
     ids=["plain", "result", "chain", "chord"],
 )
-def test_the_round_trips_of_an_attempt(settings, build, round_trips):
+def test_a_task_attempt_makes_the_expected_number_of_round_trips(settings, build, round_trips):
     from django_durable.workflows.runtime import context
 
     settings.DURABLE = {"NOTIFY": False}  # Only the first few enqueues of a second send a notification.

@@ -26,7 +26,7 @@ def test_a_chord_waits_for_a_paused_member_without_calling_its_errback():
 
 
 @pytest.mark.parametrize("end_hold", [lambda: shift(3600), lambda: Limit.objects.lift("celery:flaky")])
-def test_a_hold_stops_the_starts_and_retries_of_a_task_without_a_rate_limit(end_hold, capsys):
+def test_a_hold_blocks_starts_and_retries_even_for_a_task_without_a_rate_limit(end_hold, capsys):
     retrying = flaky.delay(1)
     drain()
     call_command("durable_limits", "hold", "celery:flaky", "1h")
@@ -42,7 +42,7 @@ def test_a_hold_stops_the_starts_and_retries_of_a_task_without_a_rate_limit(end_
     assert retrying.state == queued.state == "SUCCESS"
 
 
-def test_the_key_of_a_task_does_not_hold_a_workflow_of_that_name():
+def test_a_hold_on_a_celery_task_does_not_block_a_workflow_with_the_same_name():
     workflow(name="shop.sync")(lambda: None).enqueue()
     Limit.objects.hold("celery:shop.sync", 3600)
     assert drain() == 1

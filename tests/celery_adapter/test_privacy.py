@@ -217,7 +217,7 @@ def find_leaks(texts):
 
 
 @pytest.mark.slow
-def test_encryption_covers_every_new_run(shop, admin_client, tmp_path, follow_guide):
+def test_the_payloads_of_all_new_runs_are_encrypted(shop, admin_client, tmp_path, follow_guide):
     older, _ = start_everything(shop, admin_client, tmp_path, lambda: follow_guide("encryption"))
     for run in control.list_workflows(status="succeeded", about=shop.person):
         assert durable.retrieve(run.id).result() in (SECRET, None)
@@ -258,7 +258,9 @@ def cancel_in_admin(client, run):
     assert client.post(f"{RUNS}{run.id}/do/cancel/", {"reason": "plain-reason"}).status_code == 302
 
 
-def test_the_other_exceptions_to_encryption(shop, admin_client, follow_guide, settings):
+def test_run_metadata_and_arguments_enqueued_from_sql_are_not_encrypted(
+    shop, admin_client, follow_guide, settings
+):
     follow_guide("encryption")
     settings.DURABLE |= {"CONTEXT": [f"{__name__}.Hook"]}
     run = label_a_run(shop.person)
@@ -271,7 +273,7 @@ def test_the_other_exceptions_to_encryption(shop, admin_client, follow_guide, se
     assert find_tables() == set()
 
 
-def test_the_exceptions_to_redaction(shop, admin_client, follow_guide):
+def test_run_metadata_and_exports_are_not_redacted(shop, admin_client, follow_guide):
     follow_guide("privacy")
     run = label_a_run(shop.person)
     shown = admin_client.get(f"{RUNS}{run.id}/change/").text
@@ -280,7 +282,7 @@ def test_the_exceptions_to_redaction(shop, admin_client, follow_guide):
     assert MARKER in run_command("durable_runs", "export", run.id)
 
 
-def test_the_other_exceptions_to_erasure(shop, admin_client):
+def test_erasure_keeps_admin_log_entries_and_messages_sent_to_other_runs(shop, admin_client):
     cancel_in_admin(admin_client, label_a_run(shop.person))
     other = shop.buy.using(delay=3600).enqueue(Customer.objects.create(), "harmless")
     workflow(name="tell")(lambda: durable.send(other, "plain-news", "news")).using(
@@ -294,7 +296,7 @@ def test_the_other_exceptions_to_erasure(shop, admin_client):
 
 
 @pytest.mark.slow
-def test_erasure_leaves_only_the_schedule(shop, admin_client, tmp_path):
+def test_erasure_removes_personal_data_from_every_table_except_schedules(shop, admin_client, tmp_path):
     _, tasks = start_everything(shop, admin_client, tmp_path)
     with connection.cursor() as cursor:
         cursor.execute(
@@ -328,7 +330,7 @@ def search(client, term):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("password", [MARKER, MARKER * 5000], ids=["short", "long"])
-def test_descriptions_hide_arguments_without_redaction(admin_client, password):
+def test_argsrepr_and_kwargsrepr_hide_arguments_without_the_redact_setting(admin_client, password):
     by_name = register.apply_async(["ada"], {"password": password, "retries": 1}, kwargsrepr="(hidden)")
     by_position = register.apply_async(["bob", password, 1], argsrepr="('bob', '***')")
     (project.echo.s(1) | register.s(password).set(argsrepr="(hidden)")).delay()
@@ -356,14 +358,14 @@ def mask_stored_message(value, *, what, **_):
     return value
 
 
-def test_a_function_for_the_stored_form_of_a_message_keeps_working(settings):
+def test_a_redact_function_written_for_the_stored_message_format_still_works(settings):
     settings.DURABLE = {"REDACT": f"{__name__}.mask_stored_message"}
     assert 'name = "ada", password = "masked"' in run_command(
         "durable_runs", "show", register.delay("ada", MARKER).id
     )
 
 
-def test_arguments_that_cannot_be_named_are_hidden(app, follow_guide):
+def test_arguments_with_unknown_parameter_names_are_hidden(app, follow_guide):
     follow_guide("privacy")
     app.send_task("of.another.service", ["ada", MARKER])
     register.starmap([("ada", MARKER)]).delay()
@@ -395,7 +397,7 @@ def test_erasure_reads_encrypted_runs(shop, follow_guide):
     assert find_tables() == set()
 
 
-def test_redaction_covers_returned_errors_and_dictionaries_with_other_keys(admin_client, follow_guide):
+def test_redaction_covers_returned_errors_and_dicts_with_non_string_keys(admin_client, follow_guide):
     follow_guide("privacy")
     run = workflow(name="collect")(lambda: [ValueError(MARKER), {1: "harmless", "token": MARKER}]).enqueue()
     drain()

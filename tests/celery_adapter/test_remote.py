@@ -26,13 +26,13 @@ def add_worker(hostname, lease=3600, **fields):
     models.Executor.objects.create(id=uuid4(), hostname=hostname, pid=7, slots=2, **times, **fields)
 
 
-def test_only_live_workers_answer(app):
+def test_only_live_workers_reply_to_remote_commands(app):
     add_worker("crashed", lease=-1)
     add_worker("web", is_worker=False)
     assert (app.control.ping(timeout=3600), app.control.inspect().active()) == ([], None)
 
 
-def test_commands_are_addressed_as_on_celery(app):
+def test_remote_commands_select_workers_by_destination_and_pattern_as_in_celery(app):
     for hostname in ("a", "a", "b", "mail@b"):
         add_worker(hostname)
     seen = []
@@ -103,7 +103,7 @@ def test_a_delayed_task_is_scheduled_on_one_worker_of_its_queue(app):
     assert scheduled == {"celery@mail": [], "celery@b": []}
 
 
-def test_a_retry_is_scheduled_and_a_task_behind_its_rate_limit_is_reserved(app):
+def test_inspect_lists_retries_as_scheduled_and_rate_limited_tasks_as_reserved(app):
     models.Limit.objects.set("celery:limited", rate_limit=1, rate_period=3600)
     retrying, _, held = flaky.delay(1), limited.delay(1), limited.delay(2)
     drain()
@@ -132,7 +132,7 @@ def test_registered_and_revoked_tasks_are_listed(app):
 
 
 @pytest.mark.parametrize("passive", [False, True])
-def test_declaring_a_queue_counts_its_tasks_and_workers(app, passive):
+def test_queue_declare_returns_the_number_of_tasks_and_workers(app, passive):
     add_worker("a")
     echo.delay(1)
     with app.connection() as broker:

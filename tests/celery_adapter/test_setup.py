@@ -37,7 +37,7 @@ def check():
     return [each for each in run_checks(tags=["durable"]) if each.id[-3:-1] == "03"]
 
 
-def test_entries_become_schedules_in_the_queues_of_their_tasks(app):
+def test_beat_entries_become_schedules_in_the_queues_of_their_tasks(app):
     options = {"queue": "mail", "expires": 30}
     app.conf.timezone = "Europe/Berlin"
     app.conf.beat_schedule = {
@@ -56,7 +56,7 @@ def test_entries_become_schedules_in_the_queues_of_their_tasks(app):
     assert (calls, retrieve(sender.result()).record.expires_at is not None) == (["tick"], True)
 
 
-def test_a_crontab_with_both_kinds_of_day_needs_both(app):
+def test_a_crontab_with_day_of_month_and_day_of_week_fires_only_when_both_match(app):
     friday_the_13th = crontab(0, 12, day_of_month=13, day_of_week="fri")
     app.conf.beat_schedule = {"unlucky": {"task": "echo", "schedule": friday_the_13th, "args": [1]}}
     migrate()
@@ -75,7 +75,7 @@ def test_a_crontab_is_skipped_after_its_starting_deadline(app, caplog):
     assert (calls, caplog.text.count("beat_cron_starting_deadline")) == ([1, 1], 2)
 
 
-def test_an_entry_that_cannot_be_sent_fails_its_run(app):
+def test_a_beat_entry_that_cannot_be_sent_fails_its_run(app):
     app.conf.beat_schedule = {"no argument": {"task": "echo", "schedule": 90}}
     migrate()
     sender = schedules.run_now("no argument")
@@ -84,7 +84,7 @@ def test_an_entry_that_cannot_be_sent_fails_its_run(app):
         sender.result()
 
 
-def test_a_client_of_another_service_does_not_take_over(app, new_app):
+def test_a_second_celery_app_with_another_broker_does_not_replace_the_adapters_app(app, new_app):
     app.conf.beat_schedule = {"often": {"task": "echo", "schedule": 90, "args": ["tick"]}}
     new_app(broker_transport=None, broker_url="memory://", result_backend=None)
     assert check() == []
@@ -105,7 +105,7 @@ def test_celerys_own_beat_runs_only_with_a_custom_scheduler(app):
     assert not Schedule.objects.exists()
 
 
-def test_only_the_moved_queues_leave_the_broker(new_app):
+def test_only_queues_listed_in_durable_queues_bypass_the_broker(new_app):
     app = new_app(gradual.Celery, broker_transport=None, broker_url="memory://", durable_queues=["mail"])
     app.conf.beat_schedule = {"left to beat": {"task": "echo", "schedule": 90}}
     moved, revoked = (app.send_task("echo", [value], queue="mail") for value in ("moved", "revoked"))
@@ -130,7 +130,7 @@ def test_only_the_moved_queues_leave_the_broker(new_app):
         ({"routing_key": "image"}, "celery"),
     ],
 )
-def test_a_routing_key_decides_whether_a_task_has_moved(new_app, moved, options, queue):
+def test_the_routing_key_decides_whether_a_task_bypasses_the_broker(new_app, moved, options, queue):
     app = new_app(gradual.Celery, broker_transport=None, broker_url="memory://", durable_queues=moved)
     app.conf.task_queues = [
         Queue("feeds", Exchange("news", "topic"), "feed.#"),
@@ -182,7 +182,7 @@ def test_a_plain_setup_passes_the_checks():
     ],
     ids=lambda value: " ".join(value) if isinstance(value, dict) else value,
 )
-def test_what_would_not_work_is_reported_with_an_alternative(app, new_app, config, problem):
+def test_the_system_check_reports_unsupported_configuration_with_a_hint(app, new_app, config, problem):
     app.conf.broker_transport = None  # Otherwise the adapter would fall back to this app.
     new_app(**config)
     (message,) = check()
@@ -194,7 +194,7 @@ def test_periodic_tasks_in_the_tables_of_django_celery_beat_are_reported(monkeyp
     assert [each.id for each in check()] == ["durable.W031"]
 
 
-def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, caplog):
+def test_unsupported_signals_and_bootsteps_added_by_task_modules_are_logged(new_app, caplog):
     def announce(**_):
         pass
 
@@ -222,7 +222,7 @@ def test_a_worker_reports_what_the_modules_of_the_tasks_have_added(new_app, capl
         (lambda app: app.send_task("echo", queue="all"), "its own queue"),
     ],
 )
-def test_calls_that_cannot_work_name_the_alternative(new_app, call, alternative):
+def test_unsupported_calls_raise_an_error_that_suggests_an_alternative(new_app, call, alternative):
     with pytest.raises(NotImplementedError, match=alternative):
         call(new_app(task_queues=[Broadcast("all")]))
 
@@ -234,7 +234,7 @@ def test_events_are_dropped_with_a_warning_and_the_task_is_sent(new_app, caplog)
 
 
 @pytest.mark.slow
-def test_celerys_test_worker_fails_at_once_and_names_drain():
+def test_celerys_test_worker_fails_immediately_and_suggests_drain():
     code = (
         "import django; django.setup()\n"
         "from celery.contrib.testing.worker import start_worker\n"

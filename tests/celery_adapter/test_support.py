@@ -1,4 +1,4 @@
-"""Each of Celery's features is honoured, irrelevant or reported."""
+"""Each Celery feature is supported, irrelevant, or reported as unsupported."""
 
 from __future__ import annotations
 
@@ -21,23 +21,23 @@ def check():
     return "\n".join(str(each) for each in run_checks(tags=["durable"]) if each.id[-3:-1] == "03")
 
 
-def test_every_setting_is_classified():
+def test_the_support_table_covers_every_celery_setting():
     names = {name for name in DEFAULTS if name.partition("_")[0] not in support.BACKEND_PREFIXES}
     assert names - set(support.SETTINGS) == set()
 
 
-def test_every_task_option_is_classified():
+def test_the_support_table_covers_every_task_option():
     names = {name for name, value in vars(Task).items() if name[0] != "_" and not inspect.isroutine(value)}
     names -= {"app", "from_config", "request", "request_stack", "MaxRetriesExceededError", "OperationalError"}
     assert (names | set(dict(Task.from_config))) - set(support.TASK_OPTIONS) == set()
 
 
-def test_every_signal_is_classified():
+def test_the_support_table_covers_every_celery_signal():
     names = {name for name, value in vars(signals).items() if isinstance(value, signals.Signal)}
     assert names - set(support.SIGNALS) == set()
 
 
-def test_every_remote_command_does_what_its_classification_says(app):
+def test_every_remote_command_behaves_as_the_support_table_says(app):
     for name in Panel.data:
         if support.COMMANDS[name].level == "honoured":
             app.control.broadcast(name, {"task_id": "unknown", "ids": []}, reply=True)
@@ -62,7 +62,9 @@ def test_every_remote_command_does_what_its_classification_says(app):
         ("broker_transport_options", {"visibility_timeout": 60}, False),
     ],
 )
-def test_a_setting_is_reported_only_if_its_value_is_not_followed(settings, name, value, is_reported):
+def test_the_system_check_reports_a_setting_only_if_its_value_is_unsupported(
+    settings, name, value, is_reported
+):
     for key, each in (CONFIG | {name: value}).items():
         setattr(settings, f"CELERY_{key.upper()}", each)
     with Celery("other") as app:
@@ -75,7 +77,7 @@ def test_a_setting_is_reported_only_if_its_value_is_not_followed(settings, name,
     [[Queue("mail", message_ttl=5)], {"mail": {"queue_arguments": {"x-message-ttl": 5000}}}],
     ids=["list", "dict"],
 )
-def test_the_arguments_of_queues_are_reported(new_app, queues):
+def test_the_system_check_reports_unsupported_queue_arguments(new_app, queues):
     new_app(task_queues=queues)
     assert "x-message-ttl of the queue 'mail'" in check()
 
@@ -111,7 +113,7 @@ def test_task_options_are_reported_wherever_the_project_has_set_them(new_app):
 
 
 @pytest.mark.parametrize("name", ["setup_logging", "beat_init", "worker_before_create_process"])
-def test_the_receiver_of_a_signal_that_is_not_sent_is_reported(name):
+def test_a_receiver_for_an_unsupported_signal_is_reported(name):
     def receiver(**_):
         pass
 
@@ -159,7 +161,7 @@ def test_the_adapter_is_silent_when_it_is_switched_off(app, settings):
 
 
 @pytest.mark.parametrize("register", [control_command, inspect_command])
-def test_a_projects_own_remote_command_is_reported(register):
+def test_the_system_check_reports_a_custom_remote_command(register):
     with mock.patch.dict(Panel.data), mock.patch.dict(Panel.meta):
         register(name="forget_prices")(lambda state: None)
         assert "forget_prices" in check()
@@ -169,7 +171,9 @@ def test_a_projects_own_remote_command_is_reported(register):
     ("expires", "retention", "is_reported"),
     [(None, {}, True), (0, {"failed": 3600}, True), (None, {"succeeded": 3600}, False), (60, {}, False)],
 )
-def test_arguments_that_are_kept_forever_are_reported(new_app, settings, expires, retention, is_reported):
+def test_the_system_check_warns_if_task_arguments_are_kept_forever(
+    new_app, settings, expires, retention, is_reported
+):
     new_app(result_expires=expires)
     settings.DURABLE = {"RETENTION": retention}
     assert ("result_expires" in check()) == is_reported

@@ -39,7 +39,7 @@ def runs(name):
     return WorkflowStatus.objects.filter(name=name)
 
 
-def test_a_task_is_a_run_with_its_name_and_id(app):
+def test_a_task_is_stored_as_a_run_with_the_same_name_and_id(app):
     result, by_name = add.delay(1, 2), app.send_task("add", kwargs={"first": 3, "second": 4})
     assert (result.state, retrieve(result.id).record.name) == ("PENDING", "add")
     drain()
@@ -83,7 +83,7 @@ def test_a_queue_is_created_again_after_the_rollback_or_flush_of_a_projects_test
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("is_from_workflow", [False, True])
-def test_a_queue_comes_back_after_another_process_has_deleted_it(is_from_workflow, execute):
+def test_a_queue_is_recreated_after_another_process_deletes_it(is_from_workflow, execute):
     def send(number):
         echo.apply_async([number], queue="mail")
 
@@ -95,7 +95,7 @@ def test_a_queue_comes_back_after_another_process_has_deleted_it(is_from_workflo
     assert calls == [1, 2]
 
 
-def test_countdown_priority_and_expiry():
+def test_countdown_priority_and_expires_are_respected():
     echo.apply_async(["later"], countdown=60)
     expired = echo.apply_async(["expired"], countdown=60, expires=90)
     echo.apply_async(["low"], priority=1)
@@ -153,7 +153,7 @@ def test_the_last_error_fails_the_run_and_is_reported_once():
     assert calls.count(("on_failure", ConnectionError)) == 1
 
 
-def test_endless_retries_change_their_arguments_and_do_not_grow_the_history(monkeypatch):
+def test_repeated_retries_with_new_arguments_keep_the_history_bounded(monkeypatch):
     monkeypatch.setattr(f"{project.ADAPTER}.executing.runs.RECORDED_ATTEMPTS", 3)
     result = count_down.delay(7)
     drain()
@@ -167,7 +167,7 @@ def test_a_retry_can_move_to_another_queue():
     assert (result.get(), {run.queue for run in runs("count_down")}) == (1, {"celery", "slow"})
 
 
-def test_rejecting_and_exiting():
+def test_a_task_that_rejects_or_exits_fails_unless_it_asks_to_be_requeued():
     requeued, rejected, left = project.reject.delay(True), project.reject.delay(False), project.leave.delay()
     drain()
     shift(1)
@@ -177,13 +177,13 @@ def test_rejecting_and_exiting():
     assert retrieve(rejected.id).status == retrieve(left.id).status == "ERROR"
 
 
-def test_a_cancelled_coroutine_fails_the_result_too():
+def test_a_cancelled_coroutine_gives_a_worker_lost_error_result():
     result = project.leave.delay(is_cancelled=True)
     drain()
     assert isinstance(result.result, WorkerLostError)
 
 
-def test_the_hooks_see_the_attempt_that_has_reached_its_time_limit(app):
+def test_failure_hooks_get_the_arguments_of_the_attempt_that_timed_out(app):
     class Watched(Task):
         def on_failure(self, error, task_id, args, *_):
             calls.append((type(error), args, self.request.retries))
@@ -231,7 +231,7 @@ def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypat
 
 
 @pytest.mark.django_db(transaction=True)
-def test_progress_in_a_transaction_ignored_results_and_forgetting():
+def test_progress_updates_ignore_result_and_forget_work():
     project.report_progress.delay()
     ignored, forgotten = add.apply_async([1, 2], ignore_result=True), add.delay(1, 2)
     drain()
@@ -347,7 +347,7 @@ def test_task_revoked_says_whether_the_task_was_running(app):
     assert seen == {queued.id: False, running.id: True}
 
 
-def test_a_cancel_from_the_admin_reaches_the_result():
+def test_get_raises_task_revoked_after_the_run_is_cancelled():
     result = echo.delay(1)
     control.cancel(result.id)
     drain()
@@ -384,7 +384,7 @@ class Noted:
         return note_unpickling, ()
 
 
-def test_only_an_attempt_unpickles_and_only_if_the_project_accepts_that(app, admin_client):
+def test_arguments_are_unpickled_only_on_execution_and_only_if_pickle_is_accepted(app, admin_client):
     assert pickle.loads(pickle.dumps(Noted())) == "parcel"
     calls.clear()
     refused = echo.apply_async([Noted()], serializer="pickle")
@@ -443,7 +443,7 @@ def test_async_code_can_send_a_task_and_read_its_state():
     assert (state, result.get()) == ("PENDING", 1)
 
 
-def test_a_task_that_waits_for_its_retry_is_retrying_and_can_be_started_early(admin_client):
+def test_a_task_awaiting_retry_is_listed_as_retrying_and_can_be_started_early(admin_client):
     with recording_step_failures() as failures:
         result = flaky.delay(2)
         drain()
@@ -515,7 +515,7 @@ def test_a_shadow_name_is_an_attribute_of_the_run():
     assert [run.id for run in control.list_workflows(attributes={"shadow": "greeting"})] == [result.id]
 
 
-def test_a_time_limit_does_not_take_a_task_out_of_the_test():
+def test_drain_runs_a_task_with_a_time_limit_in_the_test_process():
     echo.apply_async([1], time_limit=60)
     drain()
     assert calls == [1]

@@ -33,7 +33,9 @@ pytestmark = pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize(
     ("slots", "pool", "warns"), [(2, None, True), (2, "threads", False), (1, None, False)]
 )
-def test_tasks_that_share_a_process_cause_a_warning_unless_that_was_chosen(app, caplog, slots, pool, warns):
+def test_concurrent_tasks_in_one_process_log_a_warning_unless_a_pool_is_configured(
+    app, caplog, slots, pool, warns
+):
     app.conf.update({"worker_pool": pool} if pool else {})
     results = [nap.delay(0.3), nap.delay(0.3)]
     call_command("run_queues", "--burst", f"--slots={slots}")
@@ -41,7 +43,7 @@ def test_tasks_that_share_a_process_cause_a_warning_unless_that_was_chosen(app, 
     assert ("CELERY_WORKER_POOL = 'prefork'" in caplog.text) == warns
 
 
-def test_time_limits_and_terminating(start):
+def test_a_worker_enforces_time_limits_and_terminates_revoked_tasks(start):
     worker = start("--slots=4")
     in_time = nap.apply_async([0], time_limit=LONGEST)
     soft = nap.apply_async([100], soft_time_limit=1, time_limit=LONGEST)
@@ -58,14 +60,14 @@ def test_time_limits_and_terminating(start):
     assert worker.stop() == 0
 
 
-def test_a_task_that_has_returned_outlasts_its_time_limits_in_an_outage(start):
+def test_time_limits_do_not_fail_a_finished_task_that_is_waiting_out_an_outage(start):
     start()
     result = (return_in_outage.s().set(soft_time_limit=2.9, time_limit=3) | echo.s()).delay()
     assert result.get(LONGEST) == "returned"
 
 
 @pytest.mark.parametrize(("countdown", "state"), [(1, "SUCCESS"), (600, "RETRY")])
-def test_a_burst_waits_only_for_a_retry_with_a_short_countdown(monkeypatch, countdown, state):
+def test_a_burst_worker_waits_only_for_a_retry_with_a_short_countdown(monkeypatch, countdown, state):
     monkeypatch.setattr(flaky, "default_retry_delay", countdown)
     result = flaky.delay(1)
     call_command("run_queues", "--burst")
@@ -91,7 +93,7 @@ def test_a_signal_stops_preloaded_processes_cleanly(start):
     assert (Executor.objects.count(), "Traceback" in worker.lines) == (0, False)
 
 
-def test_a_preloaded_burst_ends_and_reload_is_refused(start):
+def test_preload_works_with_burst_but_is_rejected_with_reload(start):
     results = [add.delay(number, 1) for number in range(5)]
     assert start("--processes=2", "--preload", "--burst").wait() == 0
     assert [each.result for each in results] == [1, 2, 3, 4, 5]

@@ -1,4 +1,4 @@
-"""A claimer for the tests that compare claims with the oracle."""
+"""A claimer for the tests that compare claims with the reference implementation."""
 
 from __future__ import annotations
 

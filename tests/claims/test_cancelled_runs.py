@@ -47,7 +47,7 @@ def end(request):
 
 
 @pytest.mark.parametrize("limit", LIMITS)
-def test_the_next_run_starts_once_the_body_has_ended(claim, end, limit):
+def test_a_cancelled_run_counts_toward_limits_until_its_code_stops(claim, end, limit):
     Queue.objects.update(**LIMITS[limit])
     Limit.objects.set("k", max_running=1)
     keys = {"limit_key": "k"} if limit == "limit_key" else {"partition_key": "p"}
@@ -70,20 +70,20 @@ def cancelled(claim, end):
     return run
 
 
-def test_the_next_run_starts_once_its_worker_is_lost(cancelled, claim):
+def test_a_cancelled_run_stops_counting_toward_limits_when_its_worker_dies(cancelled, claim):
     echo.enqueue(2)
     Executor.objects.update(lease_expires_at=Now())
     assert len(Recovery("default", 30.0).run_once().executors) == 1
     assert len(claim()) == 1
 
 
-def test_a_worker_that_leaves_before_the_body_does_is_kept_on_record(cancelled):
+def test_a_worker_row_is_kept_while_its_cancelled_run_is_still_executing(cancelled):
     assert not delete_executor(cancelled.executor, "default")
     free_slot(cancelled.fence)
     assert delete_executor(cancelled.executor, "default")
 
 
-def test_a_resumed_run_starts_only_after_its_previous_body_has_ended(cancelled, claim):
+def test_a_resumed_run_starts_only_after_its_previous_execution_has_stopped(cancelled, claim):
     control.resume(cancelled.id)
     assert queue_delayed().total() == 0
     assert claim() == []
@@ -93,7 +93,7 @@ def test_a_resumed_run_starts_only_after_its_previous_body_has_ended(cancelled, 
     assert (again.id, again.token != cancelled.token) == (cancelled.id, True)
 
 
-def test_a_run_that_is_resumed_in_another_queue_takes_its_place_in_that_queue(cancelled, claim):
+def test_a_run_resumed_in_another_queue_counts_toward_the_limit_of_that_queue(cancelled, claim):
     QueueFactory.create(name="other", concurrency=1)
     echo.using(queue="other").enqueue(2)
     echo.enqueue(3)
@@ -102,7 +102,7 @@ def test_a_run_that_is_resumed_in_another_queue_takes_its_place_in_that_queue(ca
     assert len(claim()) == 1
 
 
-def test_a_run_that_is_cancelled_again_keeps_its_place(cancelled, claim):
+def test_a_run_cancelled_twice_counts_toward_limits_until_its_code_stops(cancelled, claim):
     control.resume(cancelled.id)
     control.cancel(cancelled.id)
     echo.enqueue(2)
@@ -111,20 +111,20 @@ def test_a_run_that_is_cancelled_again_keeps_its_place(cancelled, claim):
     assert len(claim()) == 1
 
 
-def test_a_cancelled_run_is_not_pruned_before_its_body_has_ended(cancelled):
+def test_a_cancelled_run_is_not_pruned_before_its_code_stops(cancelled):
     pruner = Pruner("default", {"CANCELLED": 0.0})
     assert pruner.run_once().total == 0
     free_slot(cancelled.fence)
     assert pruner.run_once().total == 1
 
 
-def test_the_end_of_another_execution_frees_nothing(cancelled, claim):
+def test_a_different_execution_cannot_free_the_slot_of_a_cancelled_run(cancelled, claim):
     echo.enqueue(2)
     free_slot(cancelled.fence._replace(token=ExecutorFactory.create().id))
     assert claim() == []
 
 
-def test_a_row_that_another_transaction_holds_is_freed_later(transactional_db):
+def test_the_slot_of_a_locked_cancelled_run_is_freed_after_the_lock_is_released(transactional_db):
     from tests.support.race import Side
 
     handle = echo.enqueue(1)
@@ -145,7 +145,7 @@ def test_a_row_that_another_transaction_holds_is_freed_later(transactional_db):
         other.close()
 
 
-def test_a_run_that_waited_has_no_body_and_frees_its_place_at_once(db, drain):
+def test_cancelling_a_waiting_run_frees_its_slot_immediately(db, drain):
     @workflow
     def waits() -> None:
         recv("never")

@@ -49,7 +49,7 @@ def waited() -> Iterator[list[bool]]:
 
 
 @pytest.mark.parametrize("kind", ["head", "windows", "woken"])
-def test_a_claim_commits_without_waiting_for_the_disk_and_nothing_after_it_does(kind, waited):
+def test_a_claim_commits_asynchronously_without_affecting_later_transactions(kind, waited):
     Queue.objects.update_or_create(name="default", defaults={"fair": kind == "windows"})
     is_woken = kind == "woken"
     put = WorkflowFactory.create(status=Status.WAITING, wake_at=Now()) if is_woken else echo.enqueue(1)

@@ -1,4 +1,4 @@
-"""The lower bound on claim numbers never hides a run in flight from a limit's count."""
+"""Counting from the oldest claim number never misses a run that counts toward a limit."""
 
 from __future__ import annotations
 
@@ -78,7 +78,7 @@ class History:
         return self.open.pop(self.dice.choice(list(self.open))) if self.open else []
 
 
-def test_a_count_from_the_oldest_run_in_flight_misses_no_run():
+def test_counting_from_the_oldest_claim_number_misses_no_active_run():
     for seed in range(HISTORIES):
         assert History(seed).run() == 0, seed
 
@@ -100,7 +100,7 @@ def test_the_oldest_claim_number_advances_although_some_claim_is_always_open():
     assert oldest.get("a") == 81
 
 
-def test_an_open_claim_holds_the_oldest_claim_number_at_the_poll_before_it():
+def test_an_uncommitted_claim_keeps_the_oldest_claim_number_from_advancing():
     oldest = OldestInFlight()
     oldest.record_poll(10, frozenset())
     for look in range(2, 10):
@@ -109,7 +109,7 @@ def test_an_open_claim_holds_the_oldest_claim_number_at_the_poll_before_it():
     assert oldest.get("a") == 11
 
 
-def test_the_buckets_are_forgotten_when_there_are_too_many(monkeypatch):
+def test_the_cache_of_oldest_claim_numbers_is_cleared_when_it_is_full(monkeypatch):
     monkeypatch.setattr(usage, "MAX_BUCKETS", 3)
     oldest = OldestInFlight()
     oldest.record_poll(10, frozenset())

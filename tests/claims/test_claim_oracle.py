@@ -32,7 +32,7 @@ def _no_queues_but_those_of_a_world(db):
 
 
 @pytest.mark.parametrize("first", range(0, SEEDS, A_TEST))
-def test_a_claim_takes_what_ranking_the_whole_queue_would_take(first, monkeypatch):
+def test_claims_from_random_queues_match_the_reference_implementation(first, monkeypatch):
     for seed in range(first, first + A_TEST):
         read_in_small_parts(monkeypatch, random.Random(seed))
         world = random_world(seed)
@@ -102,7 +102,7 @@ CHOSEN = {
 
 
 @pytest.mark.parametrize("world", CHOSEN.values(), ids=CHOSEN)
-def test_a_claim_of_a_chosen_queue_takes_what_ranking_it_would_take(world, monkeypatch):
+def test_claims_from_example_queues_match_the_reference_implementation(world, monkeypatch):
     read_in_smallest_parts(monkeypatch)
     world.load()
     claims = claimer_of(world).claim(HERE, world.slots)

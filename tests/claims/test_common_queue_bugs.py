@@ -170,7 +170,7 @@ def now_there() -> datetime:
     return found
 
 
-def test_nothing_is_claimed_before_its_transaction_commits_nor_after_it_is_undone() -> None:
+def test_uncommitted_and_rolled_back_runs_are_not_claimed() -> None:
     worker = claimer()
     assert claimed(worker) == []
     with peer() as other:
@@ -190,7 +190,7 @@ def test_nothing_is_claimed_before_its_transaction_commits_nor_after_it_is_undon
     assert claimed(worker) == []
 
 
-def test_higher_numbers_go_first_negative_ones_last_and_equal_ones_in_their_order() -> None:
+def test_runs_are_claimed_by_descending_priority_then_in_enqueue_order() -> None:
     priorities = [0, -100, 100, -1, 1, 0, 100]
     runs = [(echo.using(priority=priority).enqueue().id, priority) for priority in priorities]
     in_order = [workflow_id for workflow_id, _ in sorted(runs, key=lambda run: -run[1])]
@@ -198,7 +198,7 @@ def test_higher_numbers_go_first_negative_ones_last_and_equal_ones_in_their_orde
     assert [*claimed(worker, 4), *claimed(worker, 9)] == in_order
 
 
-def test_a_version_that_becomes_the_newest_takes_what_it_had_passed_over(
+def test_a_worker_claims_unversioned_runs_once_its_version_becomes_the_latest(
     monkeypatch: pytest.MonkeyPatch,
 ) -> None:
     """Which of two versions takes unversioned rows may change while they stand in line."""
@@ -234,7 +234,7 @@ def test_an_idle_poll_sends_as_many_queries_for_a_hundred_queues_as_for_one() ->
     assert len(many) == len(one) <= 2
 
 
-def test_a_follow_up_of_higher_priority_is_the_next_of_its_key() -> None:
+def test_a_later_run_with_higher_priority_is_claimed_next_for_its_limit_key() -> None:
     Limit.objects.create(key="db", max_running=1)
     runs = [echo.using(limit_key="db").enqueue(number).id for number in range(20)]
     worker = claimer()
@@ -247,7 +247,7 @@ def test_a_follow_up_of_higher_priority_is_the_next_of_its_key() -> None:
     assert claimed(worker) == runs[1:2]
 
 
-def test_a_delayed_run_of_a_key_or_partition_holds_back_nobody() -> None:
+def test_a_delayed_run_does_not_block_others_with_its_limit_key_or_partition() -> None:
     Limit.objects.create(key="k", max_running=1)
     Queue.objects.filter(name="default").update(partition_concurrency=1)
     worker = claimer()

@@ -110,15 +110,15 @@ def missed(seeds: range) -> list[str]:
     return []
 
 
-def test_no_run_in_flight_is_behind_the_oldest():
+def test_no_active_run_has_a_claim_number_below_the_cached_oldest_one():
     assert missed(HISTORIES) == []
 
 
-def test_counts_from_the_oldest_run_agree_with_ranking_the_whole_queue():
+def test_claims_that_count_from_the_oldest_run_match_the_reference_implementation():
     assert differences(range(200, size(205, thorough=260))) == []
 
 
-def test_a_claim_that_knew_of_no_limit_counts_once_it_is_committed():
+def test_a_claim_begun_before_a_limit_existed_counts_toward_it_once_committed():
     """It drew its number before the limit was made, and is committed after counts that could not see it."""
     claimer = Claimer(uuid4(), "default")
     slow, *others = (echo.using(limit_key="k").enqueue().id for _ in range(6))
@@ -131,7 +131,7 @@ def test_a_claim_that_knew_of_no_limit_counts_once_it_is_committed():
     assert ids(claimer.claim(QUEUE, 5)) == others[3:4]
 
 
-def test_a_transaction_that_only_reads_the_sequence_holds_nothing_back():
+def test_a_transaction_that_only_reads_the_sequence_does_not_stall_the_oldest_claim_number():
     """A dump does, and holds its locks for hours."""
     dump = connection.copy()
     with dump.cursor() as cursor:
@@ -141,28 +141,28 @@ def test_a_transaction_that_only_reads_the_sequence_holds_nothing_back():
     dump.close()
 
 
-def test_nothing_is_learned_inside_a_transaction_that_may_undo_what_ended():
+def test_the_oldest_claim_number_is_not_cached_inside_a_transaction():
     looked = ClaimNumbers("default")
     with transaction.atomic():
         poll(looked).record("a", None)
         assert poll(looked).get("a") == FROM_START
 
 
-def test_nothing_is_remembered_from_one_connection_to_the_next():
+def test_cached_claim_numbers_are_discarded_on_reconnect():
     known = known_of_ten()
     assert poll(known).get("a") > FROM_START
     connection.close()
     assert poll(known).get("a") == FROM_START
 
 
-def test_nothing_is_remembered_of_a_sequence_that_was_set_back():
+def test_cached_claim_numbers_are_discarded_when_the_sequence_moves_back():
     known = known_of_ten()
     with connection.cursor() as cursor:
         cursor.execute("SELECT setval('durable_claim_seq', last_value - 1) FROM durable_claim_seq")
     assert poll(known).get("a") == FROM_START
 
 
-def test_nothing_is_remembered_of_a_sequence_whose_sessions_keep_numbers_for_later():
+def test_claim_numbers_are_not_cached_if_the_sequence_preallocates_values():
     known = known_of_ten()
     with connection.cursor() as cursor:
         cursor.execute("ALTER SEQUENCE durable_claim_seq CACHE 5")
@@ -177,7 +177,7 @@ def test_claim_numbers_are_read_only_once_per_interval(monkeypatch):
     assert known_of_ten().build_poll() == []
 
 
-def test_a_claim_that_finds_the_sequence_set_back_counts_again_from_the_start():
+def test_a_concurrency_limit_still_applies_after_the_claim_sequence_moves_back():
     Queue.objects.set(QUEUE, concurrency=1)
     claimer = Claimer(uuid4(), "default")
     for _ in range(5):

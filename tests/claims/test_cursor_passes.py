@@ -1,4 +1,4 @@
-"""When a full pass rebuilds a queue's cursors, and which missed runs it finds."""
+"""When a full scan rebuilds a queue's cursors, and which missed runs it finds."""
 
 from __future__ import annotations
 
@@ -53,21 +53,21 @@ def poll(monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
         yield polls
 
 
-def test_no_full_pass_is_repeated_while_polls_find_all_new_arrivals(poll):
+def test_no_full_scan_is_repeated_while_polls_find_all_new_arrivals(poll):
     for number in range(20):
         run = echo.enqueue(number)
         assert poll(INTERVAL) == [run.id]
     assert poll.passes == 1
 
 
-def test_a_row_that_was_put_in_line_by_hand_is_found_by_the_next_pass(poll):
+def test_a_manually_queued_row_is_found_by_the_next_full_scan(poll):
     poll()
     WorkflowStatus.objects.filter(pk=echo.enqueue().id).update(enqueued_xid=3)
     assert poll(INTERVAL) == []
     assert len(poll(INTERVAL * cursors.FULL_PASS_FACTOR)) == 1
 
 
-def test_an_interval_of_0_makes_every_poll_a_full_pass():
+def test_an_interval_of_0_makes_every_poll_a_full_scan():
     with override_settings(DURABLE={"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 0}):
         poll = Poll()
         for _ in range(3):
@@ -75,7 +75,7 @@ def test_an_interval_of_0_makes_every_poll_a_full_pass():
     assert poll.passes == 3
 
 
-def test_a_new_connection_begins_with_a_pass(poll):
+def test_reconnecting_triggers_a_full_scan(poll):
     poll()
     connection.close()
     run = echo.enqueue()
@@ -83,7 +83,7 @@ def test_a_new_connection_begins_with_a_pass(poll):
     assert poll.passes == 2
 
 
-def test_a_server_restart_behind_a_pooler_causes_a_full_pass(poll):
+def test_a_server_restart_behind_a_pooler_causes_a_full_scan(poll):
     """It may have lost the commit of a claim, which waits for no disk: the row is back as it was."""
     poll()
     poll.claimer.cursors._since = "an earlier start"
@@ -94,7 +94,7 @@ def test_a_server_restart_behind_a_pooler_causes_a_full_pass(poll):
     assert poll.passes == 2
 
 
-def test_a_failed_pass_falls_back_to_the_front_and_the_next_one_takes_a_new_snapshot(poll, monkeypatch):
+def test_claims_work_after_a_failed_full_scan_and_the_next_scan_takes_a_new_snapshot(poll, monkeypatch):
     with monkeypatch.context() as broken:
         in_sql("select_waiting_priorities", "w.rank > walk.rank", "1 / (w.rank - w.rank) > 0")(broken)
         echo.enqueue()
@@ -106,7 +106,7 @@ def test_a_failed_pass_falls_back_to_the_front_and_the_next_one_takes_a_new_snap
     assert any(sql.load("select_snapshot").strip() in text for text in texts(sent.captured_queries))
 
 
-def test_the_first_limit_of_any_key_causes_a_full_pass(poll):
+def test_creating_the_first_limit_triggers_a_full_scan(poll):
     poll()
     Limit.objects.create(key="a", max_running=1)
     runs = [echo.using(limit_key="a").enqueue().id for _ in range(2)]
@@ -141,7 +141,7 @@ def test_a_claim_reads_no_runs_of_a_queue_that_it_knows_to_be_paused():
     assert [claimed.id for claimed in claimer.claim("default", 1).runs] == [run.id]
 
 
-def test_a_version_that_becomes_the_newest_begins_with_a_pass(poll):
+def test_becoming_the_latest_version_triggers_a_full_scan(poll):
     def identity(*, newest: bool) -> WorkerIdentity:
         return WorkerIdentity(poll.claimer.identity.executor, "a", newest)
 

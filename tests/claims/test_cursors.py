@@ -52,5 +52,5 @@ class PlainHistory(History):
 
 
 @pytest.mark.parametrize("kind", [History, PlainHistory])
-def test_claims_from_cursors_take_what_ranking_the_whole_queue_would_take(kind: type[History]) -> None:
+def test_claims_with_cursors_match_the_reference_implementation(kind: type[History]) -> None:
     assert differences(range(size(6, thorough=100)), kind=kind) == []

@@ -32,7 +32,7 @@ def claimer(db):
 
 
 @pytest.mark.parametrize("slots", [1, 2, 4, 8])
-def test_partitions_are_served_in_rounds(claimer, slots):
+def test_partitions_are_served_round_robin(claimer, slots):
     for partition in ROUND:
         enqueue(partition, 8)
     assert served(claimer, slots) == "abc" * 8

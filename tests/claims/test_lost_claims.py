@@ -66,7 +66,7 @@ def someone_waits(cursor) -> bool:
 
 
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 5}], ids=["in one statement", "planned"])
-def test_runs_of_a_claim_whose_answer_was_lost_go_on(limits):
+def test_claimed_runs_are_executed_even_if_the_commit_response_is_lost(limits):
     Queue.objects.set("default", **limits)
     run = echo.enqueue(1)
     with connection.cursor() as cursor:

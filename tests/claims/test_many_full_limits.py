@@ -88,7 +88,7 @@ class TestKeys:
         QueueWorld(keys={"a": {"max_running": 1}}).load()
         assert full_keys() == []
 
-    def test_the_query_finds_the_oldest_run_of_a_key_and_later_counts_from_it(self):
+    def test_the_full_keys_query_caches_the_oldest_claim_of_a_key_and_counts_from_it(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
@@ -102,7 +102,7 @@ class TestKeys:
         oldest.record(limit_bucket("a"), 3 * second)
         assert full_keys(oldest) == []
 
-    def test_a_claim_respects_the_limits_of_keys_beyond_the_maximum_of_one_query(self, monkeypatch):
+    def test_a_claim_respects_all_limits_when_there_are_more_keys_than_one_query_checks(self, monkeypatch):
         monkeypatch.setattr(usage, "MAX_LIMITS", 20)
         names = [f"full{number:02}" for number in range(40)]
         rows = [running(key, 100 + seq) for seq, key in enumerate(names)]
@@ -112,7 +112,7 @@ class TestKeys:
         assert full_keys() == names[:20]
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
-    def test_the_query_sends_no_more_known_keys_than_it_checks(self, monkeypatch):
+    def test_the_full_keys_query_limits_how_many_cached_keys_it_sends(self, monkeypatch):
         monkeypatch.setattr(usage, "MAX_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()

@@ -42,7 +42,7 @@ def claim_by_key():
     return Counter(run.limit_key for run in claim_ready(slots=50))
 
 
-def test_a_row_of_its_own_overrides_the_longest_pattern_which_overrides_the_others():
+def test_an_exact_limit_overrides_patterns_and_the_longest_pattern_wins():
     Limit.objects.set("c:*", max_running=1, pattern=True)
     Limit.objects.set("c:big:*", max_running=2, pattern=True)
     Limit.objects.set("c:big:7", max_starts=3, per=60)
@@ -50,7 +50,7 @@ def test_a_row_of_its_own_overrides_the_longest_pattern_which_overrides_the_othe
     assert claim_by_key() == {"c:1": 1, "c:2": 1, "c:*": 1, "c:big:1": 2, "c:big:7": 3, "c": 4, "C:1": 4}
 
 
-def test_a_star_is_literal_without_the_flag_and_other_characters_always():
+def test_only_a_star_is_a_wildcard_and_only_in_a_pattern_limit():
     Limit.objects.set("a*", max_running=1)
     Limit.objects.set("%_\\*", max_running=1, pattern=True)
     enqueue("a*", "ab", "%_\\1", "xy\\1")
@@ -58,12 +58,12 @@ def test_a_star_is_literal_without_the_flag_and_other_characters_always():
 
 
 @pytest.mark.parametrize("key", ["c", "c:*:d", "*c*"])
-def test_a_pattern_must_have_one_final_star(key):
+def test_a_pattern_must_have_exactly_one_star_at_its_end(key):
     with pytest.raises(InvalidLimit, match="must end with"):
         Limit.objects.set(key, max_running=1, pattern=True)
 
 
-def test_start_and_hold_refuse_what_they_cannot_do():
+def test_start_rejects_a_key_limited_by_a_pattern_and_hold_rejects_a_pattern():
     Limit.objects.set("c:*", max_running=1, pattern=True)
     with pytest.raises(InvalidOption, match="c:1"):
         echo.using(limit_key="c:1").start(1)
@@ -71,7 +71,7 @@ def test_start_and_hold_refuse_what_they_cannot_do():
         Limit.objects.hold("c:*", 60)
 
 
-def test_the_starts_of_a_matching_key_are_kept_for_the_window_and_tell_the_next_start():
+def test_starts_under_a_pattern_rate_limit_are_kept_until_the_window_ends():
     Limit.objects.set("c:*", max_starts=1, per=3600, pattern=True)
     enqueue("c:1", "c:2")
     assert drain() == 2
@@ -85,7 +85,7 @@ def test_the_starts_of_a_matching_key_are_kept_for_the_window_and_tell_the_next_
     assert (RateStart.objects.count(), drain()) == (0, 2)
 
 
-def test_steps_follow_a_pattern_and_its_changes():
+def test_steps_respect_a_pattern_limit_and_changes_to_it():
     call = step(name="call", limit_key="c:{customer}")(lambda customer: customer)
     body = workflow(name="calls")(lambda customer: call(customer))
     Limit.objects.set("c:*", max_starts=1, per=3600, pattern=True)
@@ -106,7 +106,7 @@ class TestDisplay:
         claim_by_key()
         return runs[-1]
 
-    def test_a_pattern_reports_its_busiest_key_and_a_key_its_own_usage(self, queued):
+    def test_in_use_reports_the_busiest_key_for_a_pattern_and_exact_usage_for_a_key(self, queued):
         def get_usage(keys=None):
             return {
                 use.key: (use.max_running, use.running, use.waiting) for use in Limit.objects.in_use(keys)
@@ -115,13 +115,15 @@ class TestDisplay:
         assert get_usage() == {"c:*": (2, 2, 4), "c:9": (3, 3, 1)}
         assert get_usage(["c:1", "c:2", "d"]) == {"c:1": (2, 1, 0), "c:2": (2, 2, 2)}
 
-    def test_the_command_marks_patterns(self, queued):
+    def test_the_limits_command_marks_pattern_limits(self, queued):
         assert "c:*: a pattern" in durable_limits("list")
         listed = json.loads(durable_limits("list", "--format", "json"))
         assert {row["key"]: row.get("pattern") for row in listed} == {"c:*": True, "c:9": None}
         assert "limited by c:*" in durable_limits("clear", "c:9")
 
-    def test_the_reason_names_the_key_and_the_admin_leads_to_its_pattern(self, queued, admin_client):
+    def test_why_waiting_reports_the_key_and_the_admin_redirects_to_its_pattern_limit(
+        self, queued, admin_client
+    ):
         (reason,) = [reason for reason in control.why_waiting(queued.id) if reason.cause == "limit_full"]
         assert (reason.limit_key, reason.used, reason.limit, len(reason.holders)) == ("c:2", 2, 2, 2)
         response = admin_client.get(reverse("admin:durable_limit_change", args=["c_3A2"]), follow=True)

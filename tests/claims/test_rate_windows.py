@@ -68,17 +68,17 @@ def claims() -> bool:
     return bool(claim_ready(5))
 
 
-def test_a_start_counts_until_its_window_has_passed(clocks_were_put, bucket):
+def test_a_start_counts_toward_a_rate_limit_until_its_window_has_passed(clocks_were_put, bucket):
     start(bucket, WINDOW - HALF_AN_HOUR)
     assert not claims()
 
 
-def test_a_start_does_not_count_once_its_window_has_passed(clocks_were_put, bucket):
+def test_a_start_stops_counting_toward_a_rate_limit_after_its_window(clocks_were_put, bucket):
     start(bucket, WINDOW + HALF_AN_HOUR)
     assert claims()
 
 
-def test_in_use_counts_only_the_starts_within_the_window(clocks_were_put):
+def test_reported_rate_limit_usage_includes_only_starts_within_the_window(clocks_were_put):
     Limit.objects.set("k", max_starts=5, per=WINDOW)
     for ago in (WINDOW - HALF_AN_HOUR, WINDOW + HALF_AN_HOUR):
         start(limit_bucket("k"), ago)
@@ -86,7 +86,7 @@ def test_in_use_counts_only_the_starts_within_the_window(clocks_were_put):
     assert shown.starts == 1
 
 
-def test_starts_are_pruned_when_no_window_holds_them(clocks_were_put, bucket):
+def test_rate_limit_records_are_pruned_after_their_window(clocks_were_put, bucket):
     start(bucket, WINDOW - HALF_AN_HOUR)
     pruner = Pruner("default", {})
     assert pruner.run_once().starts == 0

@@ -76,7 +76,7 @@ def test_runs_whose_code_the_worker_lacks_do_not_count_against_the_rate(drain) -
     assert WorkflowStatus.objects.filter(pk__in=here, status="SUCCESS").count() == 3
 
 
-def test_a_release_does_not_take_back_the_start_of_another_run(claimer: Claimer) -> None:
+def test_releasing_a_run_does_not_refund_the_rate_limit_usage_of_another_run(claimer: Claimer) -> None:
     """As where the rate came while the run was under way: others have started since."""
     enqueued(2)
     (first,) = claimed(claimer, 1)
@@ -86,7 +86,7 @@ def test_a_release_does_not_take_back_the_start_of_another_run(claimer: Claimer)
     assert RateStart.objects.count() == 1
 
 
-def test_a_release_by_a_superseded_execution_takes_back_no_start(claimer: Claimer) -> None:
+def test_a_release_by_a_stale_execution_does_not_refund_rate_limit_usage(claimer: Claimer) -> None:
     enqueued(1)
     mine = claimed(claimer)
     release(mine)
@@ -106,7 +106,7 @@ def napper() -> str:
     return said("awake")
 
 
-def test_the_release_of_a_woken_run_takes_back_no_start(drain) -> None:
+def test_releasing_a_woken_run_does_not_refund_rate_limit_usage(drain) -> None:
     run = napper.using(limit_key="k", partition_key="p").enqueue()
     drain()
     assert RateStart.objects.count() == 1

@@ -44,7 +44,9 @@ def claim(claimer: Claimer, slots: int) -> tuple[int, int]:
     ],
     ids=["concurrency", "rate", "fair", "partitions", "keys", "all"],
 )
-def test_the_round_trips_of_a_claim_with_woken_and_queued_runs(monkeypatch, of_queue, of_keys, round_trips):
+def test_claiming_woken_and_queued_runs_takes_the_expected_round_trips(
+    monkeypatch, of_queue, of_keys, round_trips
+):
     monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
     Queue.objects.set("default", **of_queue)
     if of_keys:
@@ -60,7 +62,7 @@ def test_the_round_trips_of_a_claim_with_woken_and_queued_runs(monkeypatch, of_q
     assert claim(claimer, 10) == (4, round_trips)
 
 
-def test_claims_start_over_only_once_while_a_run_is_locked():
+def test_only_the_first_claim_restarts_its_planning_while_a_run_is_locked():
     Queue.objects.set("default", concurrency=99)
     first, *_ = [echo.enqueue(number).id for number in range(9)]
     claimer = Claimer(uuid4(), "default")

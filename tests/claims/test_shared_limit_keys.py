@@ -53,18 +53,18 @@ def test_a_higher_priority_in_another_queue_goes_first(work, partition):
     assert [(work("bulk"), work("other")) for _ in range(4)] == [(0, 1)] * 3 + [(1, 0)]
 
 
-def test_a_lower_priority_in_another_queue_waits(work):
+def test_a_lower_priority_run_in_another_queue_waits_for_a_shared_limit(work):
     enqueue("other", priority=-1)
     assert [(work("bulk"), work("other")) for _ in range(3)] == [(1, 0)] * 3
 
 
-def test_queues_of_equal_priority_alternate(work):
+def test_queues_of_equal_priority_alternate_on_a_shared_limit(work):
     enqueue("other", 30)
     assert [(work(queue), work(queue)) for queue in ("bulk", "other") * 3] == [(1, 0)] * 6
 
 
 @pytest.mark.parametrize("priority", [0, 1])
-def test_a_queue_that_starts_its_runs_promptly_keeps_its_share(work, clock, priority):
+def test_a_queue_that_claims_promptly_keeps_its_share_of_a_shared_limit(work, clock, priority):
     enqueue("other", 10, priority=priority)
     for _ in range(10):
         if not priority:
@@ -79,7 +79,7 @@ def test_a_run_is_found_behind_the_backlog_of_another_key(work):
     assert work("bulk") == 0
 
 
-def test_the_capacity_that_urgent_runs_do_not_need_is_used(work):
+def test_a_lower_priority_queue_uses_the_remaining_capacity_of_a_shared_limit(work):
     Limit.objects.set("partner", max_running=3)
     enqueue("other", priority=1)
     assert work("bulk") == 2
@@ -94,13 +94,13 @@ def test_the_capacity_that_urgent_runs_do_not_need_is_used(work):
     ],
     ids=["paused", "no worker", "another version"],
 )
-def test_a_queue_that_cannot_start_its_run_holds_nothing_back(work, change):
+def test_a_queue_that_cannot_start_its_run_does_not_block_a_shared_limit(work, change):
     enqueue("other", priority=1, app_version="1")
     change()
     assert work("bulk") == 1
 
 
-def test_a_busy_worker_keeps_the_key_idle_only_briefly_and_gets_another_chance(work, clock):
+def test_a_shared_limit_is_reserved_only_briefly_for_a_queue_whose_worker_is_busy(work, clock):
     enqueue("other", priority=1)
     began = clock.now
     while not work("bulk"):
@@ -111,7 +111,7 @@ def test_a_busy_worker_keeps_the_key_idle_only_briefly_and_gets_another_chance(w
     assert work("bulk") == 0
 
 
-def test_rivals_cost_no_round_trip(work):
+def test_competing_queues_add_no_round_trip_to_a_claim(work):
     def count_round_trips():
         with CaptureQueriesContext(connection) as queries:
             assert work("bulk") == 1

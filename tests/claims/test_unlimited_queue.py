@@ -73,7 +73,7 @@ def in_status(status: str) -> set[str]:
     return set(WorkflowStatus.objects.filter(status=status).values_list("pk", flat=True))
 
 
-def test_a_claim_is_one_round_trip_and_committed(poll):
+def test_a_claim_commits_in_one_round_trip(poll):
     ids = enqueue(3)
     assert poll() == ids
     assert len(poll.sent) == 1
@@ -82,13 +82,13 @@ def test_a_claim_is_one_round_trip_and_committed(poll):
     assert in_status("PENDING") == set(ids)
 
 
-def test_rows_are_taken_in_rank_order(poll):
+def test_runs_are_claimed_in_priority_order(poll):
     late, soon, sooner = enqueue(2), enqueue(2, priority=5), enqueue(1, priority=9)
     assert poll(slots=4) == [*sooner, *soon, late[0]]
     assert poll() == late[1:]
 
 
-def test_rows_of_a_higher_priority_go_first_even_if_peers_hold_most_of_them(poll):
+def test_higher_priority_runs_are_claimed_first_even_if_most_are_locked(poll):
     high, low = enqueue(5, priority=5), enqueue(2)
     with held(*high[:4]):
         assert poll(slots=1) == high[4:]
@@ -96,14 +96,14 @@ def test_rows_of_a_higher_priority_go_first_even_if_peers_hold_most_of_them(poll
     assert poll() == [*high[:4], low[1]]
 
 
-def test_rows_that_peers_hold_leave_their_slots_to_the_next_and_keep_their_place(poll):
+def test_locked_runs_are_skipped_and_keep_their_queue_position(poll):
     ids = enqueue(4)
     with held(ids[0], ids[2]):
         assert poll(slots=2) == [ids[1], ids[3]]
     assert poll() == [ids[0], ids[2]]
 
 
-def test_a_claim_finds_free_rows_even_if_peers_hold_more_rows_than_it_has_slots(poll):
+def test_a_claim_finds_unlocked_runs_behind_more_locked_runs_than_it_has_slots(poll):
     ids = enqueue(6)
     with held(*ids[:3]):
         assert poll(slots=2) == ids[3:5]
@@ -135,7 +135,7 @@ def test_a_claim_respects_a_pause_or_limit_that_was_set_after_the_poll(poll, cha
     assert len(in_status("PENDING")) == taken
 
 
-def test_within_an_outer_transaction_a_claim_is_refused(poll):
+def test_a_claim_inside_a_transaction_is_rejected(poll):
     enqueue(1)
     poll.claimer.queues_with_work([QUEUE])
     with transaction.atomic(), pytest.raises(RuntimeError, match="durable"):

@@ -54,7 +54,7 @@ def uses_cursors(claimer: Claimer) -> bool:
     return claimer.cursors.is_used_for("default")
 
 
-def test_cursors_are_used_while_the_horizon_is_old_and_for_a_while_afterwards(claimer):
+def test_cursors_are_used_while_vacuum_is_blocked_and_for_a_while_afterwards(claimer):
     with old_horizon():
         assert uses_cursors(claimer)
     assert uses_cursors(claimer)
@@ -69,13 +69,13 @@ def test_cursors_are_dropped_once_vacuum_has_had_time_to_catch_up(claimer, monke
     assert not uses_cursors(claimer)
 
 
-def test_an_old_horizon_needs_no_cursors_while_there_are_few_dead_rows(claimer, monkeypatch):
+def test_cursors_are_not_used_if_vacuum_is_blocked_but_dead_rows_are_few(claimer, monkeypatch):
     monkeypatch.setattr(cursors, "MANY_DEAD_ROWS", 10**9)
     with old_horizon():
         assert not uses_cursors(claimer)
 
 
-def test_the_setting_never_forbids_cursors(claimer, settings):
+def test_setting_cursors_to_never_disables_them(claimer, settings):
     settings.DURABLE = {"CURSORS": "never"}
     with old_horizon():
         assert not uses_cursors(claimer)
@@ -118,7 +118,7 @@ def test_a_fair_queue_that_lists_its_groups_once_per_round_needs_no_cursors(clai
         WorkflowStatus.objects.filter(id__in=[run.id for run in runs]).delete()
 
 
-def test_a_server_that_hides_its_horizon_is_read_from_the_front(claimer, monkeypatch, caplog):
+def test_cursors_are_not_used_if_the_vacuum_lag_cannot_be_read(claimer, monkeypatch, caplog):
     in_sql("select_vacuum_lag", "pg_replication_slots", "missing")(monkeypatch)
     with old_horizon():
         assert not uses_cursors(claimer)

@@ -91,7 +91,7 @@ def test_a_claim_reads_at_most_10000_woken_runs_to_find_one_that_fits(worker, ex
     assert worker.takes() == (["b"] if is_seen else [])
 
 
-def test_the_first_to_wake_go_first_where_partitions_are_limited(worker):
+def test_runs_are_claimed_in_wake_order_under_a_partition_limit(worker):
     Queue.objects.set("woken", partition_worker_concurrency=2)
     for number, partition in enumerate("abab"):
         put(f"run{number}", partition, seconds_ago=50 - number)
@@ -99,7 +99,7 @@ def test_the_first_to_wake_go_first_where_partitions_are_limited(worker):
     assert worker.takes(2) == ["run2", "run3"]
 
 
-def test_what_a_worker_runs_of_a_queue_counts_whatever_its_partition(worker):
+def test_worker_concurrency_counts_runs_from_all_partitions(worker):
     Queue.objects.set("woken", worker_concurrency=2, partition_worker_concurrency=2)
     put("running", "a", status=Status.PENDING, executor_id=worker.executor, wake_at=None)
     for number in range(3):
@@ -108,7 +108,7 @@ def test_what_a_worker_runs_of_a_queue_counts_whatever_its_partition(worker):
     assert worker.takes() == []
 
 
-def test_what_another_queue_or_worker_runs_does_not_count(worker):
+def test_worker_concurrency_ignores_runs_of_other_queues_and_workers(worker):
     Queue.objects.set("woken", worker_concurrency=1, partition_worker_concurrency=1)
     running = {"status": Status.PENDING, "wake_at": None}
     put("elsewhere", **running, queue="default", executor_id=worker.executor)
@@ -150,7 +150,7 @@ def test_the_runs_of_a_worker_are_counted_only_if_the_queue_has_a_limit_per_work
     assert ("never executed" not in of_own) is counts, plan
 
 
-def test_each_wake_without_a_held_place_counts_as_a_start(drain):
+def test_waking_counts_toward_the_rate_limit_if_the_run_gave_up_its_slot(drain):
     """A row in line does not say that it began before: the claim asks the rate for room, and counts it."""
     Queue.objects.create(name="loose", waiting_holds_slot=False, rate_limit=2, rate_period=timedelta(hours=1))
     sleeps = workflow(name="sleeps", queue="loose")(lambda: sleep(3600))
@@ -164,7 +164,7 @@ def test_each_wake_without_a_held_place_counts_as_a_start(drain):
     assert run.status == Status.ENQUEUED
 
 
-def test_a_wake_that_kept_its_place_is_no_start(drain):
+def test_waking_does_not_count_toward_the_rate_limit_if_the_run_kept_its_slot(drain):
     Queue.objects.create(name="tight", rate_limit=1, rate_period=timedelta(hours=1))
     sleeps = workflow(name="sleeps", queue="tight")(lambda: sleep(3600))
     run = sleeps.enqueue()

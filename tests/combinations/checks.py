@@ -1,4 +1,4 @@
-"""What must hold in every cell of the table."""
+"""The invariants that are checked for every combination of a feature and an event."""
 
 from __future__ import annotations
 

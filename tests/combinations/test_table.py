@@ -1,4 +1,4 @@
-"""Each cell is a feature under an event. One scenario plays an event for all features at once."""
+"""Every feature keeps its guarantees under every event. One scenario per event covers all features."""
 
 from __future__ import annotations
 
@@ -32,7 +32,7 @@ def get_cells():
 
 
 @pytest.mark.parametrize(("event", "feature"), list(get_cells()))
-def test_the_guarantees_hold(event, feature):
+def test_each_feature_keeps_its_guarantees_under_each_disruption(event, feature):
     scenario = run_scenario(event)
     assert scenario.returncode == 0, scenario.stderr[-5000:]
     assert json.loads(scenario.stdout)[feature] == [], scenario.stderr[-5000:]

@@ -1,1 +1,1 @@
-"""Tests that others wrote for backends of django.tasks, run on this one: `python -m tests.conformance`."""
+"""Runs third-party tests for django.tasks backends against this one: `python -m tests.conformance`."""

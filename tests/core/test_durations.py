@@ -38,7 +38,7 @@ from django_durable.exceptions import InvalidOption
         ("36525d", LONGEST_DURATION),
     ],
 )
-def test_a_length_is_read_as_it_is_written(text, length):
+def test_valid_duration_strings_are_parsed(text, length):
     assert read(text) == length
 
 

@@ -23,17 +23,17 @@ def steady(**options):
     return RetryPolicy(**{"jitter": 0, **options})
 
 
-def test_delays_grow_by_the_factor_up_to_the_longest():
+def test_retry_delays_grow_by_the_backoff_factor_up_to_max_interval():
     policy = steady(interval=1, backoff=2, max_interval=10)
     assert [policy.delay(attempt) for attempt in range(1, 7)] == [1, 2, 4, 8, 10, 10]
 
 
-def test_a_factor_of_one_keeps_the_interval():
+def test_a_backoff_factor_of_one_gives_a_constant_delay():
     assert steady(interval=3, backoff=1).delay(50) == 3
 
 
 @pytest.mark.parametrize("attempt", [400, 10_000, 10**9])
-def test_a_huge_attempt_number_waits_the_longest(attempt):
+def test_the_delay_for_a_huge_attempt_number_is_capped_at_max_interval(attempt):
     assert steady(interval=10, backoff=10).delay(attempt) == 3600
     assert steady(interval=0, backoff=10).delay(attempt) == 0
 
@@ -47,7 +47,7 @@ def test_intervals_may_be_timedeltas():
     assert [policy.delay(1), policy.delay(2), policy.delay(3)] == [60, 120, 180]
 
 
-def test_jitter_takes_away_a_share_and_adds_none():
+def test_jitter_only_shortens_the_delay():
     policy = RetryPolicy(interval=100, jitter=0.5)
     assert policy.delay(1, random=no_chance) == 100
     assert policy.delay(1, random=lambda: 0.5) == 75
@@ -92,21 +92,21 @@ NONSENSE = [math.inf, -math.inf, math.nan, -1, -0.1, timedelta(seconds=-1), None
 
 
 @pytest.mark.parametrize("asked", NONSENSE, ids=lambda value: type(value).__name__)
-def test_nonsense_from_a_callable_gives_the_default_delay_and_a_note(asked):
+def test_an_invalid_backoff_result_uses_the_default_delay_and_adds_an_error_note(asked):
     policy = steady(interval=1, backoff=lambda attempt, error: asked)
     error = ValueError()
     assert [policy.delay(1), policy.delay(3, error), policy.delay(3, error)] == [1, 4, 4]
     assert "backoff did not return" in error.__notes__[0]
 
 
-def test_a_callable_that_raises_gives_the_default_delay_and_a_note():
+def test_a_backoff_function_that_raises_uses_the_default_delay_and_adds_an_error_note():
     policy = steady(backoff=lambda attempt, error: 1 / 0)
     error = ValueError()
     assert policy.delay(2, error) == policy.delay(2) == 2
     assert "ZeroDivisionError" in error.__notes__[0]
 
 
-def test_notes_of_another_kind_are_left_alone():
+def test_exception_notes_that_are_not_a_list_are_left_unchanged():
     error = ValueError()
     vars(error)["__notes__"] = "not a list"
     assert steady(backoff=lambda attempt, error: None).delay(1, error) == 1
@@ -122,7 +122,7 @@ def test_notes_of_another_kind_are_left_alone():
     jitter=st.floats(0, 1),
     chance=st.floats(0, 1, exclude_max=True),
 )
-def test_every_delay_lies_between_zero_and_the_longest(attempt, interval, factor, asked, jitter, chance):
+def test_every_delay_is_between_zero_and_max_interval(attempt, interval, factor, asked, jitter, chance):
     for backoff in (factor, lambda attempt, error: asked):
         policy = RetryPolicy(interval=interval, backoff=backoff, jitter=jitter)
         delay = policy.delay(attempt, random=lambda: chance)
@@ -130,7 +130,7 @@ def test_every_delay_lies_between_zero_and_the_longest(attempt, interval, factor
         assert 0 <= delay <= 3600
 
 
-def test_attempts_end_at_the_maximum_and_one_means_no_retry():
+def test_retries_stop_at_max_attempts():
     assert [RetryPolicy(max_attempts=3).should_retry(n, ValueError()) for n in (1, 2, 3, 4)] == [
         True,
         True,
@@ -140,7 +140,7 @@ def test_attempts_end_at_the_maximum_and_one_means_no_retry():
     assert not RetryPolicy().should_retry(1, ValueError())
 
 
-def test_without_types_only_exceptions_are_retried():
+def test_only_exception_subclasses_are_retried_by_default():
     policy = RetryPolicy(max_attempts=2)
     assert policy.should_retry(1, KeyError())
     assert not policy.should_retry(1, SystemExit())
@@ -149,24 +149,24 @@ def test_without_types_only_exceptions_are_retried():
 @pytest.mark.parametrize(
     "types", [LookupError, (LookupError,), [LookupError, OSError], {LookupError}], ids=str
 )
-def test_only_the_named_types_are_retried(types):
+def test_only_the_exception_types_in_retry_on_are_retried(types):
     policy = RetryPolicy(max_attempts=2, retry_on=types)
     assert policy.should_retry(1, KeyError())
     assert not policy.should_retry(1, ValueError())
     assert not policy.should_retry(2, KeyError())
 
 
-def test_no_types_at_all_means_no_retry():
+def test_an_empty_retry_on_disables_retries():
     assert not RetryPolicy(max_attempts=2, retry_on=()).should_retry(1, ValueError())
 
 
-def test_a_predicate_decides():
+def test_retry_on_accepts_a_predicate():
     policy = RetryPolicy(max_attempts=2, retry_on=lambda error: "busy" in str(error))
     assert policy.should_retry(1, ValueError("busy"))
     assert not policy.should_retry(1, ValueError("gone"))
 
 
-def test_a_predicate_that_raises_says_no_and_leaves_a_note():
+def test_a_retry_predicate_that_raises_prevents_the_retry_and_adds_an_error_note():
     error = ValueError()
     assert not RetryPolicy(max_attempts=2, retry_on=lambda error: 1 / 0).should_retry(1, error)
     assert error.__notes__ == ["not retried, because retry_on raised ZeroDivisionError"]
@@ -196,7 +196,7 @@ def test_a_predicate_that_raises_says_no_and_leaves_a_note():
     ],
     ids=lambda value: type(value).__name__ if not isinstance(value, str) else value[:12],
 )
-def test_an_option_that_makes_no_sense_is_refused_in_words(option, value, words):
+def test_an_invalid_retry_option_is_rejected_with_an_explanation(option, value, words):
     with pytest.raises(InvalidOption) as caught:
         RetryPolicy(**{option: value})
     assert str(caught.value).startswith(f"{option} must be ")
@@ -208,7 +208,7 @@ def test_an_interval_above_max_interval_is_refused():
         RetryPolicy(interval=7200)
 
 
-def test_a_policy_does_not_change():
+def test_a_retry_policy_is_immutable():
     with pytest.raises(dataclasses.FrozenInstanceError):
         RetryPolicy().max_attempts = 2  # type: ignore[misc]
     assert steady(interval=timedelta(seconds=2)) == steady(interval=2.0)

@@ -12,7 +12,7 @@ COMPARED = re.compile(r"status (?:=|<>) '(\w*)'")
 STATEMENTS = Path(str(sql.__file__)).parent
 
 
-def test_every_status_is_active_or_final_and_has_a_word_of_its_own():
+def test_every_status_is_active_or_final_and_has_a_unique_label():
     assert set(Status) == ACTIVE | FINAL
     assert not ACTIVE & FINAL
     assert BEGUN < ACTIVE
@@ -29,21 +29,21 @@ def test_only_a_rewind_changes_a_successful_run():
     assert [verb for verb in TRANSITIONS if Status.SUCCESS in sources(verb)] == ["rewind"]
 
 
-def test_the_verbs_of_an_execution_apply_only_to_running_runs():
+def test_transitions_made_by_a_worker_apply_only_to_running_runs():
     for verb in ("release", "defer", "suspend", "complete", "fail", "park"):
         assert TRANSITIONS[verb][0] == {Status.PENDING}
 
 
-def test_sources_returns_a_sorted_list():
+def test_the_source_statuses_of_a_transition_are_sorted():
     assert sources("cancel") == sorted(ACTIVE | {PARKED})
 
 
-def test_sources_contains_no_unknown_status():
+def test_the_source_statuses_of_a_transition_exclude_unknown_values():
     assert "NONSENSE" not in sources("cancel")
     assert "" not in sources("cancel")
 
 
-def test_statements_name_no_status_that_the_table_lacks():
+def test_sql_statements_use_only_known_statuses():
     texts = [path.read_text() for path in STATEMENTS.rglob("*.sql")]
     compared = {status for text in texts for status in COMPARED.findall(text)}
     assert {"PENDING", "ENQUEUED", "DELAYED"} <= compared <= set(Status)

@@ -48,11 +48,11 @@ ODD_NAMES = [
 
 
 @pytest.mark.parametrize("name", ODD_NAMES, ids=ascii)
-def test_an_odd_name_is_kept_as_it_is(name):
+def test_an_unusual_but_valid_name_is_returned_unchanged(name):
     assert check_identifier("queue name", name) is name
 
 
-def test_names_that_look_alike_stay_two_names():
+def test_similar_looking_names_stay_distinct():
     assert check_identifier("queue name", "\u00e9") != check_identifier("queue name", "e\u0301")
 
 
@@ -77,7 +77,7 @@ class Safe(str):
     __slots__ = ()
 
 
-def test_a_subclass_of_text_is_refused_as_a_driver_may_store_something_else():
+def test_a_str_subclass_is_rejected_with_a_hint_to_convert_it():
     assert "pass .value" in refusal(Queues.MAIL)
     assert "pass str(value)" in refusal(Safe("mail"))
 
@@ -103,7 +103,7 @@ BLANKS = [
 
 
 @pytest.mark.parametrize("value", BLANKS, ids=ascii)
-def test_a_name_that_nobody_can_see_is_refused(value):
+def test_a_name_without_visible_characters_is_rejected(value):
     assert refusal(value).startswith("must contain a visible")
     assert refusal("", optional=True) == "must not be empty"
 
@@ -129,7 +129,7 @@ def test_a_name_that_nobody_can_see_is_refused(value):
     ],
     ids=ascii,
 )
-def test_a_character_that_breaks_columns_or_lines_is_refused_with_its_position(value, words):
+def test_a_control_character_is_rejected_with_its_position(value, words):
     assert words in refusal(value)
 
 
@@ -139,17 +139,17 @@ def test_outer_white_space_is_refused(value):
 
 
 @pytest.mark.parametrize("size", [127, 128, 129, 255])
-def test_a_name_as_long_as_the_limit_is_kept(size):
+def test_a_name_of_the_maximum_length_is_accepted(size):
     name = incompressible(size)
     assert check_identifier("limit key", name) == name
 
 
 @pytest.mark.parametrize("size", [256, 2705, 10**6])
-def test_a_longer_name_is_refused_and_never_cut(size):
+def test_a_name_that_is_too_long_is_rejected_instead_of_truncated(size):
     assert f"{size} bytes" in refusal(incompressible(size))
 
 
-def test_the_limit_counts_bytes():
+def test_the_maximum_name_length_is_measured_in_bytes():
     assert check_identifier("limit key", "😀" * 63) == "😀" * 63
     assert "256 bytes" in refusal("😀" * 64)
     assert "5 bytes" in refusal("abcde", max_bytes=4)
@@ -161,7 +161,7 @@ def test_an_error_does_not_repeat_a_long_name_in_full():
 
 @settings(max_examples=500)
 @given(st.text(alphabet=st.characters(), max_size=300))
-def test_every_text_is_kept_whole_or_refused(text):
+def test_any_string_is_either_accepted_unchanged_or_rejected(text):
     try:
         kept = check_identifier("workflow id", text)
     except InvalidIdentifier:
@@ -173,7 +173,7 @@ def test_every_text_is_kept_whole_or_refused(text):
 
 
 @pytest.mark.parametrize("value", [-100, -1, 0, 1, 100])
-def test_a_priority_in_range_is_kept(value):
+def test_a_priority_in_range_is_accepted(value):
     assert check_priority(value) == value
 
 

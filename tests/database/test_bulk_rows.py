@@ -33,13 +33,13 @@ def test_a_batch_holds_a_limited_number_of_rows():
 
 class TestArrays:
     @given(st.lists(st.none() | st.text(st.characters(exclude_categories=["Cs"], exclude_characters="\0"))))
-    def test_text_comes_back_as_it_was(self, values):
+    def test_a_text_array_round_trips_through_postgresql(self, values):
         assert _parsed(text_array(values)) == values
 
-    def test_numbers_need_no_quotes(self):
+    def test_numbers_in_an_array_are_not_quoted(self):
         assert plain_array([1, 2.5]) == "{1,2.5}"
 
-    def test_the_text_null_is_quoted_and_none_is_not(self):
+    def test_an_array_distinguishes_the_string_null_from_none(self):
         assert text_array(["NULL", None, ""]) == '{"NULL",NULL,""}'
 
 

@@ -1,4 +1,4 @@
-"""Under an old snapshot, a busy key skips its dead rows, or slows down only itself. See ADR 0004."""
+"""While VACUUM is blocked, a heavily used key's dead rows don't slow down other keys. See ADR 0004."""
 
 from __future__ import annotations
 
@@ -77,7 +77,7 @@ def count_entries(use, key):
 
 
 @pytest.mark.parametrize(("use", "entries_per_use"), [(reuse_id, 2), (receive, 1)])
-def test_only_a_busy_key_reads_its_dead_rows(use, entries_per_use):
+def test_dead_rows_of_a_heavily_used_key_do_not_slow_down_other_keys(use, entries_per_use):
     echo.enqueue(1)  # the receiver of the messages
     with closing(connection.copy()) as pin:
         hold_snapshot(pin)
@@ -112,13 +112,13 @@ def oldest(monkeypatch):
     return OldestTurns("default")
 
 
-def test_an_ordered_key_skips_its_dead_turns(oldest):
+def test_queries_for_ordered_runs_skip_dead_index_entries(oldest):
     assert (
         0 < count_entries_after_many_uses(partial(take_turn, oldest=oldest), "durable_turn_order") < USES / 2
     )
 
 
-def test_a_rate_skips_its_dead_waiters(settings, monkeypatch):
+def test_queries_for_rate_limit_waiters_skip_dead_index_entries(settings, monkeypatch):
     settings.DURABLE = {"FULL_DISCOVERY_INTERVAL": 600}
     monkeypatch.setattr(oldest_waiters, "_expires", 0)
     Limit.objects.set("busy", rate_limit=1, rate_period=3600)
@@ -126,7 +126,7 @@ def test_a_rate_skips_its_dead_waiters(settings, monkeypatch):
     assert 0 < count_entries_after_many_uses(wait_for_rate, "durable_rate_waiter_line") < USES / 2
 
 
-def test_a_turn_that_commits_late_and_is_granted_by_another_worker_is_seen(oldest):
+def test_an_ordered_run_that_commits_late_still_blocks_the_next_run_of_its_key(oldest):
     ordered = echo.using(limit_key="busy", ordered=True)
     with ThreadPoolExecutor(1) as other:
         other.submit(transaction.set_autocommit, False).result()

@@ -36,7 +36,7 @@ def test_now_returns_the_time_of_the_database(db, here, monkeypatch):
     assert 0 <= clock.now("default") - datetime(2030, 1, 1, tzinfo=UTC).timestamp() < 1
 
 
-def test_many_calls_within_a_second_make_one_query(db, monkeypatch):
+def test_the_database_clock_is_queried_at_most_once_per_second(db, monkeypatch):
     looks = asked(monkeypatch)
     told = [clock.now("default") for _ in range(100)]
     assert looks == ["select_time"]
@@ -51,7 +51,7 @@ def test_the_database_clock_is_read_again_after_a_second(db, here, monkeypatch):
     assert len(looks) == 2
 
 
-def test_a_shift_by_the_length_of_a_sleep_ends_it_however_late_the_estimate_is(db, monkeypatch):
+def test_shifting_time_by_a_sleep_duration_ends_the_sleep_despite_clock_drift(db, monkeypatch):
     monkeypatch.setattr(clock, "now", lambda using: clock.read(using) + 60)
 
     @workflow

@@ -86,7 +86,7 @@ def test_a_debounce_period_and_its_max_wait_count_a_day_as_24_hours():
 
 
 @pytest.mark.parametrize("door", ["update_claimed_from_front", "start"])
-def test_a_timeout_becomes_a_deadline(door):
+def test_a_timeout_counts_a_day_as_24_hours(door):
     run = echo.using(timeout=AHEAD).enqueue(1)
     executor = ExecutorFactory.create().id
     if door == "update_claimed_from_front":

@@ -14,7 +14,7 @@ from tests.testapp.workflows import echo
 pytestmark = pytest.mark.django_db(transaction=True)
 
 
-def test_a_cursor_factory_may_bind_on_the_server(monkeypatch):
+def test_runs_work_with_a_server_side_binding_cursor_factory(monkeypatch):
     monkeypatch.setitem(connection.settings_dict["OPTIONS"], "cursor_factory", psycopg.Cursor)
     connection.close()
     try:

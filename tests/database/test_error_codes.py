@@ -64,12 +64,12 @@ def raised(code: str, kind: type[Exception] = OperationalError) -> Exception:
     return error
 
 
-def test_every_code_that_the_driver_knows_means_one_thing():
+def test_every_sqlstate_known_to_psycopg_is_classified_as_expected():
     assert len(CODES) > 200
     assert {code: classify_error(raised(code)) for code in CODES} == {code: expected(code) for code in CODES}
 
 
-def test_the_code_decides_the_meaning_whatever_exception_class_the_driver_uses():
+def test_errors_are_classified_by_sqlstate_rather_than_exception_class():
     assert classify_error(raised("25P03", InternalError)) is ErrorKind.CONNECTION_LOST
 
 
@@ -97,11 +97,11 @@ def test_a_stored_error_is_classified_by_its_code():
     assert classify_error(stored) is ErrorKind.BAD_VALUE
 
 
-def test_the_code_is_read_from_the_error_of_the_driver_and_from_djangos():
+def test_the_sqlstate_is_read_from_both_psycopg_and_django_errors():
     assert get_sqlstate(psycopg.errors.DiskFull()) == get_sqlstate(raised("53100")) == "53100"
 
 
-def test_a_connection_that_the_driver_finds_closed_is_lost_although_there_is_no_code():
+def test_a_closed_connection_is_classified_as_lost_even_without_a_sqlstate():
     error = OperationalError("the connection is closed")
     error.__cause__ = psycopg.OperationalError("the connection is closed")
     assert classify_error(error) is ErrorKind.CONNECTION_LOST
@@ -112,7 +112,7 @@ def test_an_error_that_project_code_raised_is_not_classified(error):
     assert classify_error(error) is None
 
 
-def test_an_error_that_a_project_raised_from_one_of_the_driver_is_the_projects():
+def test_a_project_error_chained_from_a_driver_error_is_not_a_database_error():
     error = ValueError("the order could not be stored")
     error.__cause__ = psycopg.errors.DeadlockDetected()
     assert classify_error(error) is None

@@ -122,7 +122,7 @@ def use_every_feature():
 
 
 @pytest.mark.parametrize("ended", [0, 2000], ids=["empty", "idle"])
-def test_no_query_reads_the_rows_of_a_burst(ended):
+def test_queries_do_not_scan_unrelated_runs_when_statistics_are_stale(ended):
     # These runs are in every partial index, but none is due and no worker serves them.
     burst = LOAD_PASSING.replace("'default'", "'elsewhere'").replace(
         "now() + (", "now() + interval '1 day' + ("
@@ -141,7 +141,7 @@ def test_no_query_reads_the_rows_of_a_burst(ended):
     assert not {read[1:] for read in reads if read[0] > 500}
 
 
-def test_a_run_that_never_ends_does_not_read_its_earlier_rounds():
+def test_a_run_does_not_read_rows_from_before_continue_as_new():
     @workflow
     def counter(total=0):
         for number in range(total, total + 5):

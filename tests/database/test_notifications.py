@@ -88,14 +88,14 @@ def test_an_enqueue_notifies_after_its_commit(received, enqueue):
         ({"ordered": True, "limit_key": "key"}, RUNS_AND_TIMERS),
     ],
 )
-def test_an_enqueue_says_what_workers_have_to_read(subjects, options, expected):
+def test_an_enqueue_notification_says_what_kind_of_work_was_added(subjects, options, expected):
     echo.using(**options).enqueue()
     assert subjects() == {expected}
     echo.using(**options).enqueue_many([((), {})] * 2)
     assert subjects() == {expected}
 
 
-def test_delayed_runs_that_become_due_are_announced_with_their_queue(subjects):
+def test_a_delayed_run_that_becomes_due_sends_a_notification_for_its_queue(subjects):
     echo.using(delay=60).enqueue()
     shift(61)
     subjects()
@@ -104,7 +104,7 @@ def test_delayed_runs_that_become_due_are_announced_with_their_queue(subjects):
 
 
 @pytest.mark.parametrize("autocommit", [True, False])
-def test_a_transaction_announces_each_of_its_subjects(subjects, autocommit):
+def test_a_transaction_sends_each_distinct_notification(subjects, autocommit):
     transaction.set_autocommit(autocommit)
     with transaction.atomic():
         echo.enqueue()
@@ -115,7 +115,7 @@ def test_a_transaction_announces_each_of_its_subjects(subjects, autocommit):
     assert subjects() == {READY + "default", READY + "other", ANYTHING}
 
 
-def test_sql_functions_are_heard_in_a_transaction_that_has_notified_already(subjects):
+def test_sql_functions_notify_even_if_the_transaction_has_already_notified(subjects):
     run = workflow(name="receiver")(lambda: recv()).enqueue()
     drain()
     subjects()
@@ -125,14 +125,14 @@ def test_sql_functions_are_heard_in_a_transaction_that_has_notified_already(subj
     assert subjects() == {READY + "default", READY + "other", RUNS_AND_TIMERS}
 
 
-def test_the_empty_payload_of_an_older_release_may_mean_anything(subjects):
+def test_an_empty_notification_from_an_older_release_is_treated_as_a_wildcard(subjects):
     echo.enqueue()
     with connection.cursor() as cursor:
         cursor.execute("NOTIFY durable_line")
     assert subjects() == {READY + "default", ANYTHING}
 
 
-def test_a_declared_schedule_is_announced_only_if_it_is_new_or_has_changed(received):
+def test_syncing_a_schedule_notifies_only_if_it_is_new_or_changed(received):
     schedule(cron="0 * * * *")(workflow(name="hourly")(lambda: None))
     sync("default")
     assert received() == 1
@@ -141,7 +141,7 @@ def test_a_declared_schedule_is_announced_only_if_it_is_new_or_has_changed(recei
     assert [(sync("default"), received()) for _ in range(2)] == [(1, 1), (0, 0)]
 
 
-def test_a_burst_in_one_database_does_not_silence_another(subjects, throttle, monkeypatch):
+def test_notifications_are_throttled_separately_for_each_database(subjects, throttle, monkeypatch):
     StillClock(monkeypatch, "database.notifications")
     monkeypatch.setattr(notifications, "connections", {"default": connection, "other": connection})
     throttle.take(notifications.PER_SECOND)
@@ -150,7 +150,7 @@ def test_a_burst_in_one_database_does_not_silence_another(subjects, throttle, mo
     assert subjects() == {TIMERS}
 
 
-def test_a_transaction_notifies_once(received, django_assert_num_queries):
+def test_a_transaction_sends_only_one_notification(received, django_assert_num_queries):
     with django_assert_num_queries(33), transaction.atomic():  # with BEGIN, COMMIT and the notification
         for _ in range(30):
             echo.enqueue()
@@ -173,7 +173,9 @@ def test_an_open_transaction_neither_holds_back_nor_swallows_other_notifications
     assert received() == 0
 
 
-def test_a_transaction_that_began_in_a_burst_notifies_at_its_commit(received, throttle, monkeypatch):
+def test_a_transaction_begun_while_notifications_were_throttled_notifies_on_commit(
+    received, throttle, monkeypatch
+):
     clock = StillClock(monkeypatch, "database.notifications")
     for _ in range(notifications.PER_SECOND):
         throttle.take()
@@ -192,7 +194,7 @@ def test_an_enqueue_notifies_after_an_earlier_one_was_rolled_back_to_a_savepoint
     assert received() == 1
 
 
-def test_a_transaction_that_is_managed_by_hand_notifies(received):
+def test_a_transaction_with_autocommit_off_notifies_on_commit(received):
     control.pause("default")
     received()
     transaction.set_autocommit(False)
@@ -231,7 +233,7 @@ def test_a_failure_to_notify_does_not_fail_a_committed_change(caplog):
     ],
     ids=["unpause", "set_delay", "cancel", "update"],
 )
-def test_a_change_that_may_let_a_run_start_notifies(received, change):
+def test_any_change_that_may_unblock_a_run_notifies_workers(received, change):
     control.pause("default")
     run = echo.using(delay=3600).enqueue()
     received()
@@ -241,7 +243,9 @@ def test_a_change_that_may_let_a_run_start_notifies(received, change):
 
 @pytest.mark.parametrize("is_enabled", [True, False])
 @pytest.mark.parametrize("end", ["cancel", "expire", "fail"])
-def test_a_follow_up_is_announced_once_and_only_if_notifications_are_on(received, settings, end, is_enabled):
+def test_enqueueing_a_failure_handler_notifies_once_if_notifications_are_enabled(
+    received, settings, end, is_enabled
+):
     settings.DURABLE = {"NOTIFY": is_enabled}
 
     @workflow(on_failure=workflow(name="handler")(lambda run: None))

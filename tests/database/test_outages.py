@@ -119,7 +119,7 @@ def test_a_replaced_connection_counts_as_an_outage_until_the_work_starts_over():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_thread_works_again_with_the_first_connection_that_lasts():
+def test_retry_on_outage_reconnects_until_a_connection_stays_open():
     """The server ends the thread's connection, and the next two right after they open."""
     opened = []
 
@@ -165,7 +165,7 @@ def test_a_write_that_a_full_disk_refused_is_tried_until_it_succeeds(monkeypatch
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("limit", ["idle_in_transaction_session_timeout", "transaction_timeout"])
-def test_a_transaction_that_a_time_limit_of_the_server_ended_is_done_again(limit):
+def test_a_transaction_ended_by_a_server_timeout_is_retried(limit):
     connection.ensure_connection()
     if limit == "transaction_timeout" and connection.connection.info.server_version < 17_00_00:
         pytest.skip("this server has no such limit")
@@ -205,7 +205,7 @@ def test_an_error_belongs_to_the_database_that_raised_it(db, statement):
     assert judged_by_a_thread_without_a_connection(fail_on_another_alias(statement))
 
 
-def test_an_error_of_another_server_is_an_outage_only_while_the_own_one_is_down_too(db, monkeypatch):
+def test_an_error_from_another_server_is_an_outage_only_if_the_queue_database_is_down_too(db, monkeypatch):
     with socket.socket() as closed, monkeypatch.context() as patch:
         closed.bind(("127.0.0.1", 0))
         host, port = closed.getsockname()
@@ -250,7 +250,7 @@ def _without_pauses(monkeypatch):
 
 
 @pytest.mark.usefixtures("_without_pauses")
-def test_a_transaction_that_conflicts_is_tried_until_it_does_not(db, caplog):
+def test_a_conflicting_transaction_is_retried_until_it_succeeds(db, caplog):
     assert retry_on_outage(Deadlocked(3), "default") == "done"
     assert caplog.text == ""
 

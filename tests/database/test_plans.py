@@ -72,7 +72,7 @@ def promised(statement: str) -> set[str]:
     return {*re.findall(r"durable_\w+", header), *KEYS}
 
 
-def test_every_statement_on_a_big_table_is_explained():
+def test_the_plan_tests_cover_every_statement_on_a_big_table():
     on_big_tables = {
         name for name in sql.statements() if any(re.search(rf"\b{big}\b", sql.load(name)) for big in BIG)
     }
@@ -98,7 +98,7 @@ def test_a_statement_touches_few_buffers(plans, state, statement):
 
 @pytest.mark.parametrize("state", STATES)
 @pytest.mark.parametrize("statement", [name for name, wanted in EXPECTED.items() if not wanted.sorts])
-def test_a_statement_sorts_nothing(plans, state, statement):
+def test_query_plans_contain_no_unexpected_sort(plans, state, statement):
     for plan in (plans[state][statement + how]["plan"] for how in HOW):
         assert not re.search(r"\bSort\b", NEVER_RUN.sub("", plan)), plan
 

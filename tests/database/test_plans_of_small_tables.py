@@ -21,7 +21,7 @@ from tests.testapp.workflows import echo
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("runs", [0, 1, 20])
 @pytest.mark.usefixtures("new_tables")
-def test_outcomes_find_their_runs_by_primary_key_in_a_small_table(runs):
+def test_writing_outcomes_uses_the_primary_key_index_even_in_a_small_table(runs):
     echo.enqueue_many([((1,), {})] * runs)
     endings = [Ending(Fence(f"run{number}", uuid4()), Completed("1")) for number in range(200)]
     plans = {}

@@ -103,7 +103,7 @@ class TestPlansAreKept:
             limits_of("mail"), limits_of("mail")
         assert kept() == {"select_queue_limits_0": (1, 0)}
 
-    def test_only_the_statements_of_most_runs_keep_their_plans_for_long(self, clock):
+    def test_only_frequently_used_statements_keep_their_plans_past_the_normal_lifetime(self, clock):
         for _ in range(4):
             echo.enqueue(1)
             statements.fetch("select_snapshot", {}, "default")
@@ -146,7 +146,7 @@ class TestPlansAreKept:
         gc.collect()
         assert closed() is None
 
-    def test_a_plan_survives_a_rollback(self, clock):
+    def test_a_prepared_statement_survives_a_rollback(self, clock):
         with transaction.atomic():
             limits_of("mail"), limits_of("mail")
             transaction.set_rollback(True)
@@ -191,7 +191,7 @@ class TestLostPlans:
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
         assert kept() == {"select_queue_limits_1": (2, 0)}
 
-    def test_a_migration_under_way_fails_a_transaction_and_leaves_no_plans_of_before(self, clock):
+    def test_a_schema_change_fails_one_transaction_and_discards_the_stale_plans(self, clock):
         limits_of("mail"), limits_of("mail")
         run("ALTER TABLE durable_queue ALTER concurrency TYPE bigint")
         try:
@@ -203,7 +203,7 @@ class TestLostPlans:
             run("ALTER TABLE durable_queue ALTER concurrency TYPE integer")
         assert limits_of("mail") == []
 
-    def test_a_new_connection_starts_without_plans(self, clock):
+    def test_a_new_connection_starts_without_prepared_statements(self, clock):
         limits_of("mail"), limits_of("mail")
         connection.close()
         assert limits_of("mail") == []
@@ -222,7 +222,7 @@ class TestLostPlans:
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
         assert kept() == {"select_queue_limits_0": (2, 0)}
 
-    def test_a_plan_gets_another_name_if_its_name_is_taken(self, clock):
+    def test_a_prepared_statement_gets_another_name_if_its_name_is_in_use(self, clock):
         limits_of("mail")
         run("PREPARE durable_select_queue_limits_0 AS SELECT 1")
         assert [limits_of("mail") for _ in range(3)] == [[], [], []]
@@ -289,7 +289,7 @@ def test_no_plan_name_exceeds_the_identifier_length_of_postgres():
 
 
 @pytest.mark.django_db
-def test_nothing_is_compiled_while_sorts_are_forbidden():
+def test_jit_is_disabled_whenever_sorts_are_disabled():
     """A plan with a forbidden sort looks so expensive that compiling it would take the server a second."""
     with connection.cursor() as cursor:
         cursor.execute("SET LOCAL jit = on")

@@ -53,7 +53,7 @@ def told(transactional_db: None):
     execute(f"ALTER {database} RESET {PARAMETER}")
 
 
-def test_a_server_that_takes_no_writes_is_an_outage(told: Callable[[str], None]):
+def test_a_read_only_server_is_treated_as_an_outage(told: Callable[[str], None]):
     told("on")
     assert judged()
 

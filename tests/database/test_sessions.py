@@ -36,7 +36,7 @@ def session_style() -> str:
 
 
 @pytest.mark.usefixtures("style")
-def test_limits_are_read_and_held_whatever_the_style_of_intervals():
+def test_rate_limits_work_with_any_interval_style():
     Queue.objects.set("default", rate_limit=2, rate_period=timedelta(days=1, seconds=1))
     Limit.objects.set("k", max_starts=1, per=90)
     for _ in range(3):

@@ -39,14 +39,14 @@ def of_users(limit, transactional_db):
     connection.close()
 
 
-def test_a_short_limit_is_longer_for_the_packages_own_statements_alone(own, of_users):
+def test_a_short_statement_timeout_is_raised_only_for_package_statements(own, of_users):
     of_users("5200ms")
     for _ in range(3):  # sent whole, then by a plan
         assert own() in ("10s", "1min")
         assert of_users() == "5200ms"
 
 
-def test_the_users_limit_is_restored_after_a_package_statement_in_a_transaction(own, of_users):
+def test_the_users_timeout_is_restored_after_a_package_statement_in_a_transaction(own, of_users):
     with transaction.atomic():
         of_users("5200ms")
         assert own() in ("10s", "1min")
@@ -54,25 +54,25 @@ def test_the_users_limit_is_restored_after_a_package_statement_in_a_transaction(
 
 
 @pytest.mark.parametrize("value", ["0", "5min"])
-def test_a_disabled_or_long_limit_is_not_changed(own, of_users, value):
+def test_a_disabled_or_long_timeout_is_not_changed(own, of_users, value):
     of_users(value)
     assert own() == value
 
 
-def test_no_statement_of_the_package_is_compiled_not_even_the_first(transactional_db, monkeypatch):
+def test_jit_is_off_for_package_statements_including_the_first(transactional_db, monkeypatch):
     in_sql("select_time", "clock_timestamp()", "current_setting('jit')")(monkeypatch)
     connection.close()
     assert [statements.fetch("select_time", {}, "default") for _ in range(3)] == [[("off",)]] * 3
 
 
-def test_maintenance_has_a_limit_of_its_own_whatever_the_role_has(db, monkeypatch):
+def test_maintenance_uses_its_own_statement_timeout(db, monkeypatch):
     in_sql("select_time", "clock_timestamp()", "current_setting('statement_timeout')")(monkeypatch)
     with bounded_transaction("default"):
         assert statements.fetch("select_time", {}, "default") == [("30s",)]
 
 
 @pytest.mark.parametrize("code", ["55P03", "57014"])
-def test_a_statement_of_the_package_that_took_too_long_is_tried_again(drain, caplog, code):
+def test_a_statement_of_the_package_that_took_too_long_is_retried(drain, caplog, code):
     @workflow
     def publishes():
         set_event("stage", 1)

@@ -32,7 +32,7 @@ def test_an_async_step_is_a_coroutine_function_and_a_sync_step_is_not():
     ]
 
 
-def test_a_step_outside_of_a_body_goes_through_the_bridges_of_asgiref():
+def test_steps_work_with_asgiref_adapters_outside_a_workflow():
     with warnings.catch_warnings():
         warnings.simplefilter("error")
         assert async_to_sync(fetch)(5) == 5

@@ -66,7 +66,7 @@ def test_a_decorator_keeps_the_attributes_of_a_function_unless_they_clash_with_i
     assert callable(made.enqueue)
 
 
-def test_a_wrapped_step_is_a_function_like_any_other(declare):
+def test_a_step_wrapped_by_another_decorator_can_be_declared_again(declare):
     @step
     def charge(amount):
         return amount
@@ -85,5 +85,5 @@ def test_a_function_that_is_already_a_step_or_workflow_cannot_be_declared_again(
             outer(inner)
 
 
-def test_the_typed_options_of_using_are_those_that_it_accepts():
+def test_the_type_hints_of_using_list_exactly_the_accepted_options():
     assert UsingOptions.__optional_keys__ == set(NAMES)

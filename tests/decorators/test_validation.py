@@ -74,7 +74,7 @@ def test_a_step_gets_the_idempotency_key_if_it_can_take_it_by_name(function, wan
         (lambda a: None, (1,), {}, False),
     ],
 )
-def test_a_call_lacks_the_idempotency_key_if_it_gives_none_by_name_or_position(function, args, kwargs, lacks):
+def test_a_missing_idempotency_key_argument_is_detected(function, args, kwargs, lacks):
     assert step(function).lacks_idempotency_key(args, kwargs) is lacks
 
 
@@ -86,7 +86,7 @@ def test_the_timeout_of_a_step_is_kept_as_seconds(given, seconds):
 
 
 @pytest.mark.parametrize("timeout", [0, -1, float("nan"), float("inf"), "5", True, timedelta(0), []])
-def test_a_timeout_that_makes_no_sense_is_refused_with_the_steps_name(timeout):
+def test_an_invalid_timeout_is_rejected_with_the_step_name(timeout):
     with pytest.raises(InvalidOption, match="the timeout of step 's'"):
         step(takes, timeout=timeout)
 
@@ -129,13 +129,13 @@ async def numbers_later():
 
 @pytest.mark.parametrize("declare", [workflow, step])
 @pytest.mark.parametrize("function", [numbers, numbers_later])
-def test_a_body_that_yields_is_refused(declare, function):
+def test_a_generator_function_is_rejected_as_a_workflow(declare, function):
     with pytest.raises(InvalidOption, match=r"(workflow 'w'|step 's') must not be a generator"):
         declare(function)
 
 
 @pytest.mark.parametrize("decorator", [durable_workflow, durable_step])
-def test_names_of_the_packages_own_records_are_refused(decorator):
+def test_names_with_the_reserved_durable_prefix_are_rejected(decorator):
     with pytest.raises(InvalidIdentifier, match=r"reserved prefix 'durable\.'"):
         decorator(name="durable.sleep")(takes)
     assert workflow(takes, aliases=("durable.formerly",)).aliases == ("durable.formerly",)

@@ -38,7 +38,7 @@ def warnings(caplog):
     return [each.getMessage() for each in caplog.records if "wait forever" in each.getMessage()]
 
 
-def test_a_parent_in_a_queue_of_one_waits_for_ever_and_a_warning_says_so_once(drain, nested, caplog):
+def test_a_parent_that_blocks_its_child_in_a_single_slot_queue_logs_one_warning(drain, nested, caplog):
     queue = QueueFactory(name=f"one {uuid4()}", concurrency=1).name
     with caplog.at_level(logging.WARNING, "django_durable.enqueue"):
         runs = [nested.using(queue=queue).enqueue(queue)]
@@ -53,7 +53,7 @@ def test_a_parent_in_a_queue_of_one_waits_for_ever_and_a_warning_says_so_once(dr
 
 
 @pytest.mark.parametrize("way_out", ["another queue", "waiting_holds_slot=False"])
-def test_a_child_in_another_queue_or_a_parent_that_frees_its_place_avoids_the_warning(
+def test_no_warning_if_the_child_uses_another_queue_or_the_parent_frees_its_slot(
     drain, nested, caplog, way_out
 ):
     holds = way_out == "another queue"
@@ -90,7 +90,7 @@ def test_a_parent_that_blocks_its_child_under_a_limit_key_gets_one_warning_with_
         assert part in warning
 
 
-def test_a_parent_whose_child_finds_a_place_gets_no_warning(drain, caplog):
+def test_no_warning_if_there_is_capacity_for_the_child(drain, caplog):
     Limit.objects.set("two", max_running=2)
 
     @workflow(name="child")

@@ -37,7 +37,7 @@ def worker():
     return ExecutorFactory.create()
 
 
-class TestCausesThatNeedAPerson:
+class TestCausesThatNeedAnOperator:
     @pytest.mark.usefixtures("worker")
     def test_a_pause_is_reported_with_its_start_time_and_what_to_do(self):
         run = queued()
@@ -49,18 +49,18 @@ class TestCausesThatNeedAPerson:
         assert "Needs attention: resume the queue." in str(first)
 
     @pytest.mark.usefixtures("worker")
-    def test_a_queue_without_a_row_is_reported(self):
+    def test_a_missing_queue_is_reported(self):
         assert Cause.NO_QUEUE in causes(queued(queue="nowhere"))
 
     @pytest.mark.parametrize(
         "columns", [None, {"lost": True}, {"queues": ["other"]}, {"excluded_queues": ["default"]}], ids=str
     )
-    def test_no_worker_serves_the_queue_where_none_is_alive_or_each_leaves_it_to_others(self, columns):
+    def test_no_worker_is_reported_if_all_workers_are_dead_or_exclude_the_queue(self, columns):
         if columns is not None:
             ExecutorFactory.create(**columns)
         assert causes(queued())[0] == Cause.NO_WORKER
 
-    def test_workers_are_not_called_full_where_there_is_none(self):
+    def test_workers_are_not_reported_as_full_when_there_are_none(self):
         found = causes(queued(queue=QueueFactory.create(worker_concurrency=1).name))
         assert Cause.NO_WORKER in found
         assert Cause.WORKERS_FULL not in found
@@ -72,7 +72,7 @@ class TestCausesThatNeedAPerson:
         assert reason.cause == Cause.NO_VERSION
         assert "has version 7c1 (3 have 9f0)" in reason.text
 
-    def test_a_run_without_a_version_waits_for_a_worker_of_the_latest(self):
+    def test_an_unversioned_run_waits_for_a_worker_of_the_latest_version(self):
         ExecutorFactory.create(app_version="old")
         for name, age in (("old", 2), ("new", 1)):
             AppVersion.objects.create(name=name, registered_at=Now(), promoted_at=Now() - age * HOUR)
@@ -80,14 +80,14 @@ class TestCausesThatNeedAPerson:
         assert causes(queued(app_version="old")) == [Cause.NEXT]
 
     @pytest.mark.usefixtures("worker")
-    def test_a_name_that_no_worker_knows_is_reported_once_one_tried_it(self):
+    def test_an_unknown_workflow_is_reported_after_a_worker_has_tried_it(self):
         error = UnknownWorkflow("gone.app")
         reason = control.why_waiting(run_in(Status.DELAYED, name="gone.app", seq=1, raised=error).pk)[0]
         assert (reason.cause, reason.needs_you) == (Cause.NO_CODE, True)
         assert "'gone.app'" in reason.text
 
     @pytest.mark.usefixtures("worker")
-    def test_a_limit_of_0_is_not_called_full(self):
+    def test_a_limit_of_zero_is_reported_as_zero_rather_than_full(self):
         with connection.cursor() as cursor:
             cursor.execute("ALTER TABLE durable_limit DROP CONSTRAINT durable_limit_max_running_counts")
         LimitFactory(key="k", max_running=0)
@@ -123,7 +123,7 @@ class TestLimits:
         assert causes(queued(queue=queue.name, partition_key="q")) == [Cause.NEXT]
 
     @pytest.mark.parametrize("of_key", [True, False])
-    def test_a_rate_that_is_used_up_tells_when_the_next_may_start(self, of_key):
+    def test_an_exhausted_rate_limit_reports_the_next_start_time(self, of_key):
         rate = {"rate_limit": 1, "rate_period": HOUR}
         queue = QueueFactory.create(**({} if of_key else rate))
         LimitFactory(key="k", max_running=None, max_starts=1, window=HOUR)
@@ -144,38 +144,38 @@ class TestLimits:
 
 
 @pytest.mark.usefixtures("worker")
-class TestALimitThatBlocksItself:
+class TestLimitDeadlock:
     def family(self, **child):
         """A parent that holds the only place of its key while it waits for a child."""
         LimitFactory(key="k", max_running=1)
         parent = run_in(Status.WAITING, limit_key="k", wake_at=None, wait_topic="run child")
         return parent, queued(id="child", parent_id=parent.pk, **child)
 
-    def test_a_parent_and_a_child_under_one_full_limit_need_a_person(self):
+    def test_a_parent_and_child_under_one_full_limit_are_reported_as_deadlocked(self):
         parent, child = self.family(limit_key="k")
         reason = control.why_waiting(child.pk)[0]
         assert (reason.cause, reason.holders) == (Cause.LIMIT_BLOCKS_ITSELF, (parent.pk,))
         assert reason.needs_you
 
-    def test_the_parent_tells_the_reason_of_its_child(self):
+    def test_the_wait_reason_of_a_parent_includes_that_of_its_child(self):
         parent, child = self.family(limit_key="k")
         (reason,) = control.why_waiting(parent.pk)
         assert (reason.cause, reason.runs) == (Cause.RUN, (child.pk,))
         assert reason.because[0].cause == Cause.LIMIT_BLOCKS_ITSELF
 
-    def test_a_child_that_can_run_lets_the_limit_end_by_itself(self):
+    def test_a_full_limit_is_not_a_deadlock_if_the_child_can_run(self):
         self.family()
         assert causes(queued(limit_key="k"))[0] == Cause.LIMIT_FULL
 
-    def test_a_parent_that_gives_up_at_a_time_frees_its_place(self):
+    def test_a_full_limit_is_not_a_deadlock_if_the_parent_waits_with_a_timeout(self):
         LimitFactory(key="k", max_running=1)
         run_in(Status.WAITING, limit_key="k", wait_topic="run child")
         assert causes(queued(id="child", limit_key="k"))[0] == Cause.LIMIT_FULL
 
 
 @pytest.mark.usefixtures("worker")
-class TestTheLine:
-    def test_those_ahead_are_counted_and_a_higher_priority_goes_first(self):
+class TestQueuePosition:
+    def test_the_reported_queue_position_counts_runs_ahead_and_respects_priority(self):
         for _ in range(100):
             queued()
         last = queued()
@@ -184,7 +184,7 @@ class TestTheLine:
         assert "100 runs are ahead" in reason.text
         assert causes(queued(priority=1)) == [Cause.NEXT]
 
-    def test_the_head_of_a_queue_is_explained_and_an_empty_line_has_no_reason(self):
+    def test_why_queue_waits_explains_the_first_run_and_is_empty_for_an_empty_queue(self):
         assert control.why_queue_waits("default") == ()
         queued()
         assert [reason.cause for reason in control.why_queue_waits("default")] == [Cause.NEXT]
@@ -194,7 +194,7 @@ class TestTheLine:
 
 
 @pytest.mark.usefixtures("worker")
-class TestWhatIsNotInLine:
+class TestWaitingAndDelayedRuns:
     @pytest.mark.parametrize(
         ("columns", "cause"),
         [
@@ -208,7 +208,7 @@ class TestWhatIsNotInLine:
         ],
         ids=str,
     )
-    def test_a_wait_names_what_ends_it(self, columns, cause):
+    def test_a_waiting_run_reports_what_it_is_waiting_for(self, columns, cause):
         run_in(Status.PENDING, id="other one", executor_id=Executor.objects.get().pk)
         run = run_in(Status.WAITING, **columns)
         (reason,) = control.why_waiting(run.pk)
@@ -225,13 +225,13 @@ class TestWhatIsNotInLine:
             assert (reason.cause, reason.until) == (cause, run.delay_until)
         assert "attempt 2 of 5" in str(reason)
 
-    def test_a_delayed_run_tells_also_that_its_queue_is_paused(self):
+    def test_a_delayed_run_also_reports_that_its_queue_is_paused(self):
         Queue.objects.filter(pk="default").pause()
         assert causes(run_in(Status.DELAYED)) == [Cause.PAUSED, Cause.DELAYED]
 
 
-class TestARunningRun:
-    def test_a_run_with_a_live_worker_has_no_reason(self, worker):
+class TestRunningRuns:
+    def test_a_run_on_a_live_worker_has_no_wait_reason(self, worker):
         assert causes(run_in(Status.PENDING, executor_id=worker.pk)) == []
 
     def test_a_run_with_a_silent_worker_reports_when_the_lease_expires(self, worker):
@@ -242,7 +242,7 @@ class TestARunningRun:
         assert not reason.needs_you
 
     @pytest.mark.parametrize("registered", [True, False])
-    def test_a_run_with_a_lost_worker_needs_a_person_if_no_other_worker_is_alive(self, registered):
+    def test_a_run_with_a_lost_worker_needs_an_operator_if_no_other_worker_is_alive(self, registered):
         executor = ExecutorFactory.create(lost=True).pk if registered else uuid4()
         (reason,) = control.why_waiting(run_in(Status.PENDING, executor_id=executor).pk)
         assert (reason.cause, reason.needs_you) == (Cause.WORKER_SILENT, True)
@@ -251,7 +251,7 @@ class TestARunningRun:
 @pytest.mark.parametrize(
     "status", [Status.SUCCESS, Status.ERROR, Status.CANCELLED, Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED]
 )
-def test_a_run_that_ended_has_no_reason(status):
+def test_a_finished_run_has_no_wait_reason(status):
     assert causes(run_in(status)) == []
 
 

@@ -1,4 +1,4 @@
-"""What both workers are given. In each scenario, the task with the label `subject` is disturbed."""
+"""The scenarios that both workers run. Each one disrupts the task labelled `subject`."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Tasks that do what their arguments say, and note each effect, hook and signal under their id."""
+"""Tasks that are scripted by their arguments, and record each effect, hook and signal."""
 
 from __future__ import annotations
 

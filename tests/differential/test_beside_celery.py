@@ -29,7 +29,7 @@ def observe(project):
     return [json.loads((folder / "seen.json").read_text()) for folder in clients]
 
 
-def test_the_workers_differ_only_where_that_is_intended(project):
+def test_the_adapter_differs_from_celery_only_in_the_documented_ways(project):
     expected, ours = observe(project)
     for difference in DIFFERENCES:
         before = json.dumps(expected)

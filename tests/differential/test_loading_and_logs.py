@@ -129,7 +129,7 @@ def observe(shop, command, greeting):
     }
 
 
-def test_both_workers_run_the_code_that_they_have_loaded_and_log_the_same(project, server, tmp_path):
+def test_the_adapter_loads_code_once_and_logs_the_same_lines_as_celery(project, server, tmp_path):
     with closing(Project(tmp_path / "theirs", server.url())) as shop:
         port = free_port()
         command = [find_program("redis-server"), "--bind", "127.0.0.1", "--port", port, "--save", ""]

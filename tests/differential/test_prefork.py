@@ -101,7 +101,7 @@ def is_gone(pid):
         ("WORKER_MAX_MEMORY_PER_CHILD = 1", 4),
     ],
 )
-def test_a_process_is_reused_until_a_setting_replaces_it(shop, setting, processes):
+def test_a_task_process_is_reused_until_it_reaches_a_configured_limit(shop, setting, processes):
     shop.write("settings.py", f"CELERY_{setting}")
     shop.send("for _ in range(4): quick.delay()")
     shop.manage("run_queues", "--burst", "--slots=1", "--preload")
@@ -129,7 +129,7 @@ def test_terminating_kills_one_process_and_a_task_can_wait_for_another(shop):
     assert shop.wait_for("finished") == second
 
 
-def test_the_first_term_waits_for_tasks_but_not_for_other_runs(shop, statuses):
+def test_the_first_sigterm_waits_for_celery_tasks_but_releases_other_runs(shop, statuses):
     shop.write(
         "app/workflows.py", "from django_durable.worker import options; options.SHUTDOWN_TIMEOUT = 0.1"
     )
@@ -144,7 +144,7 @@ def test_the_first_term_waits_for_tasks_but_not_for_other_runs(shop, statuses):
 
 
 @pytest.mark.parametrize("options", [[], ["--shutdown-timeout=0.1"]], ids=["second signal", "timeout"])
-def test_a_task_is_released_if_the_worker_must_not_wait(shop, statuses, options):
+def test_a_running_task_is_requeued_on_a_forced_shutdown(shop, statuses, options):
     shop.send("wait.apply_async(['task'], task_id='task')")
     worker = shop.worker("--preload", *options)
     task = shop.wait_for("task")

@@ -22,7 +22,7 @@ for number in range({CANVASES}):
 ENDED = "SELECT count(completed_at), count(*) FROM durable_workflow_status"
 
 
-def test_each_canvas_ends_with_its_body_or_its_errback(server, project):
+def test_each_canvas_runs_its_callback_or_errback_once_despite_database_restarts(server, project):
     project.python(SEND)
     worker = project.worker("--slots=4", "--preload", NOTES=str(project.folder))
     for restart in range(1, RESTARTS + 1):

@@ -61,7 +61,7 @@ def shop(project, server, tmp_path):
 
 
 @pytest.mark.parametrize(("pool", "time_limit"), [("prefork", None), ("threads", None), ("threads", 600)])
-def test_waits_differ_only_where_that_is_intended(on_celery, shop, pool, time_limit):
+def test_waiting_for_results_differs_from_celery_only_in_the_intended_ways(on_celery, shop, pool, time_limit):
     shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
     worker = shop.worker("--slots=1")
     ours = observe(shop, time_limit=time_limit)
@@ -86,7 +86,7 @@ def test_more_waiting_tasks_than_slots_all_finish(shop, server, pool):
     ]
 
 
-def test_too_many_waiting_tasks_are_a_problem_until_another_worker_helps(shop, server):
+def test_too_many_tasks_blocked_in_get_are_reported_until_another_worker_starts(shop, server):
     shop.write("app/models.py", "from django_durable.workflows.runtime import loans; loans.MAX_COSTLY = 2")
     shop.write("settings.py", "DURABLE = {'LEASE': 10}")
     run(shop, "for _ in range(3): wait.delay('task')")
@@ -110,7 +110,7 @@ def test_too_many_waiting_tasks_are_a_problem_until_another_worker_helps(shop, s
         ({"soft_time_limit": 6}, "SoftTimeLimitExceeded"),
     ],
 )
-def test_a_task_that_has_lent_its_slot_can_be_stopped(shop, server, options, error):
+def test_a_task_waiting_for_another_task_can_be_stopped(shop, server, options, error):
     run(shop, f"wait_forever.apply_async(task_id='parent', **{options})")
     worker = shop.worker("--slots=1")
     held = "SELECT 1 FROM durable_workflow_status WHERE name = 'hold' AND status = 'PENDING'"

@@ -77,12 +77,12 @@ def leads_somewhere(link, page):
 @pytest.mark.parametrize(
     "page", sorted([*ROOT.glob("*.md"), *DOCS.rglob("*.md")]), ids=lambda path: path.name
 )
-def test_links_between_pages_lead_somewhere(page):
+def test_links_between_pages_are_not_broken(page):
     links = re.findall(r"\]\((?!https?:|mailto:)([^)]+)", FENCED.sub("", page.read_text()))
     assert [link for link in links if not leads_somewhere(link, page)] == []
 
 
-def test_the_page_of_settings_has_each_key_with_its_default():
+def test_the_settings_page_lists_each_key_with_its_default():
     rows = re.findall(r"^\| `([A-Z_]+)` \| `(.+?)` \|", (DOCS / "settings.md").read_text(), re.MULTILINE)
     told = {key: default if key == "SERIALIZER" else ast.literal_eval(default) for key, default in rows}
     defaults = {key: getattr(conf.Settings(), name) for key, name in conf.KEYS.items()}
@@ -90,7 +90,7 @@ def test_the_page_of_settings_has_each_key_with_its_default():
     assert told == defaults
 
 
-def test_the_page_of_workers_has_each_option_of_the_command():
+def test_the_workers_page_lists_each_command_option():
     parser = ArgumentParser(add_help=False)
     add_arguments(parser)
     known = {option for action in parser._actions for option in action.option_strings}

@@ -264,7 +264,7 @@ def test_the_commands_for_incidents_pause_limit_cancel_and_retry():
     assert (order.status, mistake.status) == (Status.SUCCESS, Status.CANCELLED)
 
 
-def test_the_benchmarks_accept_their_command_lines(monkeypatch):
+def test_the_documented_benchmark_commands_are_valid(monkeypatch):
     """They take minutes each, so they are only parsed."""
     for words in map(words_of, commands_to_run("docs/benchmarks.md")):
         assert words[:3] == ["python", "-m", "tests.benchmarks"]
@@ -272,7 +272,7 @@ def test_the_benchmarks_accept_their_command_lines(monkeypatch):
         assert set(benchmark_arguments().only) <= {*LOADS, *SIDES, *(data_set.name for data_set in DATA_SETS)}
 
 
-def test_the_simulation_accepts_its_command_lines(monkeypatch):
+def test_the_documented_simulation_commands_are_valid(monkeypatch):
     for line, _ in transcript("docs/contributing.md"):
         words = words_of(line)
         assert words[:3] == ["python", "-m", "tests.simulation"]
@@ -280,7 +280,7 @@ def test_the_simulation_accepts_its_command_lines(monkeypatch):
         assert simulation_arguments().seeds
 
 
-def test_pip_is_asked_for_extras_that_exist():
+def test_documented_pip_commands_use_existing_extras():
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     asked = ",".join(re.findall(r"pip install .*?\[(.+?)\]", "".join(blocks("sh"))))
     assert set(asked.split(",")) <= set(project["optional-dependencies"])
@@ -294,5 +294,5 @@ def test_the_line_for_requirements_names_the_project_and_its_extras():
     assert requirement.extras <= set(project["optional-dependencies"])
 
 
-def test_each_command_that_is_excused_from_running_is_still_on_a_page():
+def test_each_command_exempt_from_testing_still_appears_in_the_docs():
     assert set(NOT_RUN) <= set(commands(*blocks("sh")))

@@ -79,7 +79,7 @@ def test_a_block_that_no_test_covers_is_reported(fence, language):
 
 
 @pytest.mark.django_db
-def test_the_sql_blocks_run_and_grant_a_worker_enough():
+def test_the_sql_examples_run_and_grant_the_privileges_that_a_worker_needs():
     run = echo.enqueue(7)
     with connection.cursor() as cursor:
         cursor.execute("CREATE ROLE worker")
@@ -90,7 +90,7 @@ def test_the_sql_blocks_run_and_grant_a_worker_enough():
     assert run.result() == 7
 
 
-def test_sentry_accepts_its_set_up(monkeypatch):
+def test_the_sentry_setup_example_runs(monkeypatch):
     monkeypatch.delenv("SENTRY_DSN", raising=False)
     (block,) = blocks("py", "docs/monitoring.md")
     program = block + "assert sentry_sdk.get_client().get_integration(LoggingIntegration)"

@@ -100,7 +100,7 @@ def test_the_reference_lists_each_function():
         ("`django_durable.control`", control),
     ],
 )
-def test_the_reference_lists_each_async_twin_beside_its_call(section, place):
+def test_the_reference_lists_each_async_version_beside_its_call(section, place):
     for name, twin, *_ in rows(section):
         call = re.findall(r"\w+", name)[0]
         exists = call == "fulfil" or (hasattr(place, f"a{call}") and call != "call")

@@ -25,14 +25,14 @@ def code():
 
 
 @pytest.mark.parametrize("head", HEADS)
-def test_an_explained_message_is_in_the_code(code, head):
+def test_each_message_on_the_troubleshooting_page_exists_in_the_code(code, head):
     parts = [re.escape(part) for part in head.split("…") if part]
     assert re.search(PLACEHOLDER.join(parts), code)
 
 
-def test_messages_are_explained():
+def test_the_troubleshooting_page_has_messages_to_check():
     assert len(HEADS) > 10
 
 
-def test_each_system_check_is_listed(code):
+def test_the_troubleshooting_page_lists_every_system_check(code):
     assert set(re.findall(r"`(durable\.[EW]\d+)`", PAGE)) == set(re.findall(r'id="(durable\.[EW]\d+)"', code))

@@ -72,25 +72,25 @@ def assert_nobody_left(output: str) -> None:
             os.killpg(number, 0)
 
 
-def test_its_settings_pass_djangos_checks_without_a_server(shop: Shop) -> None:
+def test_the_example_settings_pass_system_checks_without_a_server(shop: Shop) -> None:
     assert shop.run("check", "--fail-level", "WARNING", DATABASE_URL="", DEVDB_BIN="/nowhere") == (
         0,
         "System check identified no issues (0 silenced).\n",
     )
 
 
-def test_its_migrations_match_its_models(shop: Shop) -> None:
+def test_the_example_migrations_match_the_models(shop: Shop) -> None:
     code, output = shop.run("makemigrations", "--check", "--dry-run")
     assert (code, output) == (0, "No changes detected\n")
 
 
-def test_its_own_tests_pass(shop: Shop) -> None:
+def test_the_tests_of_the_example_project_pass(shop: Shop) -> None:
     code, output = shop.run("test", "shop")
     assert code == 0, output
     assert re.search(r"Ran [1-9]\d* tests", output)
 
 
-def test_the_demo_loses_and_doubles_nothing(shop: Shop) -> None:
+def test_the_demo_loses_and_duplicates_no_work(shop: Shop) -> None:
     code, output = shop.run("demo", "--quick")
     assert code == 0, output
     assert re.search(r"kill -9 worker [AB] \(process \d+\)\n +[1-9]\d* workflows were running in it", output)
@@ -112,7 +112,7 @@ def test_a_second_demo_keeps_the_data_of_the_first(shop: Shop) -> None:
     assert shop.count("shop_importedrow") == 12_000
 
 
-def test_a_demo_whose_work_is_left_undone_says_so_and_fails(shop: Shop) -> None:
+def test_the_demo_fails_with_a_message_if_work_is_left_unfinished(shop: Shop) -> None:
     code, output = shop.run("demo", "--orders", "40", "--rows", "2000", "--patience", "0.2")
     assert code == 1
     assert "gave up after 0.2 s" in output

@@ -44,13 +44,13 @@ def labels():
     label()
 
 
-def test_a_workflow_function_that_is_called_outside_of_a_body_names_enqueue_and_call():
+def test_calling_a_workflow_directly_raises_an_error_that_suggests_enqueue_and_call():
     with pytest.raises(OutsideWorkflow, match=r"pack\.enqueue\(\).*pack\.call\(\)"):
         pack(1, 2)
 
 
 @pytest.mark.django_db
-def test_a_wait_inside_a_step_says_where_it_belongs():
+def test_the_error_for_a_wait_inside_a_step_says_to_move_it_between_steps():
     run = labels.enqueue()
     drain()
     with pytest.raises(OutsideWorkflow, match=r"step 'label'.* between two steps"):
@@ -86,7 +86,7 @@ def test_the_error_for_an_option_among_the_arguments_suggests_using():
         (lambda: Queue.objects.set("q", max_running=3), "concurrency"),
     ],
 )
-def test_an_unknown_option_names_the_one_that_is_meant(declare, meant):
+def test_a_misspelled_option_gets_a_suggestion(declare, meant):
     with pytest.raises((TypeError, InvalidLimit, InvalidOption), match=f"did you mean '{meant}'"):
         declare()
 
@@ -94,13 +94,13 @@ def test_an_unknown_option_names_the_one_that_is_meant(declare, meant):
 @pytest.mark.parametrize(
     ("option", "place"), [("cron", "@schedule"), ("rate_limit", "QUEUES"), ("concurrency", "limit_key")]
 )
-def test_an_option_that_belongs_elsewhere_says_where(option, place):
+def test_the_error_for_a_misplaced_option_says_where_it_belongs(option, place):
     with pytest.raises(TypeError, match=place):
         workflow(**{option: 5})
 
 
 @pytest.mark.django_db
-def test_an_enqueue_without_tables_says_how_they_are_made():
+def test_the_error_for_an_enqueue_without_tables_suggests_migrate():
     with connection.cursor() as cursor:
         cursor.execute("ALTER TABLE durable_workflow_status RENAME TO elsewhere")
     with pytest.raises(ProgrammingError) as raised:
@@ -117,7 +117,7 @@ def test_a_method_cannot_be_a_workflow():
 
 
 @pytest.mark.django_db
-def test_gather_says_that_it_takes_runs_one_by_one():
+def test_gather_and_wait_first_explain_that_each_argument_must_be_a_run():
     run = pack.enqueue(1)
     for call in (gather, wait_first):
         with pytest.raises(InvalidIdentifier, match=r"put a \* before the list"):
@@ -129,7 +129,7 @@ def test_gather_says_that_it_takes_runs_one_by_one():
 
 
 @pytest.mark.django_db
-def test_a_result_inside_a_transaction_names_drain_and_the_next_request():
+def test_the_error_for_result_in_a_transaction_mentions_drain_and_atomic_requests():
     run = pack.enqueue(1)
     with pytest.raises(InsideTransaction, match=r"drain\(\).*ATOMIC_REQUESTS"):
         run.result()
@@ -137,7 +137,7 @@ def test_a_result_inside_a_transaction_names_drain_and_the_next_request():
         gather(run)
 
 
-def test_a_blocking_call_in_async_code_names_its_twin():
+def test_the_error_for_a_blocking_call_in_async_code_suggests_the_async_version():
     async def view():
         pack.enqueue(1)
 
@@ -157,7 +157,7 @@ def test_an_error_about_a_huge_id_is_short():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_result_that_no_worker_will_bring_says_so(caplog, monkeypatch):
+def test_waiting_for_a_result_without_a_worker_logs_a_warning(caplog, monkeypatch):
     monkeypatch.setattr(results, "SILENT_FOR", 0.0)
     with pytest.raises(TimeoutError):
         pack.enqueue(1).result(timeout=0.1)
@@ -180,7 +180,7 @@ def test_a_message_to_an_ended_run_logs_a_warning_and_an_identical_enqueue_does_
 
 
 @pytest.mark.django_db
-def test_other_arguments_for_an_id_that_is_taken_are_warned_of(caplog):
+def test_reusing_an_id_with_different_arguments_logs_a_warning(caplog):
     pack.using(id="messages-2").enqueue(1)
     pack.using(id="messages-2").enqueue(2)
     (warning,) = caplog.messages
@@ -197,7 +197,7 @@ def test_a_misspelled_queue_gets_a_suggestion(caplog, typed, meant):
         assert (f"'{meant}'" in text) if meant else ("you mean" not in text)
 
 
-def test_the_size_of_a_payload_that_was_not_encoded_whole_is_called_a_lower_bound():
+def test_the_error_for_a_huge_payload_reports_its_size_as_a_lower_bound():
     with pytest.raises(PayloadTooLarge, match="at least"):
         pack.enqueue(("x" * 2**20,) * 64)
 
@@ -211,7 +211,7 @@ def test_an_enqueue_with_psycopg2_says_what_to_install(monkeypatch):
 
 
 @pytest.mark.django_db
-def test_a_long_reason_of_a_cancel_keeps_both_of_its_ends():
+def test_a_long_cancel_reason_is_truncated_in_the_middle():
     run = pack.enqueue(1)
     run.cancel("begin" + "x" * 9_000_000 + "end")
     with pytest.raises(WorkflowCancelled, match=r"(?s)begin.*end") as caught:
@@ -219,7 +219,7 @@ def test_a_long_reason_of_a_cancel_keeps_both_of_its_ends():
     assert len(caught.value.reason) < 11_000
 
 
-def test_shared_attributes_are_refused_at_once():
+def test_attributes_that_expand_to_too_many_values_are_rejected():
     value = []
     for _ in range(30):
         value = [value, value]

@@ -68,7 +68,7 @@ def test_a_run_that_fails_is_logged_as_an_error_with_its_traceback(caplog):
     assert "django_durable/engine" not in caplog.text
 
 
-def test_each_failed_try_is_a_warning_with_reason_and_place(caplog):
+def test_each_failed_attempt_logs_a_warning_with_the_error_and_its_location(caplog):
     often.enqueue()
     drain()
     tries = [record for record in caplog.records if record.levelno == logging.WARNING]
@@ -79,7 +79,7 @@ def test_each_failed_try_is_a_warning_with_reason_and_place(caplog):
         )
 
 
-def test_an_error_that_a_test_puts_in_the_way_of_a_step_shows_the_line_that_called_it(caplog):
+def test_the_traceback_of_an_injected_step_error_shows_the_calling_line(caplog):
     with fail_step(divide, OSError("down")):
         once.enqueue()
         drain()

@@ -1,4 +1,4 @@
-"""No input makes a reader open a file, start a process, import a script or raise an undocumented error."""
+"""Decoding input never opens a file, starts a process, imports a script or raises an undocumented error."""
 
 from __future__ import annotations
 
@@ -22,7 +22,7 @@ INPUTS = {"payloads": 2000, "errors": 1000, "durations": 1000, "cron": 300, "exp
 
 
 @pytest.mark.django_db(transaction=True)
-def test_the_readers_survive_seeded_inputs():
+def test_decoders_handle_fuzzed_input_safely():
     counts = [f"{reader}={count * size(1, thorough=10)}" for reader, count in INPUTS.items()]
     done = subprocess.run(
         [sys.executable, "-m", "tests.fuzz", *counts],
@@ -36,7 +36,7 @@ def test_the_readers_survive_seeded_inputs():
 
 
 @pytest.mark.parametrize("zone", ["Europe", "x" * 5000], ids=["folder", "too long"])
-def test_a_time_zone_that_is_no_file_is_unreadable(zone):
+def test_an_invalid_stored_time_zone_raises_payload_unreadable(zone):
     with pytest.raises(PayloadUnreadable, match="zone"):
         decode(json.dumps({"$": "datetime", "v": {"iso": "2027-01-01T00:00", "zone": zone}}), "json")
 

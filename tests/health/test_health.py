@@ -102,7 +102,7 @@ def broken():
 
 
 @pytest.mark.usefixtures("_runs")
-def test_unused_step_numbers_and_pending_waits_are_healthy():
+def test_unused_step_numbers_and_pending_waits_pass_the_health_check():
     assert problems(HOUR, deep=True) == []
     control.retry("parent")
     assert [row.number for row in control.steps("parent")] == [1, 2, 4]
@@ -137,7 +137,7 @@ def test_the_deep_check_names_the_damaged_run(execute, damage, expected):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_limit_is_exceeded_by_a_later_claim_but_not_by_lowering_it(execute):
+def test_a_claim_over_a_limit_is_reported_but_lowering_the_limit_is_not(execute):
     claimer = Claimer(ExecutorFactory().id, "default")
     Limit.objects.set("key", max_running=2)
     for name in "ab":
@@ -160,7 +160,7 @@ def test_the_deep_check_needs_no_write_access(execute):
         connection.close()
 
 
-def test_a_run_is_reported_once_a_live_worker_should_have_recovered_it(execute):
+def test_a_run_of_a_dead_worker_is_reported_when_its_recovery_is_overdue(execute):
     lost = ExecutorFactory().id
     job.using(id="stuck").enqueue()
     Claimer(lost, "default").claim("default", 1)
@@ -192,7 +192,7 @@ def test_a_run_that_is_overdue_is_reported_unless_its_queue_is_paused(execute, d
 
 
 @pytest.mark.usefixtures("_runs")
-def test_a_run_that_is_woken_just_as_the_check_begins_has_not_lost_its_wake_up():
+def test_a_run_woken_during_the_check_is_not_reported_as_a_lost_wake_up():
     """Statements that are sent together share a timestamp, so the wake-up is later than the check's."""
     wake = "SELECT durable_send('receiver', '1', 'second')"
     with connection.cursor() as cursor:
@@ -286,7 +286,7 @@ def test_a_run_that_a_bad_deploy_has_stopped_is_reported(reported, monkeypatch):
     assert [reason.error for reason in control.why_waiting(run)] == ["UnexpectedStep"]
 
 
-def test_a_retry_that_was_postponed_does_not_lack_its_code(reported):
+def test_a_postponed_retry_is_not_reported_as_missing_code(reported):
     run = job.using(max_attempts=2).enqueue(True)
     Runner(Writer("default"), "default").run(
         *Claimer(ExecutorFactory().id, "default").claim("default", 1).runs
@@ -297,7 +297,7 @@ def test_a_retry_that_was_postponed_does_not_lack_its_code(reported):
     assert (reported(), control.why_waiting(run)[0].cause) == ([], "retry")
 
 
-def test_a_step_that_snoozes_is_not_failing(admin_client):
+def test_a_snoozed_step_is_not_reported_as_retrying(admin_client):
     @step
     def poll():
         raise Snooze(HOUR)
@@ -352,7 +352,7 @@ def test_a_sleeping_run_whose_version_has_no_worker_is_reported_when_it_is_due(r
 
 
 @pytest.mark.parametrize(("seconds", "causes"), [(5, []), (300, ["not_stopping"])])
-def test_code_that_does_not_stop_is_reported(reported, seconds, causes):
+def test_code_that_keeps_running_after_a_cancel_is_reported(reported, seconds, causes):
     run = job.enqueue()
     run.cancel()
     ExecutorFactory(steps={STUCK_RUNS: [[run.id, seconds]]})

@@ -72,19 +72,19 @@ ENDS = {
 
 @pytest.mark.parametrize("end", ENDS)
 @pytest.mark.parametrize("use_tz", [True, False], ids=["aware", "naive"])
-def test_unchanged_code_fits_however_the_run_ended(settings, end, use_tz):
+def test_unchanged_code_matches_the_history_however_the_run_ended(settings, end, use_tz):
     settings.USE_TZ = use_tz
     run = recorded(ENDS[end])
     assert "calls replayed" in replay(run)
 
 
-def test_a_parked_run_fits():
+def test_a_quarantined_run_replays_without_a_mismatch():
     run = recorded(lambda: first())
     WorkflowStatus.objects.filter(pk=run.id).update(status="MAX_RECOVERY_ATTEMPTS_EXCEEDED", output=None)
     assert "1 of 1 calls replayed" in replay(run)
 
 
-def test_a_set_that_is_written_in_another_order_fits():
+def test_a_set_result_in_a_different_order_is_not_a_mismatch():
     texts = [f"text {n}" for n in range(1000)]
     backwards = texts[::-1]
     run = recorded(lambda: set(texts))
@@ -93,7 +93,7 @@ def test_a_set_that_is_written_in_another_order_fits():
 
 
 @pytest.mark.parametrize("now", [{"other"}, {"text", "more"}, None])
-def test_a_set_with_other_members_is_reported_as_another_value(now):
+def test_a_set_result_with_different_members_is_a_mismatch(now):
     run = recorded(lambda: {"text"})
     deploy(lambda: now)
     with pytest.raises(CommandError, match="different value"):
@@ -101,14 +101,14 @@ def test_a_set_with_other_members_is_reported_as_another_value(now):
 
 
 @pytest.mark.parametrize("now", [Fail("no"), KeyError("no"), SystemExit(3)])
-def test_another_error_is_still_reported(now):
+def test_a_replay_that_raises_a_different_error_is_a_mismatch(now):
     run = recorded(lambda: raises(ValueError("no")))
     deploy(lambda: raises(now))
     with pytest.raises(CommandError, match="raised"):
         replay(run)
 
 
-def test_a_replay_pauses_unpauses_and_promotes_nothing():
+def test_a_dry_run_does_not_pause_or_unpause_queues_or_promote_versions():
     AppVersion.objects.create(name="one", registered_at=Now(), promoted_at=Now())
 
     def manages():
@@ -154,7 +154,7 @@ def test_a_write_outside_a_step_is_reported_and_changes_nothing(body):
     Group.objects.create(name="the transaction around it goes on")
 
 
-def test_a_body_that_reads_the_database_is_replayed(django_capture_on_commit_callbacks):
+def test_a_workflow_that_reads_the_database_is_replayed(django_capture_on_commit_callbacks):
     told = []
 
     def reads():
@@ -170,7 +170,7 @@ def test_a_body_that_reads_the_database_is_replayed(django_capture_on_commit_cal
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_write_outside_a_step_is_reported_in_an_async_body():
+def test_a_write_outside_a_step_is_reported_in_an_async_workflow():
     @workflow(name="replayed")
     async def writes():
         await Group.objects.acreate(name=f"group {await Group.objects.acount()}")
@@ -182,6 +182,6 @@ def test_a_write_outside_a_step_is_reported_in_an_async_body():
     assert Group.objects.count() == 1
 
 
-def test_a_run_under_way_that_waits_fits():
+def test_a_waiting_run_replays_up_to_its_wait():
     run = recorded(lambda: recv("m"))
     assert "call 1, durable.recv" in replay(run)

@@ -31,7 +31,7 @@ def have_entered(count: int) -> Callable[[], bool]:
     ],
     ids=["queue", "key"],
 )
-def test_an_edit_reaches_the_workers_that_run(start, set_to, clear):
+def test_running_workers_pick_up_an_edited_limit(start, set_to, clear):
     set_to(1)
     for _ in range(6):
         gated.using(limit_key="gate").enqueue("g")
@@ -61,7 +61,7 @@ def test_an_edit_reaches_the_workers_that_run(start, set_to, clear):
     ],
     ids=["queue set", "queue cleared", "key cleared", "key saved"],
 )
-def test_room_that_an_edit_makes_is_used_before_its_queue_is_due(start, limit, more):
+def test_raising_a_limit_starts_runs_without_waiting_for_a_poll(start, limit, more):
     Queue.objects.set("seldom", polling_interval=3600)
     limit()
     worker = start().says("registered")
@@ -75,7 +75,7 @@ def test_room_that_an_edit_makes_is_used_before_its_queue_is_due(start, limit, m
     assert worker.stop() == 0
 
 
-def test_a_place_that_a_stopping_worker_leaves_is_filled_without_waiting_for_a_poll(start):
+def test_capacity_freed_by_a_stopping_worker_is_used_without_waiting_for_a_poll(start):
     Queue.objects.set("default", concurrency=1)
     gated.enqueue("first")
     stopping = start("--poll-interval=100")

@@ -60,7 +60,7 @@ def test_a_worker_with_too_few_connections_reports_that_and_exits(start, url):
     assert "needs at least 3 connections" in worker.lines
 
 
-def test_with_a_pool_of_the_default_size_all_runs_end(start):
+def test_all_runs_finish_with_a_connection_pool_of_the_default_size(start):
     books.enqueue_many([((), {})] * RUNS)
     worker = start(DURABLE_POOL="1")
     until(are_all(Status.SUCCESS), MINUTE)
@@ -68,7 +68,7 @@ def test_with_a_pool_of_the_default_size_all_runs_end(start):
     assert worker.stop() == 0
 
 
-def test_async_steps_isolated_steps_and_threads_get_their_turn_in_a_small_pool(start):
+def test_async_steps_isolated_steps_and_threads_all_get_connections_from_a_small_pool(start):
     start(DURABLE_POOL="1")
     for body in (queries_then_awaits, queries_on_a_thread, queries_then_isolates):
         runs = body.enqueue_many([((), {})] * 4)
@@ -84,7 +84,7 @@ def test_a_connection_that_the_code_returns_to_the_pool_is_reset(start):
         assert cursor.fetchone() == (True,)
 
 
-def test_a_slot_keeps_a_connection_on_which_its_body_still_iterates(start):
+def test_a_slot_keeps_a_connection_on_which_its_workflow_still_iterates(start):
     for name in "abc":
         Probe.note("", name)
     run = iterates_and_awaits.enqueue()
@@ -106,7 +106,7 @@ def allow_connections(limit):
 
 
 @pytest.mark.parametrize("url", [50], indirect=True)
-def test_code_waits_at_its_query_until_it_gets_a_connection_or_must_stop(start, url, tmp_path):
+def test_a_query_waits_for_a_free_connection_unless_its_run_is_stopped(start, url, tmp_path):
     def enqueue(workflow, name, **options):
         files.append(tmp_path / f"marks-{len(files)}")
         return workflow.enqueue(name, str(files[-1]), **options)
@@ -138,7 +138,9 @@ def test_code_waits_at_its_query_until_it_gets_a_connection_or_must_stop(start, 
 
 @pytest.mark.parametrize("isolated", [False, "reuse"])
 @pytest.mark.parametrize("url", [50], indirect=True)
-def test_code_whose_own_thread_was_refused_is_repeated_once_there_is_room(start, url, tmp_path, isolated):
+def test_a_step_whose_thread_got_no_connection_is_repeated_once_one_is_available(
+    start, url, tmp_path, isolated
+):
     start("--no-listen", "--no-maintenance", DATABASE_URL=url)
     echo.enqueue().result(timeout=MINUTE)
     allow_connections(3)  # The worker needs two, and the step itself takes the third.
@@ -153,7 +155,7 @@ def test_code_whose_own_thread_was_refused_is_repeated_once_there_is_room(start,
 
 
 @pytest.mark.parametrize("url", [50], indirect=True)
-def test_the_wait_before_a_body_is_repeated_is_reported_and_ends_at_a_cancel(start, url, tmp_path):
+def test_the_wait_before_a_workflow_is_repeated_is_reported_and_ends_at_a_cancel(start, url, tmp_path):
     start("--no-listen", "--no-maintenance", DATABASE_URL=url)
     echo.enqueue().result(timeout=MINUTE)
     allow_connections(0)
@@ -165,7 +167,7 @@ def test_the_wait_before_a_body_is_repeated_is_reported_and_ends_at_a_cancel(sta
 
 
 @pytest.mark.parametrize("url", [50], indirect=True)
-def test_a_shortage_spares_the_connection_of_an_ended_thread_whose_iterator_is_in_use(start, url, tmp_path):
+def test_a_connection_shortage_does_not_close_a_connection_with_an_open_iterator(start, url, tmp_path):
     Ledger.objects.bulk_create(Ledger() for _ in range(3))
     start(DATABASE_URL=url)
     run = call.enqueue("continue_iterator_of_thread", str(file := tmp_path / "marks"))
@@ -234,7 +236,7 @@ def test_a_worker_keeps_its_runs_while_its_heartbeat_has_no_connection(start, ur
     assert len(read_marks(file)) == 1
 
 
-def test_a_wait_for_the_pool_is_reported_and_ends_at_a_cancel_or_a_timeout(start, tmp_path):
+def test_waiting_for_a_pooled_connection_is_reported_and_ends_on_cancel_or_timeout(start, tmp_path):
     def fill_pool(file):
         runs = [call.enqueue("hold_connection", str(file)) for _ in range(2)]
         until(lambda: len(read_marks(file)) == 2)

@@ -63,7 +63,7 @@ def test_a_task_is_stopped_at_its_limits_and_can_clean_up(start, jobs):
     assert (get_errors(small), get_errors(large)) == ([], ["StepOutOfMemory"])
 
 
-def test_a_task_has_its_context_and_ends_as_it_would_in_the_worker(start, jobs):
+def test_an_isolated_task_has_the_same_context_and_outcomes_as_an_ordinary_task(start, jobs):
     with translation.override("de"):
         described = jobs.describe.enqueue()
     plain, isolated = jobs.get_pid.enqueue(), jobs.get_pid.using(isolated=True).enqueue()
@@ -89,7 +89,7 @@ def test_a_task_has_its_context_and_ends_as_it_would_in_the_worker(start, jobs):
     assert [probe.step for probe in signals] == ["started", "stopping"]
 
 
-def test_a_cancel_kills_the_task_its_programs_and_its_query(start, jobs):
+def test_a_cancel_kills_an_isolated_task_its_subprocesses_and_its_query(start, jobs):
     result = jobs.hold_transaction.enqueue()
     start("--slots", "1", DURABLE_LEASE="30")
     until(count_sleeping_queries, 90)

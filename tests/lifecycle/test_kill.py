@@ -17,7 +17,7 @@ MOMENTS = (1, 9, 23, 55, 90, 134, 180, 230, 280, 330)  # traces left of 480, at 
 
 
 @pytest.mark.parametrize("moment", size(MOMENTS[::3], thorough=MOMENTS))
-def test_a_kill_at_any_moment_loses_and_doubles_nothing(start, moment):
+def test_killing_a_worker_at_any_moment_loses_and_duplicates_no_work(start, moment):
     runs = {handle.id for handle in six_steps.enqueue_many([((), {})] * RUNS)}
     victim = start("--slots=4")
     until(lambda: Probe.objects.count() >= moment)

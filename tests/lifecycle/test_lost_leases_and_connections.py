@@ -43,7 +43,7 @@ def test_a_worker_that_was_frozen_past_its_lease_writes_nothing_any_more(start, 
     assert "1 claimed, 1 superseded" in _last_words(zombie)
 
 
-def test_a_frozen_worker_goes_on_as_a_new_executor(start):
+def test_a_frozen_worker_registers_again_after_losing_its_lease(start):
     gated.enqueue("g")
     zombie = start("--slots=2")
     until(lambda: entered() == 1)
@@ -60,7 +60,7 @@ def test_a_frozen_worker_goes_on_as_a_new_executor(start):
     until(are_all(Status.SUCCESS))
 
 
-def test_connections_cut_again_and_again_lose_and_double_nothing(start):
+def test_repeated_disconnects_lose_and_duplicate_no_work(start):
     runs = [handle.id for handle in six_steps.enqueue_many([((), {})] * 60)]
     worker = start("--slots=4")
     for moment in (5, 40, 80, 120, 160, 200):
@@ -77,7 +77,7 @@ def test_connections_cut_again_and_again_lose_and_double_nothing(start):
     assert "Traceback" not in worker.lines
 
 
-def test_an_idle_worker_whose_connections_were_cut_works_on(start):
+def test_an_idle_worker_keeps_working_after_its_connections_are_cut(start):
     worker = start().says("registered")
     until(lambda: len(worker.backends()) >= 4)
     terminate_backends(worker)
@@ -103,7 +103,7 @@ def test_a_limit_holds_while_a_killed_worker_is_replaced(start):
     assert list(events) == ["enter"] + ["enter", "exit"] * 3
 
 
-def test_recovery_needs_no_free_slot(start):
+def test_recovery_works_while_all_slots_are_busy(start):
     """B063: the limit is filled by what a killed worker ran."""
     Queue.objects.filter(pk="default").update(concurrency=2)
     gated.enqueue_many([(("g",), {})] * 6)

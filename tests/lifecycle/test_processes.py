@@ -16,7 +16,7 @@ def pids() -> set[int]:
     return set(Executor.objects.alive().values_list("pid", flat=True))
 
 
-def test_a_killed_child_is_replaced_and_its_work_taken_over(start):
+def test_a_killed_child_process_is_replaced_and_its_work_is_recovered(start):
     runs = gated.enqueue_many([(("g",), {})] * 2)
     parent = start("--processes=2", "--slots=1")
     until(lambda: Probe.objects.filter(ev="enter").count() == 2)
@@ -43,13 +43,13 @@ def test_child_processes_that_reach_max_tasks_are_replaced(start):
     assert parent.stop() == 0
 
 
-def test_a_burst_with_several_processes_ends_when_all_runs_have_ended(start):
+def test_a_burst_worker_with_several_processes_ends_when_all_runs_have_ended(start):
     six_steps.enqueue_many([((), {})] * 12)
     assert start("--processes=2", "--burst").wait() == 0
     assert are_all(Status.SUCCESS)()
 
 
-def test_children_end_when_their_parent_is_gone(start):
+def test_child_processes_exit_when_their_parent_dies(start):
     parent = start("--processes=2")
     until(lambda: len(pids()) == 2)
     os.kill(parent.pid, signal.SIGKILL)

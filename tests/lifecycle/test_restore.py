@@ -110,7 +110,7 @@ def project(old, tmp_path):
 
 
 @pytest.mark.parametrize("copy", [restore_dump, replicate])
-def test_each_run_finishes_once_and_in_order_on_the_copy(copy, old, new, project):
+def test_each_run_finishes_once_and_in_order_on_a_restored_database(copy, old, new, project):
     def read_notes():
         return {file.stem: file.read_text().splitlines() for file in project.folder.glob("*.txt")}
 

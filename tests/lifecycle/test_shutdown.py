@@ -40,7 +40,7 @@ def test_sigterm_lets_running_runs_finish_and_stops_further_claims(start):
     assert "2 claimed, 2 succeeded, 0 released" in worker.lines
 
 
-def test_unfinished_runs_are_released_to_their_positions_and_their_claim_does_not_count(start):
+def test_shutdown_requeues_unfinished_runs_in_position_without_counting_an_attempt(start):
     gated.enqueue_many([(("g",), {})] * 4)
     places = columns("id", "seq", "line")
     worker = start("--slots=2", "--shutdown-timeout=0.5")
@@ -71,7 +71,7 @@ def test_a_second_signal_releases_the_runs_at_once(start, number, code):
     assert columns("status", "claims") == [(Status.ENQUEUED, 0)]
 
 
-def test_the_lease_is_renewed_as_long_as_a_drain_takes(start):
+def test_the_lease_is_renewed_throughout_a_graceful_shutdown(start):
     gated.enqueue("g")
     first = start("--shutdown-timeout=60")
     until(lambda: entered() == 1)
@@ -87,7 +87,7 @@ def test_the_lease_is_renewed_as_long_as_a_drain_takes(start):
     assert "nothing claimed" in second.lines
 
 
-def test_a_burst_ends_with_0_when_nothing_is_ready_and_nothing_runs(start):
+def test_a_burst_worker_exits_with_0_when_no_work_is_left(start):
     six_steps.enqueue_many([((), {})] * 12)
     later = six_steps.using(delay=3600).enqueue()
     assert start("--burst", "--slots=3").wait() == 0
@@ -95,7 +95,7 @@ def test_a_burst_ends_with_0_when_nothing_is_ready_and_nothing_runs(start):
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 12
 
 
-def test_a_burst_ends_when_every_queue_is_paused(start):
+def test_a_burst_worker_ends_when_every_queue_is_paused(start):
     run = gated.enqueue("g")
     control.pause("default")
     assert start("--burst").wait() == 0

@@ -12,7 +12,9 @@ pytestmark = pytest.mark.slow
 
 
 @pytest.mark.parametrize(("limit", "isolated"), [("--max-memory=1", "reuse"), ("--max-tasks=1", False)])
-def test_recycling_waits_for_a_run_and_reports_that(start, tmp_path, limit, isolated):
+def test_a_worker_due_for_recycling_waits_for_its_run_and_the_health_check_reports_it(
+    start, tmp_path, limit, isolated
+):
     run = call.enqueue("wait_for_file", str(tmp_path / "marks"), isolated=isolated)
     worker = start(limit, "--shutdown-timeout=0").says(f"waiting for .* {run.id}")
     until(lambda: run.id in str(health.problems(max_age=0.5)))
@@ -22,7 +24,7 @@ def test_recycling_waits_for_a_run_and_reports_that(start, tmp_path, limit, isol
     assert (run.status, later.status, len(read_marks(tmp_path / "marks"))) == ("SUCCESS", "ENQUEUED", 1)
 
 
-def test_a_run_that_shutdowns_keep_interrupting_is_a_problem_until_it_ends(start, tmp_path):
+def test_a_run_repeatedly_interrupted_by_shutdowns_is_reported_until_it_finishes(start, tmp_path):
     def is_reported():
         return run.id in str(health.problems(deep=True))
 

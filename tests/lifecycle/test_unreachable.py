@@ -42,7 +42,7 @@ def test_a_worker_without_a_database_waits_for_it_and_can_be_stopped(start, tmp_
     assert "Traceback" not in worker.lines
 
 
-def test_a_worker_that_found_no_database_works_when_it_comes(start, tmp_path):
+def test_a_worker_started_without_a_database_works_once_it_is_reachable(start, tmp_path):
     folder = tmp_path / "later"
     folder.mkdir()
     run = six_steps.enqueue()
@@ -65,7 +65,7 @@ def test_a_worker_that_found_no_database_works_when_it_comes(start, tmp_path):
     ],
     ids=["no database", "no role", "no name"],
 )
-def test_a_permanent_connection_error_ends_the_start_with_one_line(start, change, told, processes):
+def test_a_permanent_connection_error_aborts_startup_with_a_one_line_message(start, change, told, processes):
     wrong = urlsplit(database_url())._replace(**change).geturl()
     worker = start(*processes, DATABASE_URL=wrong, DURABLE_LEASE="5")
     assert worker.wait() == 1
@@ -122,7 +122,9 @@ def test_a_worker_with_unresponsive_connections_still_stops_and_another_takes_ov
 
 
 @pytest.mark.parametrize("severity", ["FATAL", "ERROR"])
-def test_a_poolers_internal_error_before_it_hangs_up_uses_no_attempt(start, proxy, tmp_path, severity):
+def test_a_disconnect_after_an_internal_pooler_error_does_not_use_an_attempt(
+    start, proxy, tmp_path, severity
+):
     start(DATABASE_URL=proxy.url)
     kinds = [
         (call, {}),
@@ -138,7 +140,7 @@ def test_a_poolers_internal_error_before_it_hangs_up_uses_no_attempt(start, prox
 
 
 @pytest.mark.parametrize("isolated", [False, "reuse"])
-def test_a_step_that_wraps_the_error_of_a_full_disk_waits_for_room(start, tmp_path, isolated):
+def test_a_step_that_wraps_a_disk_full_error_is_repeated_when_writes_succeed(start, tmp_path, isolated):
     file = str(tmp_path / "marks")
     with fault("53100", times=6, condition="OLD.status = 'PENDING'"):
         worker = start()

@@ -49,14 +49,14 @@ def ends(how, text):
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("how", ["cancel", "step", "note"])
-def test_a_handler_of_the_project_gets_escaped_text(caplog, how):
+def test_project_log_handlers_receive_escaped_text(caplog, how):
     caplog.set_level(logging.DEBUG, "django_durable")
     ends.enqueue(how, EVIL)
     drain()
     assert_harmless("\n".join(map(logging.Formatter().format, caplog.records)))
 
 
-def test_every_logger_of_the_package_escapes(caplog):
+def test_every_package_logger_escapes_control_characters(caplog):
     sources = "".join(path.read_text() for path in Path(django_durable.__file__).parent.rglob("*.py"))
     names = set(re.findall(r'getLogger\("(django_durable[^"]*)"\)', sources))
     assert len(names) > 10
@@ -67,7 +67,7 @@ def test_every_logger_of_the_package_escapes(caplog):
 
 
 @pytest.mark.parametrize("formatter", [logs.TextLines, logs.JSONLines])
-def test_the_formats_of_the_worker_escape_the_records_of_the_project(formatter):
+def test_worker_log_formatters_escape_control_characters_in_project_records(formatter):
     error = ValueError(EVIL)
     record = logging.makeLogRecord({"name": "shop", "msg": EVIL, "exc_info": (ValueError, error, None)})
     assert_harmless(formatter().format(record))
@@ -84,7 +84,7 @@ def printed(*args):
 
 
 @pytest.mark.django_db
-def test_commands_escape_what_an_imported_run_holds(tmp_path):
+def test_commands_escape_control_characters_in_an_imported_run(tmp_path):
     document = json.loads(printed("durable_runs", "export", ends.enqueue("return", "").id))
     document["run"] |= {"name": EVIL, "queue": EVIL, "error": "\x1b[2J", "status": "ERROR"}
     document["run"]["completed_at"] = document["run"]["created_at"]

@@ -36,7 +36,7 @@ def events():
     sentry_sdk.get_global_scope().set_client(None)
 
 
-def test_a_failed_run_is_one_event_with_its_traceback(events):
+def test_a_failed_run_creates_one_sentry_event_with_its_traceback(events):
     @step(max_attempts=2, interval=0)
     def charge():
         raise LookupError("card declined")

@@ -51,7 +51,7 @@ def running(count: int, executor: Executor) -> list[WorkflowStatus]:
     return list(WorkflowStatus.objects.filter(executor=executor).order_by("seq"))
 
 
-def test_recovery_requeues_a_lost_executors_runs_at_their_positions_and_deletes_its_row(recovery):
+def test_recovery_requeues_a_dead_workers_runs_in_position_and_deletes_its_row(recovery):
     before = running(3, ExecutorFactory.create(lost=True))
     done = recovery.run_once()
     assert (len(done.executors), done.returned, done.parked) == (1, 3, 0)
@@ -63,7 +63,7 @@ def test_recovery_requeues_a_lost_executors_runs_at_their_positions_and_deletes_
         assert (run.claim_token, run.executor_id, run.claim_seq, run.started_at) == (None, None, None, None)
 
 
-def test_a_lost_worker_is_kept_for_a_day_and_named_on_its_runs(db):
+def test_a_dead_worker_is_listed_for_a_day_and_recorded_in_the_activity_of_its_runs(db):
     worker = ExecutorFactory.create(lost=True, hostname="web-1", pid=7)
     runs = running(3, worker)
     done = Recovery("default", LEASE, batch=2).run_once()
@@ -79,7 +79,7 @@ def test_a_lost_worker_is_kept_for_a_day_and_named_on_its_runs(db):
     assert [lost.pk for lost in LostWorker.objects.all()] == [later.pk]
 
 
-def test_recovery_leaves_the_runs_of_a_live_executor_alone(recovery):
+def test_recovery_ignores_the_runs_of_a_live_worker(recovery):
     living = ExecutorFactory.create()
     before = running(2, living)
     assert recovery.run_once().runs == 0
@@ -99,7 +99,7 @@ def test_recovery_continues_in_batches_until_no_run_is_left(db, monkeypatch):
     assert done.returned == 10
 
 
-def test_recovery_parks_a_run_that_was_claimed_too_often(recovery, settings):
+def test_recovery_quarantines_a_run_that_was_claimed_too_often(recovery, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
     executor = ExecutorFactory.create(lost=True)
     worn, fresh = running(2, executor)
@@ -114,7 +114,7 @@ def test_recovery_parks_a_run_that_was_claimed_too_often(recovery, settings):
     assert fresh.status == Status.ENQUEUED
 
 
-def test_the_error_of_a_parked_run_says_why_and_what_to_do(recovery, settings):
+def test_the_error_of_a_quarantined_run_says_why_and_what_to_do(recovery, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
     executor = ExecutorFactory.create(lost=True, hostname="kiln", pid=77)
     (worn,) = running(1, executor)
@@ -127,7 +127,7 @@ def test_the_error_of_a_parked_run_says_why_and_what_to_do(recovery, settings):
         assert part in told.message
 
 
-def test_the_error_of_a_parked_run_names_its_executor_even_if_that_row_is_gone(db, settings):
+def test_the_quarantine_error_identifies_the_worker_even_if_its_row_is_deleted(db, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 2}
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
@@ -142,7 +142,7 @@ def test_the_error_of_a_parked_run_names_its_executor_even_if_that_row_is_gone(d
     assert str(executor.id) in summary(worn.error).message
 
 
-def test_runs_of_an_executor_without_a_row_are_recovered_after_one_lease(db):
+def test_runs_of_an_unregistered_worker_are_recovered_after_one_lease(db):
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
     executor = ExecutorFactory.create()
@@ -153,7 +153,7 @@ def test_runs_of_an_executor_without_a_row_are_recovered_after_one_lease(db):
     assert clock.go_on(1, recovery) == 1
 
 
-def test_an_executor_that_registers_again_keeps_its_runs(db):
+def test_a_worker_that_registers_again_keeps_its_runs(db):
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
     executor = ExecutorFactory.create()
@@ -166,7 +166,7 @@ def test_an_executor_that_registers_again_keeps_its_runs(db):
     assert recovery.run_once().runs == 0
 
 
-def test_a_run_that_another_transaction_holds_is_left_to_the_next_pass(transactional_db, django_db_blocker):
+def test_recovery_leaves_a_locked_run_for_its_next_pass(transactional_db, django_db_blocker):
     from tests.support.race import Side
 
     executor = ExecutorFactory.create(lost=True)
@@ -186,7 +186,7 @@ def test_a_run_that_another_transaction_holds_is_left_to_the_next_pass(transacti
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.ENQUEUED}
 
 
-def test_recovery_sends_executor_lost_for_a_lost_executor(recovery):
+def test_recovery_sends_the_executor_lost_signal_for_a_dead_worker(recovery):
     heard = []
 
     def hear(sender: object, **facts: object) -> None:
@@ -201,7 +201,7 @@ def test_recovery_sends_executor_lost_for_a_lost_executor(recovery):
     assert heard == [(executor.id, None)]
 
 
-def test_a_receiver_that_raises_stops_nothing(recovery):
+def test_a_signal_receiver_that_raises_does_not_stop_recovery(recovery):
     def complain(**_: object) -> None:
         raise RuntimeError("not today")
 
@@ -213,7 +213,7 @@ def test_a_receiver_that_raises_stops_nothing(recovery):
         executor_lost.disconnect(complain)
 
 
-def test_recovery_leaves_a_run_that_another_executor_has_claimed_since(recovery):
+def test_recovery_skips_a_run_that_another_worker_has_since_claimed(recovery):
     """The condition is asked again where it is written."""
     lost = ExecutorFactory.create(lost=True)
     (run,) = running(1, lost)
@@ -239,7 +239,7 @@ def test_a_worker_that_had_no_outage_recovers_runs_at_once(patient):
     assert recovery.run_once().runs == 1
 
 
-def test_after_an_outage_others_get_a_heartbeat_to_renew_their_leases(patient, monkeypatch):
+def test_recovery_waits_one_heartbeat_after_an_outage_so_workers_can_renew_leases(patient, monkeypatch):
     recovery, clock = patient
     with monkeypatch.context() as away:
         in_sql("select_lost_workers", "owner.executor_id, false", "owner.executor_id, 1 / 0 = 1")(away)
@@ -260,7 +260,7 @@ def test_a_worker_that_was_frozen_waits_one_heartbeat_before_it_recovers_runs(tr
     assert clock.go_on(HEARTBEAT, recovery) == 1
 
 
-def test_an_executor_without_a_row_gets_another_full_lease_after_an_outage(db):
+def test_an_unregistered_worker_gets_another_full_lease_after_an_outage(db):
     clock = Clock()
     recovery = Recovery("default", LEASE, clock=clock)
     running(1, ExecutorFactory.create())

@@ -85,12 +85,12 @@ class TestDeadlines:
         assert isinstance(error, WorkflowCancelled)
         assert reason in str(error)
 
-    def test_a_pass_cancels_at_most_one_batch_of_runs(self, db):
+    def test_a_maintenance_pass_cancels_at_most_one_batch_of_runs(self, db):
         for _ in range(5):
             WorkflowFactory.create(status=Status.ENQUEUED, deadline=ago(1))
         assert [len(cancel_overdue("default", batch=2).timed_out) for _ in range(4)] == [2, 2, 1, 0]
 
-    def test_a_pass_sets_no_idle_timeout_on_the_callers_transaction(self, db):
+    def test_a_maintenance_pass_sets_no_idle_timeout_on_the_callers_transaction(self, db):
         cancel_overdue("default")
         with connection.cursor() as cursor:
             cursor.execute("SHOW idle_in_transaction_session_timeout")
@@ -114,7 +114,7 @@ class TestPruner:
             owner = "id" if table is WorkflowStatus else "workflow_id"
             assert set(table.objects.values_list(owner, flat=True)) == {young.id}, table
 
-    def test_each_status_has_an_age_of_its_own_and_one_without_is_kept(self, db):
+    def test_retention_is_per_status_and_a_status_without_a_period_is_kept(self, db):
         runs = {status: WorkflowFactory.create(status=status, completed_at=ago(5 * DAY)) for status in FINAL}
         Pruner("default", {"SUCCESS": DAY, "ERROR": 9 * DAY, "CANCELLED": None}).run_once()
         kept = set(WorkflowStatus.objects.values_list("id", flat=True))
@@ -156,7 +156,7 @@ class TestPruner:
         assert again.result() == 2
         assert not StepOutput.objects.exists()
 
-    def test_each_pass_deletes_one_batch_and_skips_the_runs_that_are_kept(self, db):
+    def test_each_maintenance_pass_deletes_one_batch_and_skips_the_runs_that_are_kept(self, db):
         for age in range(20, 10, -1):
             WorkflowFactory.create(completed_at=ago(age * DAY))
             WorkflowFactory.create(status=Status.ERROR, completed_at=ago(age * DAY))
@@ -167,7 +167,7 @@ class TestPruner:
         WorkflowFactory.create(completed_at=ago(30 * DAY))  # older than where the last pass ended
         assert retention_module.run_once().total == 1
 
-    def test_a_locked_run_is_left_for_the_next_pass(self, transactional_db):
+    def test_a_locked_run_is_left_for_the_next_maintenance_pass(self, transactional_db):
         from tests.support.race import Side
 
         run = WorkflowFactory.create(completed_at=ago(2 * DAY))
@@ -182,7 +182,7 @@ class TestPruner:
         finally:
             other.close()
 
-    def test_counted_starts_are_deleted_when_no_rate_limit_needs_them(self, db):
+    def test_rate_limit_records_are_deleted_when_no_limit_needs_them(self, db):
         LimitFactory.create(key="k", max_starts=1, window=timedelta(hours=2))
         RateStart.objects.bulk_create(
             [RateStart(bucket="limit\x1fk", started_at=ago(hours * 3600)) for hours in (9, 5, 3, 1)]
@@ -192,7 +192,7 @@ class TestPruner:
         Limit.objects.all().delete()
         assert Pruner("default", {}).run_once().starts == 1
 
-    def test_each_rate_limit_keeps_its_starts_for_its_own_window(self, db):
+    def test_rate_limit_records_are_kept_for_the_window_of_their_own_limit(self, db):
         LimitFactory.create(key="k", max_starts=1, window=timedelta(days=30))
         QueueFactory.create(
             name="q",
@@ -212,7 +212,9 @@ class TestPruner:
         assert [left[bucket] for bucket in buckets] == [3, 1, 2, 1]
 
     @pytest.mark.parametrize("batch", [1, 3, 100])
-    def test_repeated_passes_prune_the_starts_of_all_buckets_and_then_stop(self, db, monkeypatch, batch):
+    def test_repeated_pruning_deletes_the_old_records_of_all_rate_limits_and_then_stops(
+        self, db, monkeypatch, batch
+    ):
         monkeypatch.setattr(retention_module, "BUCKETS", 2)
         RateStart.objects.bulk_create(
             RateStart(bucket=limit_bucket(f"k{number % 5}"), started_at=ago(hours * 3600))
@@ -227,7 +229,7 @@ class TestPruner:
 
 
 class TestRelease:
-    def test_released_runs_keep_their_positions_and_their_claim_does_not_count(self, db):
+    def test_released_runs_keep_their_queue_position_and_claim_count(self, db):
         echo.enqueue_many([((number,), {}) for number in range(3)])
         before = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         runs = claim_ready(2)
@@ -235,7 +237,7 @@ class TestRelease:
         after = list(WorkflowStatus.objects.order_by("seq").values("id", "seq", "line", "claims", "attempt"))
         assert after == before
 
-    def test_a_release_with_an_old_token_changes_nothing(self, db):
+    def test_releasing_a_run_with_a_stale_claim_token_changes_nothing(self, db):
         echo.enqueue(1)
         (mine,) = claim_ready(1)
         release([mine])

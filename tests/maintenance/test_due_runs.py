@@ -64,7 +64,7 @@ def test_a_due_run_gets_the_same_column_values_as_an_enqueued_run(db):
     assert run.enqueued_xid == enqueued.enqueued_xid
 
 
-def test_a_batch_takes_the_earliest_and_leaves_the_rest_to_the_next(db):
+def test_a_batch_queues_the_earliest_due_runs_and_leaves_the_rest_for_the_next_batch(db):
     runs = [delayed(-10 + number) for number in range(5)]
     enqueue_delayed("default", batch=2)
     assert in_line() == [run.id for run in runs[:2]]
@@ -72,7 +72,7 @@ def test_a_batch_takes_the_earliest_and_leaves_the_rest_to_the_next(db):
     assert in_line() == [run.id for run in runs[:4]]
 
 
-def test_a_due_run_that_a_peer_has_locked_is_skipped(transactional_db):
+def test_a_due_run_that_another_worker_has_locked_is_skipped(transactional_db):
     from tests.support.race import Side
 
     held, free = delayed(-2), delayed(-1)

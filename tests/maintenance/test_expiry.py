@@ -25,7 +25,7 @@ def let_expire():
     cancel_overdue("default")
 
 
-def test_a_run_whose_worker_died_goes_on_after_its_expiry(drain, die_once):
+def test_a_run_whose_worker_died_continues_after_its_expiry(drain, die_once):
     @workflow(name="dies")
     def body():
         die_once()
@@ -41,7 +41,7 @@ def test_a_run_whose_worker_died_goes_on_after_its_expiry(drain, die_once):
 
 
 @pytest.mark.parametrize("end", [ValueError("again"), Snooze(1)], ids=["a retry", "a snooze"])
-def test_a_run_that_is_tried_again_later_goes_on_after_its_expiry(drain, end):
+def test_a_run_that_is_retried_later_continues_after_its_expiry(drain, end):
     ends = [end]
 
     @workflow(name="tries", max_attempts=2)
@@ -59,7 +59,7 @@ def test_a_run_that_is_tried_again_later_goes_on_after_its_expiry(drain, end):
     assert run.result() == "done"
 
 
-def test_a_run_that_waited_and_was_recovered_goes_on_after_its_expiry(drain):
+def test_a_run_that_waited_and_was_recovered_continues_after_its_expiry(drain):
     @workflow(name="waits")
     def body():
         sleep(3600)
@@ -97,7 +97,7 @@ def test_a_released_run_expires_only_if_it_has_no_checkpoint(db):
     assert fresh.status == Status.CANCELLED
 
 
-def test_a_run_whose_code_nobody_has_expires_though_it_was_claimed(drain):
+def test_a_run_of_an_unknown_workflow_expires_even_though_it_was_claimed(drain):
     run = enqueue_by_name("elsewhere.code")
     WorkflowStatus.objects.update(expires_at=Now() + timedelta(seconds=60))
     drain()

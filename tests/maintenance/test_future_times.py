@@ -64,7 +64,7 @@ def correct():
 
 
 @pytest.mark.slow
-def test_a_schedule_resumes_under_a_live_worker(tick, worker, set_clock_back):
+def test_a_schedule_resumes_on_a_live_worker_after_the_clock_is_set_back(tick, worker, set_clock_back):
     schedules.set("tick", tick, every=1)
     worker.start()
     until(WorkflowStatus.objects.exists)
@@ -75,7 +75,7 @@ def test_a_schedule_resumes_under_a_live_worker(tick, worker, set_clock_back):
 
 
 @pytest.mark.parametrize("columns", [["next_at"], ["next_at", "starts_after"], ["next_at", "last_fired_at"]])
-def test_a_schedule_counts_from_now_after_a_large_correction(tick, columns):
+def test_a_schedule_restarts_from_now_after_the_clock_is_set_far_back(tick, columns):
     schedules.set("tick", tick, cron="0 3 * * *")
     Schedule.objects.update(**dict.fromkeys(columns, datetime.now(UTC) + YEAR))
     assert correct() == 1
@@ -85,7 +85,9 @@ def test_a_schedule_counts_from_now_after_a_large_correction(tick, columns):
 
 
 @pytest.mark.parametrize(("every", "correction"), [(1, 20), (60, 280), (86400, 7200)])
-def test_a_small_correction_does_not_repeat_an_occurrence_whose_run_is_gone(tick, every, correction):
+def test_a_small_clock_correction_does_not_repeat_an_occurrence_whose_run_was_deleted(
+    tick, every, correction
+):
     schedules.set("tick", tick, every=every)
     fired_at = datetime.now(UTC) + timedelta(seconds=correction)
     Schedule.objects.update(origin=fired_at)
@@ -96,7 +98,7 @@ def test_a_small_correction_does_not_repeat_an_occurrence_whose_run_is_gone(tick
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_rate_limit_resumes_after_one_period(set_clock_back):
+def test_a_rate_limit_resumes_one_period_after_the_clock_is_set_back(set_clock_back):
     Queue.objects.set("default", rate_limit=2, rate_period=600)
     echo.enqueue_many([((), {})] * 5)
     assert len(claim_ready(10)) == 2
@@ -107,7 +109,7 @@ def test_a_rate_limit_resumes_after_one_period(set_clock_back):
     assert len(claim_ready(10)) == 2
 
 
-def test_a_step_that_waits_for_a_rate_resumes(set_clock_back):
+def test_a_rate_limited_step_resumes_after_the_clock_is_set_back(set_clock_back):
     @step(limit_key="api")
     def call():
         pass
@@ -129,7 +131,7 @@ def test_a_step_that_waits_for_a_rate_resumes(set_clock_back):
     assert second.status == Status.SUCCESS
 
 
-def test_all_batches_of_starts_are_corrected(execute):
+def test_all_rate_limit_records_in_the_future_are_corrected(execute):
     execute("""
         INSERT INTO durable_rate_start (bucket, started_at)
         SELECT 'bucket ' || least(n, 1100), now() + '1 year' FROM generate_series(1, 1800) AS n
@@ -137,7 +139,7 @@ def test_all_batches_of_starts_are_corrected(execute):
     assert correct() == 1800
 
 
-def test_a_worker_gets_one_more_lease(set_clock_back):
+def test_a_lease_far_in_the_future_is_cut_to_one_lease_period(set_clock_back):
     ExecutorFactory.create()
     set_clock_back(YEAR)
     assert "clock" in " ".join(health.problems())
@@ -158,7 +160,7 @@ def test_the_deep_check_names_a_run_whose_timer_was_set_in_the_future(set_clock_
 
 
 @pytest.mark.slow
-def test_a_new_version_becomes_the_latest(settings):
+def test_a_new_version_becomes_the_latest_after_the_clock_is_set_back(settings):
     future = datetime.now(UTC) + YEAR
     AppVersion.objects.create(name="old", registered_at=future, promoted_at=future)
     settings.DURABLE = {"APP_VERSION": "new"}
@@ -166,13 +168,13 @@ def test_a_new_version_becomes_the_latest(settings):
     assert get_latest_version("default") == "new"
 
 
-def test_a_worker_that_wakes_does_not_declare_itself_lost():
+def test_a_worker_does_not_declare_itself_dead_after_system_sleep():
     own = ExecutorFactory.create(lost=True)
     recovery = Recovery("default", 30, grace=9, get_executor=lambda: own.id)
     assert recovery.run_once().executors == []
 
 
-def test_a_worker_that_wakes_gives_the_others_time_to_renew_their_leases():
+def test_a_worker_gives_others_time_to_renew_their_leases_after_system_sleep():
     now = 8 * 3600.0
     recovery = Recovery("default", 30, grace=9, clock=lambda: now)
     recovery.run_once()
@@ -184,7 +186,7 @@ def test_a_worker_that_wakes_gives_the_others_time_to_renew_their_leases():
 
 
 @pytest.mark.slow
-def test_a_worker_that_was_taken_for_dead_does_not_overlap_its_own_step(worker):
+def test_a_worker_that_was_presumed_dead_does_not_overlap_its_own_step(worker):
     events = []
     may_end = threading.Event()
 

@@ -32,7 +32,7 @@ def stored():
 
 
 @pytest.mark.parametrize("periods", [{}, A_WEEK], ids=["without RETENTION", "with RETENTION"])
-def test_each_run_is_kept_for_its_own_period(drain, periods):
+def test_the_keep_option_sets_the_retention_period_of_each_run(drain, periods):
     @workflow(keep=HOUR)
     def poll():
         pass
@@ -49,7 +49,7 @@ def test_each_run_is_kept_for_its_own_period(drain, periods):
     assert stored() == {young.id, long.id, ordinary.id}
 
 
-def test_a_failed_run_follows_retention_and_its_handler_has_its_own_period(drain):
+def test_keep_does_not_apply_to_a_failed_run_but_does_to_its_successful_handler(drain):
     @workflow(keep=HOUR)
     def notify(run):
         pass
@@ -68,7 +68,7 @@ def test_a_failed_run_follows_retention_and_its_handler_has_its_own_period(drain
     assert stored() == set()
 
 
-def test_a_child_outlives_its_period_while_its_parent_may_need_it(drain):
+def test_a_child_is_kept_past_its_retention_while_its_parent_may_need_it(drain):
     @workflow
     def parent():
         echo.using(keep=HOUR)(1)
@@ -80,7 +80,7 @@ def test_a_child_outlives_its_period_while_its_parent_may_need_it(drain):
     assert not Pruner("default", {}).run_once().runs.total()
 
 
-def test_a_task_takes_the_option(drain, settings):
+def test_a_task_accepts_the_keep_option(drain, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "OPTIONS": {"keep": DAY}}}
     from tests.tasks.typed_jobs import echo as task
 
@@ -94,7 +94,7 @@ def test_a_task_takes_the_option(drain, settings):
     assert stored() == set()
 
 
-def test_scheduled_runs_and_forks_have_the_period(drain):
+def test_scheduled_runs_and_forks_inherit_the_keep_option(drain):
     @workflow(schedulable=True)
     def poll():
         pass
@@ -108,7 +108,7 @@ def test_scheduled_runs_and_forks_have_the_period(drain):
     assert Pruner("default", {}).run_once().runs.total() == 2
 
 
-def test_retention_returns_only_now_and_then_to_the_years_that_are_kept(drain, monkeypatch):
+def test_pruning_rescans_old_retained_runs_only_periodically(drain, monkeypatch):
     long, behind = echo.using(keep=YEAR).enqueue(1), echo.enqueue(1)
     drain()
     finish_ago(100 * DAY, long)
@@ -128,7 +128,7 @@ def test_retention_returns_only_now_and_then_to_the_years_that_are_kept(drain, m
     assert stored() == {long.id}
 
 
-def test_the_command_applies_the_period_and_does_not_override_it(drain):
+def test_durable_prune_respects_the_keep_option(drain):
     short, long, ordinary = (echo.using(keep=keep).enqueue(1) for keep in (HOUR, YEAR, None))
     drain()
     finish_ago(30 * DAY, short, long, ordinary)
@@ -144,7 +144,7 @@ def test_the_command_applies_the_period_and_does_not_override_it(drain):
     assert stored() == {long.id}
 
 
-def test_the_admin_and_the_command_show_the_period(admin_client):
+def test_the_admin_and_the_command_show_the_retention_period(admin_client):
     for keep in (36 * HOUR, None):
         run, output = echo.using(keep=keep).enqueue(1), StringIO()
         call_command("durable_runs", "show", run.id, stdout=output)
@@ -153,7 +153,7 @@ def test_the_admin_and_the_command_show_the_period(admin_client):
 
 
 @pytest.mark.parametrize("keep", [0, 59, -1, "1h", True])
-def test_a_period_below_a_minute_or_of_another_type_is_refused(keep):
+def test_a_keep_option_below_a_minute_or_of_the_wrong_type_is_rejected(keep):
     with pytest.raises(InvalidOption, match="keep"):
         workflow(keep=keep)
     with pytest.raises(InvalidOption, match="keep"):

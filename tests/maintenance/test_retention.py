@@ -28,7 +28,7 @@ def ended(days, status=Status.SUCCESS):
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("options", [[], ["--no-maintenance"]], ids=["a worker", "one without maintenance"])
-def test_a_worker_deletes_what_was_kept_long_enough(settings, options):
+def test_a_worker_deletes_runs_past_their_retention(settings, options):
     settings.DURABLE = {"RETENTION": {"SUCCESS": 7 * DAY, "ERROR": None}}
     old, young, failed = ended(8), ended(6), ended(90, Status.ERROR)
     run = echo.enqueue(1)
@@ -92,7 +92,7 @@ def count_rows_read():
     ],
 )
 @pytest.mark.usefixtures("new_tables")
-def test_a_pass_does_not_read_the_runs_that_are_kept(kept, retention, monkeypatch):
+def test_pruning_does_not_read_the_runs_that_are_kept(kept, retention, monkeypatch):
     monkeypatch.setattr("django_durable.maintenance.retention.BATCH", 10)
     old = Now() - timedelta(days=9)
     WorkflowStatus.objects.bulk_create(WorkflowFactory.build_batch(500, status=kept, completed_at=old))

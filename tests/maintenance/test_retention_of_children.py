@@ -74,7 +74,7 @@ def test_children_of_a_successful_run_can_be_deleted_before_their_parent(drain):
     assert list(WorkflowStatus.objects.values_list("pk", flat=True)) == [run.id]
 
 
-def test_children_of_earlier_rounds_are_deleted_and_their_ids_are_not_reused():
+def test_children_from_before_continue_as_new_are_deleted_and_their_ids_are_not_reused():
     @workflow
     def endless(results=0):
         result = child.enqueue().result()
@@ -91,7 +91,7 @@ def test_children_of_earlier_rounds_are_deleted_and_their_ids_are_not_reused():
 
 
 @pytest.mark.parametrize("where", ["arguments", "message", "event", "own id"])
-def test_a_child_that_the_new_round_can_refer_to_is_kept(where):
+def test_a_child_still_reachable_after_continue_as_new_is_kept(where):
     wanted = 'order "ü"'
 
     @workflow

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 
 @pytest.mark.parametrize("deadline", [None, datetime(2200, 1, 1, tzinfo=UTC)])
-def test_only_a_run_that_is_released_unstarted_gets_its_deadline_and_version_back(settings, deadline):
+def test_releasing_a_run_resets_its_deadline_and_version_only_if_it_never_started(settings, deadline):
     started, unstarted = (echo.using(timeout=60, deadline=deadline).enqueue(1) for _ in range(2))
     settings.DURABLE = {"APP_VERSION": "1"}
     runs = claim_ready(2)

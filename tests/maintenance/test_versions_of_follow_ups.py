@@ -53,7 +53,7 @@ def shop(settings):
     return SimpleNamespace(run=run, log=log, work=work)
 
 
-def test_follow_ups_wait_for_a_worker_of_their_version_while_there_is_one(shop):
+def test_undos_and_handlers_wait_for_a_worker_of_their_version_while_there_is_one(shop):
     ExecutorFactory.create(app_version="1")
     control.cancel(shop.run.id)
     shop.work("2")
@@ -63,7 +63,7 @@ def test_follow_ups_wait_for_a_worker_of_their_version_while_there_is_one(shop):
 
 
 @pytest.mark.parametrize("old_worker", ["is gone", "stops after the cancel", "serves another queue"])
-def test_follow_ups_run_on_the_latest_version_if_theirs_has_no_worker(shop, old_worker):
+def test_undos_and_handlers_run_on_the_latest_version_if_theirs_has_no_worker(shop, old_worker):
     worker = ExecutorFactory.create(app_version="1", queues=["other"] if "another" in old_worker else [])
     if old_worker == "is gone":
         worker.delete()
@@ -74,7 +74,7 @@ def test_follow_ups_run_on_the_latest_version_if_theirs_has_no_worker(shop, old_
     assert shop.log == ["refund on 2", "close on 2"]
 
 
-def test_follow_ups_return_to_their_version_when_its_worker_restarts(shop):
+def test_undos_and_handlers_return_to_their_version_when_its_worker_restarts(shop):
     control.cancel(shop.run.id)
     shop.work("1")
     assert shop.log == ["refund on 1", "close on 1"]

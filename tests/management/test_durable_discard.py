@@ -1,4 +1,4 @@
-"""durable_discard makes a copy of a database harmless."""
+"""`durable_discard` removes pending work, so that a copy of a database executes nothing."""
 
 from __future__ import annotations
 
@@ -51,7 +51,7 @@ def buy():
     return buy
 
 
-def test_nothing_is_left_to_execute_and_finished_runs_stay(buy):
+def test_discard_removes_all_pending_work_and_keeps_finished_runs(buy):
     finished = echo.enqueue(1)
     cancelled, quarantined, _waiting = (buy.enqueue() for _ in range(3))
     for _ in range(2):
@@ -79,7 +79,7 @@ def test_an_unfinished_backfill_stays_on_record_as_cancelled(buy):
     assert drain() == 0
 
 
-def test_it_pauses_a_schedule_that_only_the_code_has_so_far():
+def test_discard_pauses_a_declared_schedule_that_is_not_yet_in_the_database():
     schedule(name="nightly", cron="0 3 * * *")(workflow(name="shop.report")(lambda: None))
     discard("--noinput")
     assert Schedule.objects.get(pk="nightly").paused_at is not None
@@ -94,14 +94,14 @@ def test_a_dry_run_names_the_database_and_changes_nothing():
     assert drain() == 1
 
 
-def test_it_refuses_without_a_terminal():
+def test_discard_requires_noinput_without_a_terminal():
     echo.enqueue(1)
     with pytest.raises(CommandError, match="--noinput"):
         discard()
     assert drain() == 1
 
 
-def test_it_refuses_until_the_lease_of_the_last_worker_has_expired():
+def test_discard_is_refused_while_any_worker_has_a_lease():
     echo.enqueue(1)
     worker = ExecutorFactory.create(hostname="production")
     with pytest.raises(CommandError, match="production:"):
@@ -114,7 +114,7 @@ def test_it_refuses_until_the_lease_of_the_last_worker_has_expired():
 
 
 @pytest.mark.parametrize(("answer", "worker_starts"), [("yes", False), ("", False), ("yes", True)])
-def test_it_asks_at_a_terminal(monkeypatch, capsys, answer, worker_starts):
+def test_discard_asks_for_confirmation_at_a_terminal(monkeypatch, capsys, answer, worker_starts):
     class Terminal:
         def readline(self):
             if worker_starts:

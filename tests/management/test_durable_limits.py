@@ -48,7 +48,7 @@ def in_use(db):
     assert [len(claim_ready(queue=queue, slots=1)) for queue in ("default", "other")] == [1, 1]
 
 
-def test_the_list_is_a_table_of_limits_and_what_is_in_use_of_them(in_use):
+def test_list_shows_a_table_of_limits_and_their_usage(in_use):
     assert durable_limits("list").splitlines() == [
         "key     running  max  starts  max  per  queued",
         "mail          0    5       -    -  -         0",
@@ -56,12 +56,12 @@ def test_the_list_is_a_table_of_limits_and_what_is_in_use_of_them(in_use):
     ]
 
 
-def test_set_takes_the_names_that_queues_use():
+def test_set_accepts_the_same_option_names_as_queues():
     said = durable_limits("set", "stripe", "--concurrency=3", "--rate-limit=100", "--rate-period=1m")
     assert said == "stripe: 3 running, 100 starts in 1 min\n"
 
 
-def test_only_the_keys_asked_for_are_shown_and_a_missing_one_is_named(in_use):
+def test_list_shows_only_the_requested_keys_and_reports_a_missing_one(in_use):
     assert "mail" not in durable_limits("list", "stripe")
     out = StringIO()
     with pytest.raises(CommandError, match="no limit for nothing"):
@@ -69,7 +69,7 @@ def test_only_the_keys_asked_for_are_shown_and_a_missing_one_is_named(in_use):
     assert "stripe" in out.getvalue()
 
 
-def test_a_key_is_put_on_hold_listed_and_lifted():
+def test_a_hold_on_a_key_can_be_set_listed_and_lifted():
     assert "on hold until" in durable_limits("hold", "stripe", "10m")
     assert "on hold until" in durable_limits("list", "stripe")
     (listed,) = json.loads(durable_limits("list", "--format", "json"))
@@ -80,7 +80,7 @@ def test_a_key_is_put_on_hold_listed_and_lifted():
         durable_limits("hold", "stripe", "soon")
 
 
-def test_the_list_as_json_holds_numbers(in_use):
+def test_the_json_list_has_numeric_values(in_use):
     assert json.loads(durable_limits("list", "--format", "json")) == [
         {"key": "mail", "max_running": 5, "running": 0, "max_starts": None, "window": None, "starts": 0}
         | {"waiting": 0},
@@ -89,7 +89,7 @@ def test_the_list_as_json_holds_numbers(in_use):
     ]
 
 
-def test_without_limits_the_list_says_so():
+def test_list_prints_a_message_when_there_are_no_limits():
     assert durable_limits("list") == "No key has a limit.\n"
     assert durable_limits("list", "--format", "json") == "[]\n"
 

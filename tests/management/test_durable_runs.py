@@ -58,7 +58,7 @@ def test_the_list_shows_the_newest_first_and_takes_filters(bill):
     assert command("list", "--attribute", "tenant=blue") == "No matching runs.\n"
 
 
-def test_a_run_shows_its_steps_and_its_error(bill):
+def test_show_prints_the_steps_and_error_of_a_run(bill):
     run = bill.enqueue(9)
     assert "no worker" in command("show", run.id).lower()  # why it waits
     drain()
@@ -72,7 +72,7 @@ def test_a_run_shows_its_steps_and_its_error(bill):
 def release_stock(): ...
 
 
-def test_show_lists_the_follow_ups_and_a_retry_says_that_an_undo_prevents_it():
+def test_show_lists_the_undos_and_handlers_and_a_retry_says_that_an_undo_prevents_it():
     @step(undo=release_stock)
     def reserve_stock(): ...
 
@@ -125,7 +125,7 @@ def test_show_has_one_row_for_each_sleep_wait_and_child(bill):
     assert f", started {timezone.localtime(first_start):%Y-%m-%d}" in shown
 
 
-def test_verbs_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill):
+def test_subcommands_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill):
     runs = [bill.enqueue(amount) for amount in (1, 9, 9)]
     drain()
     assert command("retry", "--name", "shop.bill", "--dry-run") == "2 would be retried\n"
@@ -136,7 +136,7 @@ def test_verbs_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_more_runs_than_fit_in_a_transaction_are_changed(bill, monkeypatch):
+def test_a_command_can_change_more_runs_than_fit_in_one_transaction(bill, monkeypatch):
     monkeypatch.setattr("django_durable.management.arguments.BATCH", 2)
     bill.enqueue_many([((1,), {})] * 5)
     assert command("cancel", "--queue", "default") == "5 cancelled\n"
@@ -153,7 +153,7 @@ def test_a_run_that_raises_an_error_does_not_stop_the_others(bill, caplog):
     assert "run b" in caplog.text
 
 
-def test_a_cascade_counts_the_children_and_reports_no_skipped_runs(bill):
+def test_a_cascading_cancel_counts_the_children_and_reports_no_skipped_runs(bill):
     @workflow
     def parent():
         bill.using(delay=3600).enqueue(1)
@@ -164,7 +164,7 @@ def test_a_cascade_counts_the_children_and_reports_no_skipped_runs(bill):
     assert command("cancel", run.id, "--cascade") == "2 cancelled\n"
 
 
-def test_a_verb_needs_an_id_or_a_filter_and_fails_if_its_only_run_is_refused(bill):
+def test_cancel_requires_an_id_or_filter_and_fails_if_its_only_run_is_finished(bill):
     with pytest.raises(CommandError, match="say which runs to cancel"):
         command("cancel")
     run = bill.enqueue(1)
@@ -193,7 +193,7 @@ SAVED = {
 
 
 @pytest.mark.parametrize("saved", SAVED)
-def test_a_run_comes_back_from_its_document_as_editors_and_shells_save_it(bill, tmp_path, saved):
+def test_an_exported_run_can_be_imported_in_common_file_encodings(bill, tmp_path, saved):
     run = bill.using(attributes={"town": "Zürich"}, timeout=timedelta(hours=1)).enqueue(9)
     drain()
     Event.objects.create(workflow_id=run.id, key="k", value="1", updated_at=run.record.created_at)
@@ -212,7 +212,7 @@ def test_a_run_comes_back_from_its_document_as_editors_and_shells_save_it(bill, 
     assert command("import", str(path), "--id", "copy").startswith("copy:")
 
 
-def test_a_run_that_had_not_ended_comes_back_cancelled_and_may_go_on(bill, tmp_path):
+def test_an_unfinished_run_is_imported_as_cancelled_and_can_be_resumed(bill, tmp_path):
     run = bill.enqueue(1)
     path = tmp_path / "run.json"
     path.write_text(command("export", run.id))
@@ -325,7 +325,7 @@ def test_the_traceback_of_a_parent_ends_in_its_own_code(bill):
     assert __file__ in frames[-1]
 
 
-def test_show_takes_the_start_of_an_id_and_follows_a_parent_to_its_child(bill):
+def test_show_accepts_an_id_prefix_and_explains_why_a_child_is_waiting(bill):
     parent = workflow(name="shop.parent")(lambda: bill.using(queue="nowhere").enqueue(1).result())
     parent.using(id="order-7").enqueue()
     bill.using(id="other").enqueue(1)
@@ -336,7 +336,7 @@ def test_show_takes_the_start_of_an_id_and_follows_a_parent_to_its_child(bill):
     assert "Queue 'nowhere' does not exist" in command("show", "order-7")
 
 
-def test_a_refusal_names_the_status_as_the_list_does():
+def test_the_error_for_a_refused_action_uses_the_display_name_of_the_status():
     with pytest.raises(CommandError, match="succeeded"):
         command("retry", run_in(Status.SUCCESS).pk)
 

@@ -33,7 +33,7 @@ def nightly():
     schedules.set("nightly", report, cron="0 2 * * *", timezone="Asia/Tokyo")
 
 
-def test_the_list_says_when_each_runs_next_and_in_words():
+def test_list_shows_the_next_run_time_and_a_description_of_each_schedule():
     head, row = command("list").splitlines()
     assert head.split() == ["schedule", "next", "last", "outcome", "when"]
     assert row.endswith("At 02:00 every day (Asia/Tokyo)")
@@ -65,13 +65,13 @@ def test_the_list_shows_the_outcome_of_the_latest_finished_run():
     assert "Succeeded" in command("list")
 
 
-def test_unpause_is_another_word_for_resume():
+def test_unpause_is_an_alias_of_resume():
     command("pause", "nightly")
     command("unpause", "nightly")
     assert Schedule.objects.get().paused_at is None
 
 
-def test_a_backfill_starts_what_has_no_run():
+def test_backfill_starts_only_occurrences_without_a_run():
     assert command("backfill", "nightly", "--since", "5d", "--dry-run").startswith("5 times")
     assert command("backfill", "nightly", "--since", "5d") == "5 started, 0 already existed\n"
     assert command("backfill", "nightly", "--since", "5d") == "0 started, 5 already existed\n"

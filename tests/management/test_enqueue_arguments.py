@@ -35,7 +35,7 @@ pytestmark = pytest.mark.django_db
         ("other={'a':1}", "{'a':1}", True),
     ],
 )
-def test_a_value_follows_its_annotation_or_warns_if_it_may_be_misread(argument, value, warns):
+def test_an_argument_is_parsed_by_its_type_annotation_or_warns_if_ambiguous(argument, value, warns):
     @workflow(name="release")
     def release(text: str = "", optional: str | None = None, texts: list[str] | None = None, other=None): ...
 

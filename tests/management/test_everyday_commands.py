@@ -43,7 +43,7 @@ def add():
     return add
 
 
-def test_the_status_shows_queues_and_what_failed(add):
+def test_durable_status_shows_queues_and_failures(add):
     QueueFactory(name="mail", paused_at=timezone.now())
     for queue in ("default", QueueFactory(name="post").name):
         add.using(queue=queue).enqueue(1, "gone", fails=True)
@@ -59,7 +59,7 @@ def test_the_status_shows_queues_and_what_failed(add):
     assert [failure["times"] for failure in now["failures"]] == [2]  # of both queues
 
 
-def test_the_status_counts_more_failures_than_it_has_lines_for(add):
+def test_durable_status_counts_every_failure_in_a_group(add):
     add.enqueue_many([((1, "gone"), {"fails": True})] * 12)
     drain()
     (failure,) = json.loads(command("durable_status", "--format", "json"))["failures"]
@@ -81,7 +81,7 @@ def test_the_commands_work_in_a_project_without_time_zones(add, settings):
     assert "started" in command("durable_schedules", "backfill", "hourly", "--since", "2h")
 
 
-def test_a_workflow_is_enqueued_with_arguments_as_a_shell_gives_them(add):
+def test_durable_enqueue_parses_command_line_arguments(add):
     for arguments in (["number=7", "text=a=b"], ['{"number": 7, "text": "a=b"}']):
         run = control.handle(command("durable_enqueue", "shop.add", *arguments, "--queue", "default").strip())
         drain()
@@ -114,17 +114,17 @@ def test_durable_enqueue_with_wait_shows_the_traceback_of_a_failed_run(add, monk
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_wait_of_no_time_ends_at_once(add):
+def test_durable_enqueue_with_wait_0_times_out_immediately(add):
     with pytest.raises(CommandError, match="0 s"):
         command("durable_enqueue", "shop.add", "number=1", "--wait", "0")
 
 
-def test_pruning_names_the_statuses_that_it_takes(db):
+def test_durable_prune_rejects_an_active_status_and_lists_the_valid_ones(db):
     with pytest.raises(CommandError, match=r"finished .* succeeded"):
         command("durable_prune", "--status", "queued", "--older-than", "7d")
 
 
-def test_old_runs_are_deleted_at_once(add):
+def test_durable_prune_deletes_old_runs_immediately(add):
     add.enqueue(1)
     drain()
     add.enqueue(2)
@@ -141,7 +141,7 @@ def test_old_runs_are_deleted_at_once(add):
     assert WorkflowStatus.objects.get().status == "ENQUEUED"
 
 
-def test_times_are_read_as_people_write_them(settings):
+def test_absolute_and_relative_times_are_parsed_and_ages_are_formatted(settings):
     settings.TIME_ZONE = "Asia/Tokyo"
     assert str(parse_instant("2027-03-01")) == "2027-03-01 00:00:00+09:00"
     assert str(parse_instant("2027-03-01T09:30Z")) == "2027-03-01 09:30:00+00:00"
@@ -168,7 +168,7 @@ class Screen(StringIO):
         return super().write((style or str.upper)(text) + ending)
 
 
-def test_a_long_command_shows_how_far_it_is_and_wipes_that_at_its_end():
+def test_a_slow_command_shows_a_progress_bar_and_clears_it_at_the_end():
     screen = Screen()
     with ProgressBar(400, screen, shown_after=0) as progress:
         progress.advance(100)
@@ -195,7 +195,7 @@ def test_durable_health_fails_with_the_reason_or_prints_healthy(add):
     )
 
 
-def test_the_status_lists_open_approvals():
+def test_durable_status_lists_pending_approvals():
     ExecutorFactory()
     run_in(Status.WAITING, topic="approval 1")
     run_in(Status.WAITING, topic="paid")
@@ -203,7 +203,7 @@ def test_the_status_lists_open_approvals():
     assert [(each["cause"], each["runs"]) for each in problems] == [("approval", 1)]
 
 
-def test_the_status_says_what_needs_attention(add):
+def test_durable_status_shows_problems_that_need_attention(add):
     assert "Nothing needs attention" in command("durable_status")
     ExecutorFactory()
     QueueFactory(name="mail", paused_at=timezone.now())
@@ -275,7 +275,7 @@ def shell(monkeypatch, capsys):
         ("", None, False, True),
     ],
 )
-def test_a_command_that_deletes_asks_only_at_a_terminal(
+def test_a_destructive_command_asks_for_confirmation_only_at_a_terminal(
     add, shell, line, model, option, typed, asks, deletes
 ):
     schedules.set("hourly", add, every=3600, args=[1])
@@ -285,7 +285,7 @@ def test_a_command_that_deletes_asks_only_at_a_terminal(
     assert model.objects.exists() != deletes
 
 
-def test_an_age_without_a_clear_unit_is_not_taken_from_a_person(shell):
+def test_durable_prune_rejects_an_ambiguous_age_and_requires_a_unit_at_a_terminal(shell):
     altered(run_in(), completed_at=timezone.now() - timedelta(hours=1))
     assert "needs a unit" in shell("durable_prune --older-than 30", "y\n")
     assert "ambiguous" in shell("durable_prune --older-than 1M", None)

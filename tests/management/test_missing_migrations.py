@@ -12,7 +12,7 @@ from django_durable.management.base import missing_migrations
 pytestmark = pytest.mark.django_db
 
 
-def test_a_worker_does_not_start_on_older_tables():
+def test_a_worker_does_not_start_with_unapplied_migrations():
     assert missing_migrations("default") == []
     recorded = MigrationRecorder.Migration.objects.filter(app="durable").order_by("name").last()
     recorded.delete()
@@ -20,12 +20,12 @@ def test_a_worker_does_not_start_on_older_tables():
         call_command("run_queues", "--burst")
 
 
-def test_tables_that_were_made_without_migrations_are_taken_as_they_are():
+def test_tables_created_without_migrations_are_not_reported_as_unmigrated():
     MigrationRecorder.Migration.objects.filter(app="durable").delete()
     assert missing_migrations("default") == []
 
 
-def test_another_command_names_migrate_where_a_table_is_missing():
+def test_a_command_suggests_migrate_when_a_table_is_missing():
     with connection.cursor() as cursor:
         cursor.execute("ALTER TABLE durable_limit RENAME TO durable_limit_of_old")
     with pytest.raises(CommandError, match=r"run `manage\.py migrate`"):

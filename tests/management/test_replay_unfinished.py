@@ -105,7 +105,7 @@ def test_mismatches_are_grouped_across_pages_and_step_numbers(monkeypatch):
         (lambda customer: None, "'customer'"),
     ],
 )
-def test_each_kind_of_mismatch_makes_one_group(changed, told):
+def test_mismatches_are_grouped_by_kind(changed, told):
     order = deploy(lambda: [patch("new"), waits()])
     runs = [order.enqueue(), order.enqueue()]
     drain()
@@ -115,7 +115,7 @@ def test_each_kind_of_mismatch_makes_one_group(changed, told):
     assert control.replay(runs[0].id).cause == cause
 
 
-def test_the_arguments_of_queued_runs_are_checked_without_calling_the_body():
+def test_the_arguments_of_queued_runs_are_checked_without_calling_the_workflow():
     order = deploy(lambda number, note="": ran.append("body"))
     order.enqueue(1)
     order.enqueue(1, note="gift")
@@ -139,7 +139,7 @@ def test_a_task_without_steps_is_not_executed_but_its_arguments_are_checked(sett
     assert "'address'" in causes()[0][1]
 
 
-def test_a_backfill_in_progress_is_replayed_without_a_batch():
+def test_replaying_an_unfinished_backfill_executes_no_batch():
     Ledger.objects.bulk_create([Ledger(), Ledger()])
     fill, other = (step(name=name)(lambda rows: ran.append("batch")) for name in ("fill", "other"))
     deploy(lambda: in_batches(Ledger.objects.all(), fill, size=1, pause=60)).enqueue()
@@ -194,7 +194,7 @@ def test_a_handler_that_this_code_cannot_call_is_a_mismatch(changed, body):
 
 
 @pytest.mark.parametrize("is_cancelled", [False, True])
-def test_the_undos_of_another_version_are_checked_once_it_has_no_worker(settings, is_cancelled):
+def test_undos_of_an_old_app_version_are_checked_once_that_version_has_no_worker(settings, is_cancelled):
     run = deploy(holds).using(app_version="1").enqueue()
     drain()
     old = ExecutorFactory(app_version="1")
@@ -209,7 +209,7 @@ def test_the_undos_of_another_version_are_checked_once_it_has_no_worker(settings
     assert "removed" in cause
 
 
-def test_an_undo_and_a_failure_handler_match():
+def test_unchanged_undos_and_failure_handlers_cause_no_mismatch():
     def declined():
         reserve()
         raise Fail("declined")
@@ -245,6 +245,6 @@ def test_runs_of_other_app_versions_are_skipped(settings):
 
 
 @pytest.mark.parametrize("arguments", [[], ["id", "--unfinished"], ["id", "--name", "order"]])
-def test_an_id_excludes_the_options_for_many_runs(arguments):
+def test_a_run_id_cannot_be_combined_with_options_for_multiple_runs(arguments):
     with pytest.raises(CommandError, match="--unfinished"):
         call_command("durable_replay", *arguments)

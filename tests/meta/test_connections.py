@@ -21,7 +21,7 @@ OPENS_OR_CLOSES = re.compile(
 )
 
 
-def test_no_other_module_opens_or_closes_a_connection():
+def test_only_the_database_layer_opens_or_closes_connections():
     found = {
         module.place
         for module in modules(ROOT, PACKAGE)

@@ -16,6 +16,6 @@ def judge(root: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, "-c", RUN, "--no-cache"], cwd=root, capture_output=True, text=True)
 
 
-def test_dependencies_point_inward():
+def test_imports_respect_the_layer_contracts():
     verdict = judge(ROOT)
     assert verdict.returncode == 0, verdict.stdout

@@ -22,7 +22,7 @@ def translated_texts() -> Iterator[str]:
                         yield text
 
 
-def test_a_text_that_is_reworded_keeps_its_translation():
+def test_every_translatable_string_has_a_german_translation():
     with (ROOT / PACKAGE / "locale/de/LC_MESSAGES/django.mo").open("rb") as compiled:
         known = {key if isinstance(key, str) else key[0] for key in GNUTranslations(compiled)._catalog}
     texts = set(translated_texts())

@@ -71,7 +71,7 @@ def migrate(*target):
     call_command("migrate", "testapp", *target, verbosity=0)
 
 
-def test_an_empty_table_needs_no_run_even_if_it_has_rows_later():
+def test_a_backfill_skipped_for_an_empty_table_is_not_required_after_rows_are_added():
     migrate("0002")
     Ledger.objects.create()
     migrate()
@@ -102,7 +102,7 @@ def test_a_backfill_that_succeeded_may_be_pruned(row):
     migrate()
 
 
-def test_a_migration_that_fails_starts_nothing(row, write_migrations):
+def test_a_failed_migration_starts_no_backfill(row, write_migrations):
     write_migrations(start=f"{START}, migrations.RunPython(lambda *_: 1 / 0)")
     with pytest.raises(ZeroDivisionError):
         migrate()
@@ -119,13 +119,13 @@ def test_reversing_deletes_the_run_so_that_it_can_start_again(row, django_captur
         assert not WorkflowStatus.objects.exists()
 
 
-def test_a_second_start_says_how_to_delete_the_first_run(row, write_migrations):
+def test_starting_a_backfill_twice_says_how_to_delete_the_first_run(row, write_migrations):
     write_migrations(require=START)
     with pytest.raises(CommandError, match=f"durable_runs delete {RUN}"):
         migrate()
 
 
-def test_a_worker_does_not_wait_for_a_migration_that_waits_for_it(row):
+def test_a_worker_ignores_an_unapplied_migration_that_requires_an_unfinished_backfill(row):
     assert len(find_unapplied_migrations("default")) == 2
     migrate("0002")
     assert find_unapplied_migrations("default") == []
@@ -133,13 +133,13 @@ def test_a_worker_does_not_wait_for_a_migration_that_waits_for_it(row):
     assert find_unapplied_migrations("default") == ["testapp.0003_require"]
 
 
-def test_with_a_condition_the_rows_decide(row, write_migrations):
+def test_a_backfill_is_skipped_if_no_rows_match_its_condition(row, write_migrations):
     write_migrations(*(each.replace(")", ", condition=Q(amount=None))") for each in (START, REQUIRE)))
     migrate()
     assert not WorkflowStatus.objects.exists()
 
 
-def test_with_a_condition_a_deleted_run_does_not_skip_the_backfill(row, write_migrations):
+def test_a_deleted_backfill_is_still_required_while_rows_match_its_condition(row, write_migrations):
     write_migrations(require=REQUIRE.replace(")", ", condition=Q(amount=0))"))
     migrate("0002")
     retrieve(RUN).cancel()
@@ -156,7 +156,7 @@ def test_with_a_condition_a_deleted_run_does_not_skip_the_backfill(row, write_mi
     [{"require": REQUIRE.replace(".fill", ".fil")}, {"start": f"{START}, {REQUIRE}", "require": ""}],
     ids=["misspelled", "same migration"],
 )
-def test_the_start_must_be_in_an_earlier_migration(row, write_migrations, operations):
+def test_require_backfill_needs_a_start_backfill_in_an_earlier_migration(row, write_migrations, operations):
     write_migrations(**operations)
     with pytest.raises(CommandError, match="needs a StartBackfill"):
         migrate()
@@ -181,7 +181,7 @@ def migrate_package():
     return migrate_package
 
 
-def test_the_start_waits_for_the_tables_of_the_package_and_cannot_be_skipped(row, migrate_package):
+def test_start_backfill_waits_for_the_package_tables_and_cannot_be_skipped(row, migrate_package):
     for _ in range(2):
         with pytest.raises(CommandError, match="migrate durable"):
             migrate()
@@ -193,19 +193,19 @@ def test_the_start_waits_for_the_tables_of_the_package_and_cannot_be_skipped(row
     assert Ledger.objects.get().amount == 1
 
 
-def test_reversing_forgets_a_start_that_was_postponed(row, migrate_package):
+def test_reversing_a_migration_discards_its_postponed_backfill(row, migrate_package):
     migrate("0002")
     migrate("0001")
     migrate_package()
     assert not WorkflowStatus.objects.exists()
 
 
-def test_the_start_and_the_requirement_are_not_squashed_together():
+def test_start_backfill_and_require_backfill_cannot_be_squashed_together():
     with pytest.raises(CommandError, match="cannot be squashed"):
         call_command("squashmigrations", "testapp", "0002", "0003", interactive=False, verbosity=0)
 
 
-def test_a_migration_that_has_squashed_both_names_the_one_to_apply_first(row, tmp_path):
+def test_a_manually_squashed_backfill_says_which_migration_to_apply_first(row, tmp_path):
     replaces = '    replaces = [("testapp", "0002_start"), ("testapp", "0003_require")]'
     (tmp_path / "0002_both.py").write_text(SOURCE.format("0001_initial", f"{START}, {REQUIRE}") + replaces)
     with pytest.raises(CommandError, match="migrate testapp 0002_start"):
@@ -218,7 +218,7 @@ def test_a_migration_that_has_squashed_both_names_the_one_to_apply_first(row, tm
     assert Ledger.objects.get().amount == 1
 
 
-def test_sqlmigrate_starts_nothing(row):
+def test_sqlmigrate_starts_no_backfill(row):
     for name in ("0002", "0003"):
         assert "backfill test.fill" in call_command("sqlmigrate", "testapp", name, stdout=StringIO())
     assert not WorkflowStatus.objects.exists()

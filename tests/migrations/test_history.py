@@ -47,7 +47,7 @@ VALUES ('a', 'a', 'SUCCESS', 'default', 0, 0, 1, 0, now(), now(), now(), '[]', '
     ],
     ids=["plain", "other settings"],
 )
-def test_no_project_gets_a_migration_of_its_own_to_make(migrated, overrides):
+def test_makemigrations_finds_no_changes_under_different_project_settings(migrated, overrides):
     assert "No changes detected in app 'durable'" in migrated.manage(
         "makemigrations", "durable", "--check", "--dry-run", **overrides
     )
@@ -66,7 +66,7 @@ def test_migrating_to_zero_and_back_recreates_the_tables(migrated):
         assert connection.execute(ROWS).fetchone() == (0, 0)
 
 
-def test_two_processes_that_migrate_at_once_leave_the_tables_whole(empty):
+def test_concurrent_migrate_commands_leave_the_tables_intact(empty):
     empty.manage("migrate", "contenttypes", "--verbosity=0")
     both = [empty.start("migrate", "durable"), empty.start("migrate", "durable")]
     codes = sorted(process.wait() for process, _ in both)
@@ -77,7 +77,7 @@ def test_two_processes_that_migrate_at_once_leave_the_tables_whole(empty):
         assert connection.execute("SELECT count(*) FROM durable_queue").fetchone() == (1,)
 
 
-def test_a_migration_that_meets_a_long_transaction_lets_enqueues_through_and_gives_up(migrated):
+def test_a_migration_blocked_by_a_long_transaction_times_out_without_blocking_enqueues(migrated):
     migrated.manage("migrate", "durable", "0021")
     with migrated.connect() as reader, reader.transaction(), migrated.connect() as view:
         reader.execute("SELECT FROM durable_workflow_status")
@@ -145,7 +145,7 @@ def test_the_tables_go_where_the_router_sends_them(empty, migrated):
         assert connection.execute("SELECT id FROM durable_workflow_status").fetchall() == [("elsewhere",)]
 
 
-def test_a_project_without_time_zones_stores_the_instants_that_others_do(empty):
+def test_times_are_stored_correctly_when_use_tz_is_false(empty):
     naive = {"USE_TZ": False, "TIME_ZONE": "Asia/Kolkata"}
     empty.manage("migrate", "--verbosity=0", **naive)
     said = empty.manage("shell", "--verbosity=0", "-c", RUN_AND_DELAY, **naive)

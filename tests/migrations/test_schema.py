@@ -82,7 +82,7 @@ INSTANTS = ["created_at", "delay_until", "expires_at", "deadline", "wake_at"]
 
 @pytest.mark.parametrize("column", INSTANTS)
 @pytest.mark.parametrize("instant", ["infinity", "-infinity", "10000-01-01", "0044-03-15 BC"])
-def test_an_instant_that_python_cannot_read_back_is_kept_out_by_the_table(column, instant):
+def test_the_table_rejects_a_datetime_that_python_cannot_read(column, instant):
     """One such row would break each claim and each list that it is part of."""
     run = WorkflowFactory.create(status=Status.DELAYED)
     with pytest.raises(IntegrityError, match="durable_times_readable"):
@@ -104,6 +104,6 @@ def test_the_longest_timeout_and_the_latest_deadline_are_accepted():
     assert late.record.deadline == LATEST
 
 
-def test_a_row_without_an_id_is_kept_out_by_the_table():
+def test_the_table_rejects_a_row_without_an_id():
     with pytest.raises(IntegrityError, match="durable_id_not_empty"):
         WorkflowFactory.create(id="")

@@ -24,7 +24,7 @@ def in_line(count, **options):
     echo.using(**options).enqueue_many([((n,), {}) for n in range(count)])
 
 
-class TestTheLimitOfAKey:
+class TestKeyLimits:
     def test_a_limit_can_be_set_edited_and_cleared(self):
         made = Limit.objects.set("stripe", max_running=3)
         assert (made.key, made.max_running, made.max_starts, made.window) == ("stripe", 3, None, None)
@@ -38,7 +38,7 @@ class TestTheLimitOfAKey:
         assert Limit.objects.clear("stripe") is False
         assert not Limit.objects.exists()
 
-    def test_set_takes_the_names_that_queues_use(self):
+    def test_limit_set_accepts_the_same_option_names_as_queues(self):
         Limit.objects.set("stripe", concurrency=3, rate_limit=100, rate_period=60)
         limit = Limit.objects.get()
         assert (limit.max_running, limit.max_starts, limit.window) == (3, 100, MINUTE)
@@ -68,7 +68,7 @@ class TestTheLimitOfAKey:
         ],
         ids=str,
     )
-    def test_what_makes_no_sense_is_refused_in_words_and_changes_nothing(self, limits, words):
+    def test_an_invalid_limit_is_rejected_with_an_explanation_and_not_saved(self, limits, words):
         for key, before in (("new", None), ("old", Limit.objects.set("old", max_running=3))):
             with pytest.raises(InvalidLimit) as refused:
                 Limit.objects.set(key, **{"max_running": None, **limits})
@@ -78,7 +78,7 @@ class TestTheLimitOfAKey:
         assert Limit.objects.get().max_running == 3
 
     @pytest.mark.parametrize("key", ["", " ", "a\nb", "x" * 256, None, 5, "\x00"])
-    def test_a_key_that_no_workflow_can_have_is_refused(self, key):
+    def test_an_invalid_limit_key_is_rejected(self, key):
         with pytest.raises(InvalidIdentifier, match="limit key"):
             Limit.objects.set(key, max_running=1)
         with pytest.raises(InvalidIdentifier, match="limit key"):
@@ -100,12 +100,12 @@ class TestTheLimitOfAKey:
         ],
         ids=str,
     )
-    def test_in_use_refuses_invalid_keys(self, keys, words):
+    def test_the_usage_query_rejects_invalid_keys(self, keys, words):
         with pytest.raises(InvalidIdentifier) as refused:
             Limit.objects.in_use(keys)
         assert words in str(refused.value)
 
-    def test_async_code_sets_reads_and_clears_one(self):
+    def test_a_limit_can_be_set_read_and_cleared_from_async_code(self):
         async def edit():
             limit = await Limit.objects.aset("stripe", max_running=2)
             (in_use,) = await Limit.objects.ain_use(["stripe", "nothing"])
@@ -114,7 +114,7 @@ class TestTheLimitOfAKey:
         assert async_to_sync(edit)() == (2, 2, True)
         assert not Limit.objects.exists()
 
-    def test_an_edit_holds_from_the_next_claim_while_others_run(self, db):
+    def test_an_edited_limit_applies_from_the_next_claim(self, db):
         Limit.objects.set("stripe", max_running=2)
         in_line(9, limit_key="stripe")
         running = claim_ready()
@@ -129,7 +129,7 @@ class TestTheLimitOfAKey:
         Limit.objects.clear("stripe")
         assert len(claim_ready()) == 4
 
-    def test_a_rate_that_is_edited_counts_the_starts_before(self, drain):
+    def test_an_edited_rate_limit_still_counts_earlier_starts(self, drain):
         Limit.objects.set("stripe", max_starts=2, per=timedelta(hours=1))
         in_line(9, limit_key="stripe")
         assert drain() == 2
@@ -145,7 +145,7 @@ class TestTheLimitOfAKey:
         assert len(claim_ready(queue="mail")) == 1
 
 
-class TestTheLimitsOfAQueue:
+class TestQueueLimits:
     def test_the_polling_interval_may_be_a_timedelta(self, settings):
         assert Queue.objects.set("mail", polling_interval=MINUTE).polling_interval == 60
         settings.DURABLE = {"QUEUES": {"reports": {"polling_interval": MINUTE}}}
@@ -192,7 +192,7 @@ class TestTheLimitsOfAQueue:
         ],
         ids=str,
     )
-    def test_what_makes_no_sense_is_refused_in_words_and_changes_nothing(self, limits, words):
+    def test_invalid_queue_limits_are_rejected_with_an_explanation_and_not_saved(self, limits, words):
         Queue.objects.set("mail", concurrency=5)
         before = Queue.objects.filter(name="mail").values().get()
         with pytest.raises(InvalidLimit) as refused:
@@ -201,21 +201,21 @@ class TestTheLimitsOfAQueue:
         assert words in str(refused.value)
         assert Queue.objects.filter(name="mail").values().get() == before
 
-    def test_async_code_sets_and_clears_them(self):
+    def test_queue_limits_can_be_set_and_cleared_from_async_code(self):
         async def edit():
             queue = await Queue.objects.aset("mail", concurrency=5)
             return queue.concurrency, await Queue.objects.aclear("mail"), await Queue.objects.aclear("mail")
 
         assert async_to_sync(edit)() == (5, True, False)
 
-    def test_async_code_is_refused_in_the_same_words(self):
+    def test_aset_suggests_a_correction_for_a_misspelled_option(self):
         async def edit():
             await Queue.objects.aset("mail", concurency=5)
 
         with pytest.raises(InvalidLimit, match="did you mean 'concurrency'"):
             async_to_sync(edit)()
 
-    def test_a_rate_of_its_partitions_is_compared_as_a_rate(self):
+    def test_a_partition_rate_cannot_exceed_the_queue_rate_whatever_their_periods(self):
         Queue.objects.set("mail", rate_limit=1, rate_period=1)
         Queue.objects.set("mail", partition_rate_limit=60, partition_rate_period=MINUTE)
         with pytest.raises(InvalidLimit, match=r"100 in 1 min.*1 in 1 s"):
@@ -229,13 +229,13 @@ class TestTheLimitsOfAQueue:
                 change()
         assert Queue.objects.get(name="mail").concurrency == 5
 
-    def test_a_rate_declared_above_that_of_its_queue_is_refused(self, settings):
+    def test_a_partition_rate_above_the_queue_rate_is_rejected_in_settings(self, settings):
         rates = {"rate_limit": 1, "rate_period": 1, "partition_rate_limit": 100, "partition_rate_period": 60}
         settings.DURABLE = {"QUEUES": {"mail": rates}}
         with pytest.raises(Exception, match=r"100 in 1 min"):
             sync_queues(using="default")
 
-    def test_an_edit_holds_from_the_next_claim_while_others_run(self, db):
+    def test_an_edited_queue_limit_applies_from_the_next_claim(self, db):
         Queue.objects.set("default", concurrency=2)
         in_line(6)
         assert len(claim_ready()) == 2
@@ -245,7 +245,7 @@ class TestTheLimitsOfAQueue:
         Queue.objects.clear("default")
         assert len(claim_ready()) == 3
 
-    def test_an_edit_leaves_a_pause_and_what_is_in_line_alone(self):
+    def test_editing_limits_does_not_change_the_pause_or_queued_runs(self):
         in_line(2)
         before = list(WorkflowStatus.objects.order_by("pk").values())
         Queue.objects.filter(name="default").pause()

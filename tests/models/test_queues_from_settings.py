@@ -30,7 +30,7 @@ def test_a_migrated_database_has_the_default_queue_without_limits():
     assert (queue.name, queue.has_limits, queue.code_owned) == ("default", False, False)
 
 
-def test_a_declared_queue_gets_its_limits_and_belongs_to_the_code(declare):
+def test_a_queue_from_settings_gets_its_limits_and_is_marked_as_code_owned(declare):
     declare(mail={"concurrency": 5, "rate_limit": 10, "rate_period": 60, "fair": True})
     queue = Queue.objects.get(name="mail")
     assert (queue.concurrency, queue.rate_limit, queue.rate_period) == (5, 10, timedelta(minutes=1))
@@ -38,7 +38,7 @@ def test_a_declared_queue_gets_its_limits_and_belongs_to_the_code(declare):
     assert queue.code_owned
 
 
-def test_a_limit_that_the_code_dropped_is_dropped_from_the_row_but_a_pause_stays(declare):
+def test_a_limit_removed_from_settings_is_cleared_but_a_pause_is_kept(declare):
     declare(mail={"concurrency": 5, "worker_concurrency": 2})
     Queue.objects.filter(name="mail").pause()
     declare(mail={"worker_concurrency": 3})
@@ -47,7 +47,7 @@ def test_a_limit_that_the_code_dropped_is_dropped_from_the_row_but_a_pause_stays
     assert queue.paused_at is not None
 
 
-def test_a_queue_that_is_declared_no_more_stays_and_can_be_edited_again(declare):
+def test_a_queue_removed_from_settings_is_kept_and_becomes_editable(declare):
     declare(mail={"concurrency": 5})
     declare()
     queue = Queue.objects.get(name="mail")
@@ -59,7 +59,7 @@ def test_the_default_queue_can_be_declared_too(declare):
     assert Queue.objects.get().concurrency == 2
 
 
-def test_what_was_edited_in_the_default_queue_stays(declare):
+def test_syncing_queues_keeps_edits_to_the_default_queue(declare):
     Queue.objects.update(concurrency=7)
     declare()
     assert Queue.objects.get().concurrency == 7
@@ -115,7 +115,7 @@ def test_what_was_edited_in_the_default_queue_stays(declare):
         ({7: {}}, "queue name"),
     ],
 )
-def test_a_wrong_declaration_is_refused_with_its_place_and_leaves_the_table_alone(settings, queues, told):
+def test_an_invalid_queue_setting_is_reported_with_its_key_and_creates_no_queue(settings, queues, told):
     settings.DURABLE = {"QUEUES": queues}
     with pytest.raises(ImproperlyConfigured) as refused:
         sync_queues(using="default")
@@ -125,7 +125,7 @@ def test_a_wrong_declaration_is_refused_with_its_place_and_leaves_the_table_alon
     assert Queue.objects.count() == 1
 
 
-def test_an_alias_that_the_settings_do_not_name_gets_queues_only_from_migrate(settings):
+def test_an_unconfigured_database_gets_queues_from_migrate_but_not_from_flush(settings):
     settings.DURABLE = {"DATABASE": "primary", "QUEUES": {"mail": {}}}
     emit_post_migrate_signal(verbosity=0, interactive=False, db="default")  # as flush does
     assert not Queue.objects.using("default").filter(name="mail").exists()

@@ -76,7 +76,7 @@ def test_messages_keep_their_order_after_a_repair(repair, collect, restart_seque
     assert run.result(timeout=0) == ["before", "after"]
 
 
-def test_a_collision_of_primary_keys_is_not_taken_for_a_duplicate(collect, restart_sequences, execute):
+def test_a_collision_of_primary_keys_is_not_mistaken_for_a_duplicate(collect, restart_sequences, execute):
     run = collect.enqueue()
     for number in range(20):
         send(run.id, number)
@@ -97,7 +97,7 @@ def test_a_collision_of_primary_keys_is_not_taken_for_a_duplicate(collect, resta
 
 
 @pytest.mark.parametrize("kind", ["queued", "waiting", "waiting without a slot", "delayed in order"])
-def test_a_lag_is_found_behind_many_newer_runs(kind, collect, execute):
+def test_a_lagging_sequence_is_repaired_even_behind_many_newer_runs(kind, collect, execute):
     Queue.objects.update(waiting_holds_slot=kind == "waiting")
     execute("SELECT setval('durable_line_seq', 5000)")
     options = {"delay": 60, "limit_key": "account", "ordered": True} if kind == "delayed in order" else {}
@@ -131,7 +131,7 @@ def test_a_sequence_is_never_moved_back(is_called, execute):
 
 
 @pytest.mark.slow
-def test_numbers_keep_rising_in_an_open_transaction_during_concurrent_repairs(execute):
+def test_a_sequence_keeps_increasing_during_concurrent_repairs(execute):
     def repair():
         try:
             repair_database("default")
@@ -181,7 +181,9 @@ def test_a_role_can_send_from_sql_without_reading_messages(collect, limited_role
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [migrate, burst])
-def test_a_role_that_may_not_repair_is_told_what_to_do(command, restart_sequences, limited_role, execute):
+def test_a_role_without_permission_to_repair_gets_instructions(
+    command, restart_sequences, limited_role, execute
+):
     echo.enqueue_many([((), {})] * 5)
     execute(f"SET ROLE {limited_role}")
     migrate()  # A healthy database needs no more privileges.

@@ -26,13 +26,13 @@ def keys():
         return [key for (key,) in cursor.execute("SELECT key FROM durable_limit").fetchall()]
 
 
-def test_a_limit_that_is_deleted_is_gone(routed):
+def test_deleting_a_limit_ignores_project_routers(routed):
     limit = Limit.objects.set("k", max_running=1)
     limit.delete()
     assert keys() == []
 
 
-def test_a_limit_that_is_saved_is_there(routed):
+def test_saving_a_limit_ignores_project_routers(routed):
     Limit(key="k", max_running=1).save()
     assert keys() == ["k"]
 

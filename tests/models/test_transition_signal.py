@@ -116,12 +116,12 @@ CONTROL: dict[str, tuple[Made, Callable[[list[str]], object]]] = {
 OF_EXECUTIONS = {"claim", "defer", "suspend", "complete", "fail"}  # told as claim, defer, suspend and settle
 
 
-def test_these_tests_cover_every_verb_of_the_transition_table():
+def test_these_tests_cover_every_transition():
     assert MAINTENANCE.keys() | CONTROL.keys() | OF_EXECUTIONS == TRANSITIONS.keys()
 
 
 @pytest.mark.parametrize("verb", sorted(MAINTENANCE.keys() | CONTROL.keys()))
-def test_each_run_that_a_verb_changes_is_reported_once_with_its_new_status(verb, ear):
+def test_the_signal_is_sent_once_for_each_changed_run_with_its_new_status(verb, ear):
     made, act = {**MAINTENANCE, **CONTROL}[verb]
     ids = made()
     transition.connect(ear)
@@ -129,7 +129,7 @@ def test_each_run_that_a_verb_changes_is_reported_once_with_its_new_status(verb,
     assert ear.heard == [(verb, each, TRANSITIONS[verb][1]) for each in sorted(ids)]
 
 
-def test_a_suspend_and_a_defer_are_reported(desk, ear):
+def test_suspending_and_deferring_a_run_send_the_signal(desk, ear):
     sleeping, deferred = claimed(2)
     transition.connect(ear)
     desk.end(sleeping, Waiting(Wait(until=None)))
@@ -143,7 +143,7 @@ def test_a_suspend_and_a_defer_are_reported(desk, ear):
 
 
 @pytest.mark.parametrize("verb", CONTROL)
-def test_a_receiver_that_raises_undoes_the_verb_and_its_caller_learns_why(verb, ear):
+def test_a_receiver_that_raises_rolls_back_the_transition_and_the_caller_gets_the_error(verb, ear):
     made, act = CONTROL[verb]
     ids = made()
     before = statuses(ids)
@@ -220,7 +220,7 @@ def test_a_run_whose_suspend_is_refused_is_deferred_and_suspends_later(drain, ea
     assert run.status == Status.WAITING
 
 
-def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_verb():
+def test_a_receiver_that_swallows_a_database_error_rolls_back_the_transition():
     def swallow(**_):
         with suppress(DatabaseError), connection.cursor() as cursor:
             cursor.execute("SELECT 1 / 0")
@@ -236,7 +236,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_verb():
     assert statuses(ids) == [Status.WAITING] * 2
 
 
-def test_a_child_that_is_retried_with_its_parent_is_reported_too(drain, ear):
+def test_the_signal_is_sent_for_a_child_retried_with_its_parent(drain, ear):
     @workflow(name="breaks")
     def breaks():
         raise ValueError("always")
@@ -274,7 +274,7 @@ def test_an_automatic_retry_of_a_parent_reports_its_child_as_retried_and_postpon
     ]
 
 
-def test_a_cascade_reports_each_run_once(ear):
+def test_a_cascading_cancel_sends_the_signal_once_per_run(ear):
     parent, _ = two(Status.WAITING)
     children = two(Status.DELAYED, parent_id=parent)
     grandchildren = two(Status.ENQUEUED, parent_id=children[0])
@@ -299,7 +299,7 @@ def test_runs_are_loaded_for_the_signal_only_if_it_has_a_receiver(verb, ear):
     assert counts == [0, 1]
 
 
-def test_a_claim_by_start_is_reported(ear):
+def test_start_sends_the_signal_for_its_claim(ear):
     from django_durable.worker.inline import _claim
 
     run = echo.enqueue(1)
@@ -308,7 +308,7 @@ def test_a_claim_by_start_is_reported(ear):
     assert ear.heard == [("claim", held.id, Status.PENDING)]
 
 
-def test_a_woken_run_is_reported_as_a_claim(ear):
+def test_claiming_a_woken_run_sends_the_signal(ear):
     Queue.objects.get_or_create(name="default")
     ids = two(Status.WAITING, wake_at=PAST)
     transition.connect(ear)

@@ -57,7 +57,7 @@ def recorded(error):
 
 
 @pytest.mark.django_db
-def test_a_body_reads_the_errors_of_a_form():
+def test_a_workflow_can_read_form_errors_attached_to_a_step_exception():
     @step
     def validate():
         raise ValueError(SignUp({}).errors)
@@ -75,7 +75,7 @@ def test_a_body_reads_the_errors_of_a_form():
     assert run.result() == [list(errors["email"]), errors.get_json_data(), str(errors)]
 
 
-def test_a_record_cannot_choose_the_template_of_form_errors():
+def test_a_stored_error_cannot_choose_the_template_of_form_errors():
     errors = SignUp({}).errors
     expected = str(errors)
     errors.template_name = "admin/login.html"
@@ -90,18 +90,18 @@ def test_a_record_cannot_choose_the_template_of_form_errors():
     ],
     ids=lambda value: type(value).__name__,
 )
-def test_standard_values_keep_their_type(value):
+def test_standard_values_attached_to_an_error_keep_their_type(value):
     (back,) = recorded(ValueError(value)).args
     assert (type(back), back) == (type(value), value)
 
 
-def test_stand_ins_keep_their_members():
+def test_placeholders_for_unserializable_objects_keep_their_items_and_attributes():
     row, rows, reply = recorded(recorded(ValueError(Row(a=1), Rows([1]), Reply(code=1, hint="wait")))).args
     assert (row["a"], list(rows), reply.code, reply.hint) == (1, [1], 1, "wait")
 
 
 @pytest.mark.parametrize("error", [ValueError(Money(3)), ValueError("short by", Money(3))], ids=str)
-def test_an_error_that_shows_a_stand_in_keeps_its_message(error):
+def test_an_error_containing_an_unserializable_object_keeps_its_message(error):
     assert str(recorded(error)) == str(recorded(recorded(error))) == str(error)
 
 

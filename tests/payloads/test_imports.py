@@ -64,7 +64,7 @@ def test_a_class_outside_installed_apps_is_imported(project, module, files):
     ],
     ids=["script", "with the class", "imported name", "no base", "as a package", "parent", "folder", "main"],
 )
-def test_a_script_is_not_imported(project, module, files):
+def test_decoding_never_imports_a_script(project, module, files):
     project(files)
     with pytest.raises(PayloadUnreadable, match="import"):
         red(module)
@@ -73,7 +73,7 @@ def test_a_script_is_not_imported(project, module, files):
     assert "late" not in sys.modules
 
 
-def test_a_package_in_use_loads_the_module_that_defines_the_class_and_no_other(project):
+def test_a_submodule_of_a_loaded_package_is_imported_only_if_it_defines_the_class(project):
     project({"late/__init__.py": "", "late/types.py": ENUM + ACTS, "late/script.py": ACTS})
     __import__("late")
     assert red("late.types").name == "RED"

@@ -42,7 +42,9 @@ def check_deploy():
 
 
 @pytest.mark.parametrize("place", ["argument", "result", "error", "message", "selection"])
-def test_a_run_waits_for_the_new_label_and_is_not_undone(order, settings, place):
+def test_a_run_with_a_renamed_model_is_delayed_until_the_label_is_mapped_and_is_not_undone(
+    order, settings, place
+):
     refunds = []
 
     @step
@@ -87,7 +89,7 @@ def test_a_run_waits_for_the_new_label_and_is_not_undone(order, settings, place)
     assert (run.result(), refunds) == (1, [])
 
 
-def test_a_run_that_has_not_started_waits_too(order, settings):
+def test_an_unstarted_run_with_a_renamed_model_is_delayed(order, settings):
     with before_the_rename(settings):
         run = workflow(name="read")(lambda order: order.pk).enqueue(order)
     assert "RENAMED_MODELS" in check_deploy()
@@ -117,7 +119,7 @@ def test_a_worker_that_predates_the_migration_leaves_the_run_alone(order, execut
     assert run.result() == order.pk
 
 
-def test_a_handler_waits_for_the_label_in_the_arguments_of_its_run(order, settings):
+def test_a_failure_handler_is_delayed_until_a_renamed_model_is_mapped(order, settings):
     handler = workflow(name="handler")(lambda run: run.arguments()["order"].pk)
     with before_the_rename(settings):
         run = workflow(name="buy", on_failure=handler)(lambda order: None).enqueue(order)
@@ -129,7 +131,7 @@ def test_a_handler_waits_for_the_label_in_the_arguments_of_its_run(order, settin
     assert run.follow_ups()[0].result() == order.pk
 
 
-def test_the_check_reads_the_arguments_of_undos(order, settings):
+def test_the_deploy_check_finds_renamed_models_in_undo_arguments(order, settings):
     @step
     def refund(order):
         pass
@@ -144,7 +146,7 @@ def test_the_check_reads_the_arguments_of_undos(order, settings):
     assert "'testapp.Basket'" in check_deploy()
 
 
-def test_a_row_keeps_its_runs(order, settings):
+def test_an_instance_keeps_its_runs_after_its_model_is_renamed(order, settings):
     with before_the_rename(settings):
         run = workflow(name="wait")(lambda: recv()).using(about=order).enqueue()
     assert "'testapp.basket'" in check_deploy()
@@ -157,7 +159,7 @@ def test_a_row_keeps_its_runs(order, settings):
     assert run.status == Status.CANCELLED
 
 
-def test_a_run_that_continues_with_another_row_drops_the_old_key(order, settings):
+def test_continue_as_new_with_another_instance_drops_the_link_to_the_renamed_model(order, settings):
     with before_the_rename(settings):
         run = workflow(name="visit", about="order")(lambda order: continue_as_new(recv())).enqueue(order)
     settings.DURABLE = {"RENAMED_MODELS": RENAMED}

@@ -21,7 +21,7 @@ def passed(value: Any) -> Any:
     return decode(encode(value, "value", "json"), "json")
 
 
-def test_an_instance_comes_back_as_its_row_is_by_then() -> None:
+def test_a_deserialized_instance_has_the_current_values_of_its_row() -> None:
     row = Ledger.objects.create(run_id="r", step="s", amount=1)
     back = passed(row)
     Ledger.objects.update(amount=7)

@@ -78,7 +78,7 @@ def plain(error):
     ],
     ids=lambda error: type(error).__name__,
 )
-def test_an_error_comes_back_with_type_arguments_and_attributes(error):
+def test_an_error_is_restored_with_type_arguments_and_attributes(error):
     assert plain(again(error)) == plain(error)
 
 
@@ -96,7 +96,7 @@ def test_an_error_comes_back_with_type_arguments_and_attributes(error):
     ],
     ids=["file", "errno", "unicode", "iterator", "syntax", "import", "process", "json"],
 )
-def test_built_in_errors_come_back_with_their_type_message_and_attributes(provoke, attribute, value):
+def test_built_in_errors_are_restored_with_their_type_message_and_attributes(provoke, attribute, value):
     with pytest.raises(Exception) as raised:  # noqa: PT011 - the kind is checked below
         provoke()
     back = again(raised.value)
@@ -113,7 +113,7 @@ def test_restoring_an_error_does_not_call_its_constructor(kind):
     assert broken.Careful.made == made
 
 
-def test_slots_come_back():
+def test_exception_attributes_in_slots_are_restored():
     error = broken.OneSlot(7)
     error.extra = "e"
     back = again(error)
@@ -131,7 +131,7 @@ def test_an_error_inside_a_function_is_read_by_name_and_message():
     assert "raise error" in back.traceback
 
 
-def test_an_argument_that_cannot_be_stored_is_a_text_and_reported():
+def test_an_unserializable_exception_argument_is_stored_as_text_with_a_note():
     with closing(socket.socket()) as connection:
         back = again(broken.Renamed("at", connection))
     place, text = back.args
@@ -140,7 +140,7 @@ def test_an_argument_that_cannot_be_stored_is_a_text_and_reported():
     assert "args[1] (socket.socket)" in back.__notes__[0]
 
 
-def test_an_argument_that_cannot_even_be_shown_is_reported_by_its_type():
+def test_an_exception_argument_with_a_broken_repr_is_reported_by_its_type():
     assert again(ValueError(local_and_quiet())).args == ("a value of type Local",)
 
 
@@ -155,7 +155,7 @@ def test_an_attribute_that_cannot_be_stored_is_absent_and_reported():
 @pytest.mark.parametrize(
     "error", [KeyboardInterrupt(), SystemExit(2), GeneratorExit(), Fail("enough")], ids=repr
 )
-def test_exit_exceptions_come_back_as_step_failed_outside_a_body(error):
+def test_exit_exceptions_are_restored_as_step_failed_outside_a_workflow(error):
     back = again(error)
     assert type(back) is StepFailed
     assert back.path.endswith(type(error).__name__)
@@ -169,12 +169,12 @@ def test_exit_exceptions_come_back_as_step_failed_outside_a_body(error):
     ],
     ids=repr,
 )
-def test_exit_exceptions_come_back_with_their_own_type_in_a_body(error):
+def test_exit_exceptions_are_restored_with_their_own_type_in_a_workflow(error):
     back = restore(describe(error), in_body=True)
     assert (type(back), repr(back)) == (type(error), repr(error))
 
 
-def test_fail_comes_back_as_step_failed_even_in_a_body():
+def test_the_fail_exception_is_restored_as_step_failed_even_in_a_workflow():
     assert type(restore(describe(Fail("enough")), in_body=True)) is StepFailed
 
 
@@ -193,19 +193,19 @@ def test_a_class_that_is_not_loaded_is_not_imported(monkeypatch, tmp_path):
 @pytest.mark.parametrize(
     "path", ["builtins:int", "os:system", "builtins:KeyboardInterrupt", "tests.payloads.broken:Gone", "x"]
 )
-def test_a_path_that_is_no_exception_class_is_never_called(path):
+def test_a_stored_error_type_that_is_not_an_exception_class_is_never_called(path):
     text = json.dumps({"type": path, "message": "m", "called": True, "args": "[]", "state": {}})
     assert type(restore(text)) is StepFailed
 
 
-def test_a_class_that_has_changed_since_gives_a_step_failure(monkeypatch):
+def test_an_exception_whose_class_changed_incompatibly_is_restored_as_step_failed(monkeypatch):
     text = describe(broken.OneSlot(7))
     monkeypatch.setattr(broken, "OneSlot", broken.Group)
     assert summary(text).type == "tests.payloads.broken.OneSlot"
     assert type(restore(text)) is StepFailed
 
 
-def test_causes_contexts_and_notes_come_back():
+def test_causes_contexts_and_notes_are_restored():
     cause = broken.Declined(402, "no money")
     error = ValueError("outer")
     error.__cause__ = cause
@@ -219,14 +219,14 @@ def test_causes_contexts_and_notes_come_back():
     assert "no money" in summary(describe(error)).traceback
 
 
-def test_a_limited_number_of_notes_comes_back():
+def test_a_limited_number_of_notes_is_restored():
     error = ValueError()
     for number in range(NOTES + 10):
         error.add_note(f"{number}")
     assert again(error).__notes__ == [f"{number}" for number in range(NOTES)]
 
 
-def test_an_error_in_a_circle_of_causes_is_described_once():
+def test_a_cycle_of_exception_causes_is_stored_without_repetition():
     error, other = ValueError("a"), KeyError("b")
     error.__cause__, other.__cause__ = other, error
     back = again(error)
@@ -234,7 +234,7 @@ def test_an_error_in_a_circle_of_causes_is_described_once():
     assert back.__cause__.__cause__ is None
 
 
-def test_a_group_comes_back_with_its_members():
+def test_an_exception_group_is_restored_with_its_members():
     back = again(broken.Group("several", [ValueError(1), ExceptionGroup("inner", [broken.Declined(1, "x")])]))
     assert type(back) is broken.Group
     assert back.message == "several"
@@ -244,7 +244,7 @@ def test_a_group_comes_back_with_its_members():
     assert plain(inner.exceptions[0]) == plain(broken.Declined(1, "x"))
 
 
-def test_a_group_comes_back_with_its_attributes():
+def test_an_exception_group_is_restored_with_its_attributes():
     group = broken.Group("several", [ValueError(1)])
     vars(group).update(code=7, left=map(str, []))
     back = again(group)
@@ -252,7 +252,7 @@ def test_a_group_comes_back_with_its_attributes():
     assert "left (map)" in back.__notes__[0]
 
 
-def test_a_group_too_large_to_describe_is_read_as_text():
+def test_an_oversized_exception_group_is_restored_as_step_failed():
     back = again(ExceptionGroup("many", [ValueError(n) for n in range(1000)]))
     assert type(back) is StepFailed
     assert "many (1000 sub-exceptions)" in back.message
@@ -260,7 +260,7 @@ def test_a_group_too_large_to_describe_is_read_as_text():
     assert type(interrupted) is StepFailed
 
 
-def test_the_errors_of_all_attempts_come_back():
+def test_the_errors_of_all_attempts_are_restored():
     errors = [caught(broken.Declined(n, "no")) for n in range(100)]
     back = again(StepRetriesExhausted("charge", errors))
     assert type(back) is StepRetriesExhausted
@@ -288,14 +288,14 @@ def test_an_error_and_its_causes_share_one_size_budget():
     assert nearest_first == [True, True, *[False] * 8, True]  # the first of all took little room
 
 
-def test_an_error_can_be_a_value_among_others():
+def test_an_exception_can_be_serialized_inside_a_list():
     text = encode([1, broken.Declined(402, "no")], "it", "json")
     _, back = decode(text, "json")
     assert plain(back) == plain(broken.Declined(402, "no"))
 
 
 @pytest.mark.parametrize("attribute", [True, False], ids=["attribute", "argument"])
-def test_an_error_that_holds_itself_is_described(attribute):
+def test_a_self_referencing_exception_can_be_stored(attribute):
     error = broken.Renamed()
     if attribute:
         vars(error)["me"] = error
@@ -306,7 +306,7 @@ def test_an_error_that_holds_itself_is_described(attribute):
     assert type(restore(text)) is broken.Renamed
 
 
-def test_text_with_nul_half_characters_and_escapes_is_stored_and_legible():
+def test_a_message_with_nul_surrogates_and_escapes_is_stored_and_readable():
     ugly = "\x00\ud800\udcff" + chr(0x1F600) + "\x1b[31m"
     text = describe(caught(ValueError(ugly)))
     text.encode("utf-8")
@@ -317,7 +317,7 @@ def test_text_with_nul_half_characters_and_escapes_is_stored_and_legible():
     assert "\\ud800" in seen.traceback
 
 
-def test_a_message_of_ten_megabytes_loses_its_middle_and_keeps_its_type():
+def test_a_huge_message_is_truncated_in_the_middle_and_the_error_keeps_its_type():
     text = describe(caught(ValueError("a" * 10**7 + "end")))
     assert len(text) < 2 * (MESSAGE + TRACEBACK)
     seen = summary(text)
@@ -351,7 +351,7 @@ def test_an_attribute_that_is_too_large_is_absent_and_reported():
 
 
 @pytest.mark.parametrize("error", [broken.Broken(1), broken.Bytes(1)], ids=["raises", "bytes"])
-def test_an_error_that_cannot_be_shown_is_described(error):
+def test_an_exception_whose_str_raises_can_be_stored(error):
     seen = summary(describe(caught(error)))
     assert seen.type == f"tests.payloads.broken.{type(error).__name__}"
     assert seen.message.startswith("<str() of this error raised ")
@@ -359,7 +359,7 @@ def test_an_error_that_cannot_be_shown_is_described(error):
     assert type(again(error)) is type(error)
 
 
-def test_an_error_whose_parts_raise_is_reported_by_type_and_message():
+def test_an_exception_that_raises_on_inspection_is_stored_as_its_type_and_message():
     text = describe(broken.Unapproachable("why"))
     assert summary(text) == (
         "tests.payloads.broken.Unapproachable",
@@ -377,7 +377,7 @@ def test_a_traceback_that_cannot_be_rendered_is_reported(monkeypatch):
     )
 
 
-def test_an_error_out_of_a_deep_recursion_is_described():
+def test_an_exception_from_a_deep_recursion_can_be_stored():
     def down(depth):
         return down(depth - 1) + 1 if depth else 1 / 0
 
@@ -407,7 +407,7 @@ def test_a_traceback_shows_the_innermost_frames():
     assert "1 / 0" in seen
 
 
-def test_an_error_is_described_on_a_stack_that_is_almost_full():
+def test_an_exception_can_be_stored_near_the_recursion_limit():
     def down(found):
         try:
             return down(found)
@@ -422,7 +422,7 @@ def test_an_error_is_described_on_a_stack_that_is_almost_full():
     assert {summary(text).type for text in found} == {"RecursionError"}
 
 
-def test_a_chain_of_ten_thousand_causes_is_described():
+def test_a_chain_of_ten_thousand_causes_can_be_stored():
     error = ValueError(0)
     for number in range(10_000):
         error, error.__cause__ = ValueError(number), error
@@ -461,12 +461,12 @@ def test_a_restored_error_that_is_only_passed_on_keeps_its_traceback():
     ],
     ids=lambda text: ascii(text[:40]),
 )
-def test_text_of_another_origin_is_read_as_far_as_it_goes(text):
+def test_error_text_in_an_unknown_format_is_restored_as_step_failed(text):
     assert isinstance(summary(text), Failure)
     assert type(restore(text)) is StepFailed
 
 
-def test_text_that_is_no_record_is_its_own_message():
+def test_plain_error_text_is_used_as_the_message():
     assert summary("disk full") == ("unknown", "disk full", "")
     assert str(restore("disk full")) == "unknown: disk full"
 
@@ -474,7 +474,7 @@ def test_text_that_is_no_record_is_its_own_message():
 @settings(max_examples=size(100, thorough=300))
 @example(message=stored.Kind.CARD, note="")
 @given(message=st.one_of(stored.values, stored.texts), note=stored.texts)
-def test_every_error_with_storable_arguments_comes_back(message, note):
+def test_every_error_with_storable_arguments_is_restored(message, note):
     error = broken.Renamed(message)
     error.add_note(note)
     text = describe(error)
@@ -484,7 +484,7 @@ def test_every_error_with_storable_arguments_comes_back(message, note):
     assert stored.same(back.args, (message,))
 
 
-def test_a_cause_whose_class_is_not_found_is_read_as_text():
+def test_a_cause_whose_class_is_missing_is_restored_as_step_failed():
     class Local(Exception):
         pass
 

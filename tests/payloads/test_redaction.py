@@ -140,7 +140,7 @@ def test_a_replay_that_diverges_does_not_show_a_redacted_value(redacting):
     assert SECRET not in out.getvalue() + str(diverges.value)
 
 
-def test_without_the_setting_everything_is_shown(admin_client):
+def test_nothing_is_redacted_by_default(admin_client):
     run = pays(SECRET)
     assert SECRET in page(admin_client, run)
     assert asked == []

@@ -18,7 +18,7 @@ def entry():
     return Ledger.objects.create(run_id="r", step="s", amount=4)
 
 
-def test_an_async_body_reads_the_rows_among_its_arguments(drain, entry):
+def test_an_async_workflow_can_read_its_model_arguments(drain, entry):
     @workflow(name="rows.argument")
     async def body(entries):
         return entries[0].amount
@@ -29,7 +29,7 @@ def test_an_async_body_reads_the_rows_among_its_arguments(drain, entry):
 
 
 @pytest.mark.parametrize("give", [lambda entry: entry, lambda entry: [entry], lambda entry: {entry: 1}])
-def test_a_replay_gives_the_rows_of_a_step_as_the_first_execution_did(die_once, entry, give):
+def test_instances_returned_by_a_step_are_readable_in_an_async_replay(die_once, entry, give):
     seen = []
 
     @step
@@ -46,7 +46,7 @@ def test_a_replay_gives_the_rows_of_a_step_as_the_first_execution_did(die_once, 
     assert (run.status, seen) == (Status.SUCCESS, [4, 4])
 
 
-def test_an_async_body_can_read_a_row_that_a_recorded_error_holds(die_once, entry):
+def test_an_async_workflow_can_read_a_row_that_a_recorded_error_holds(die_once, entry):
     seen = []
 
     @step
@@ -79,7 +79,7 @@ def test_a_deleted_row_raises_reference_lost_only_at_its_first_use(drain, entry)
     assert run.result() == "testapp.Ledger"
 
 
-def test_an_async_body_can_read_a_row_that_it_received_in_a_message(drain, entry):
+def test_an_async_workflow_can_read_a_row_that_it_received_in_a_message(drain, entry):
     @workflow(name="rows.message")
     async def body():
         return (await arecv()).amount
@@ -105,7 +105,7 @@ def test_async_code_outside_of_runs_reads_results_and_streams_with_their_rows(dr
     assert async_to_sync(read)() == ([4], 4)
 
 
-def test_a_sync_body_fetches_no_row_before_its_first_use(drain, entry):
+def test_a_sync_workflow_fetches_no_row_before_its_first_use(drain, entry):
     seen = []
 
     @workflow(name="rows.plain")

@@ -54,7 +54,7 @@ def nested(depth):
 
 @slow
 @given(stored.values)
-def test_every_storable_value_comes_back_with_its_types(value):
+def test_every_storable_value_is_restored_with_its_types(value):
     text = write(value)
     assert same(decode(text, "json"), value)
     json.loads(text, parse_constant=pytest.fail)  # NaN and Infinity are Python's own words
@@ -64,35 +64,35 @@ def test_every_storable_value_comes_back_with_its_types(value):
 
 @slow
 @given(stored.plain_values)
-def test_plain_values_are_written_as_any_json_writer_would(value):
+def test_plain_values_are_serialized_as_standard_json(value):
     assert write(value) == json.dumps(value, ensure_ascii=False, separators=(",", ":"))
     assert same(decode(write(value), "json"), value)
 
 
 @pytest.mark.parametrize("value", stored.EXAMPLES, ids=ascii)
-def test_known_edge_case_values_come_back_unchanged(value):
+def test_known_edge_case_values_are_restored_unchanged(value):
     assert same(decode(write(value), "json"), value)
 
 
 @settings(max_examples=100)
 @given(stored.values, stored.values)
 @example({"$": 1}, {"$": 2})
-def test_a_call_comes_back_as_its_arguments(first, second):
+def test_args_and_kwargs_round_trip(first, second):
     text = encode_call((first, second), {"order": second, "$": first})
     args, kwargs = decode_call(text, "json")
     assert same(args, (first, second))
     assert same(kwargs, {"order": second, "$": first})
 
 
-def test_a_file_name_that_is_no_utf8_comes_back():
+def test_a_non_utf8_file_name_round_trips():
     assert decode(write(os.fsdecode(b"\xff\x00caf\xe9")), "json") == os.fsdecode(b"\xff\x00caf\xe9")
 
 
-def test_an_int_beyond_the_digits_json_may_write_comes_back():
+def test_an_integer_too_long_for_json_round_trips():
     assert decode(write({"n": 10**140_000}), "json") == {"n": 10**140_000}
 
 
-def test_an_object_that_appears_twice_comes_back_as_two_objects():
+def test_an_object_that_appears_twice_is_restored_as_two_objects():
     shared = [1]
     first, second = decode(write([shared, shared]), "json")
     assert first == second
@@ -145,7 +145,7 @@ class Basket(list):  # type: ignore[type-arg]
     ],
     ids=lambda value: type(value).__name__,
 )
-def test_a_value_that_would_not_come_back_is_refused_with_what_to_pass_instead(value, hint):
+def test_a_value_that_cannot_round_trip_is_rejected_with_an_alternative(value, hint):
     error = refusal([1, {"k": value}])
     assert error.path == "value[1]['k']"
     assert error.where == "the result"
@@ -153,12 +153,12 @@ def test_a_value_that_would_not_come_back_is_refused_with_what_to_pass_instead(v
     assert type(value).__qualname__ in str(error)
 
 
-def test_a_socket_is_refused():
+def test_a_socket_cannot_be_serialized():
     with closing(socket.socket()) as connection:
         assert "belongs to one process" in str(refusal(connection))
 
 
-def test_a_coroutine_is_refused():
+def test_a_coroutine_cannot_be_serialized():
     async def body():
         pass
 
@@ -208,13 +208,13 @@ def test_a_circular_reference_is_refused_with_its_path(wrap):
     assert "value['k']" in error.hint
 
 
-def test_a_dict_that_holds_itself_is_refused():
+def test_a_self_referencing_dict_cannot_be_serialized():
     circle: dict[str, object] = {}
     circle["me"] = circle
     assert refusal(circle).path == "value['me']"
 
 
-def test_the_deepest_nesting_allowed_comes_back_and_the_next_is_refused():
+def test_the_maximum_nesting_depth_round_trips_and_deeper_nesting_is_rejected():
     assert decode(write(nested(MAX_DEPTH)), "json") == nested(MAX_DEPTH)
     assert f"deeper than {MAX_DEPTH}" in str(refusal(nested(MAX_DEPTH + 1)))
     assert f"deeper than {MAX_DEPTH}" in str(refusal(nested(20_000)))
@@ -259,7 +259,7 @@ def test_the_size_limit_counts_bytes(at_most):
         ((1,), {"order": (object(),)}, "argument 'order'", "kwargs['order'][0]"),
     ],
 )
-def test_a_refused_argument_is_named(args, kwargs, where, path):
+def test_the_error_for_an_unserializable_argument_identifies_it(args, kwargs, where, path):
     with pytest.raises(NotSerializable) as caught:
         encode_call(args, kwargs, names=["order"])
     assert (caught.value.where, caught.value.path) == (where, path)
@@ -282,7 +282,7 @@ def test_arguments_that_are_too_large_together_are_refused(at_most):
     ],
     ids=lambda text: ascii(text[:8]),
 )
-def test_text_that_is_no_json_cannot_be_read(text):
+def test_decoding_invalid_json_raises_an_error(text):
     with pytest.raises(PayloadUnreadable):
         decode(text, "json")
 
@@ -290,17 +290,17 @@ def test_text_that_is_no_json_cannot_be_read(text):
 @pytest.mark.parametrize(
     "text", ["1", "[]", "[[1],{}]", '{"args":1}', '{"kwargs":[]}', '{"args":[],"other":1}']
 )
-def test_text_that_is_no_call_cannot_be_read(text):
+def test_decoding_malformed_arguments_raises_payload_unreadable(text):
     with pytest.raises(PayloadUnreadable):
         decode_call(text, "json")
 
 
 @pytest.mark.parametrize("text", ["{}", '{"args":[]}', ' { "kwargs" : { } } '])
-def test_another_program_may_leave_out_empty_arguments(text):
+def test_missing_args_and_kwargs_decode_as_empty(text):
     assert decode_call(text, "json") == ((), {})
 
 
-def test_an_escaped_mark_means_the_same_as_a_plain_one():
+def test_a_unicode_escaped_type_tag_decodes_like_a_plain_one():
     assert (
         decode('{"\\u0024":"decimal","v":"1.10"}', "json")
         == decode('{"$":"decimal","v":"1.10"}', "json")
@@ -337,7 +337,7 @@ def test_a_serializer_whose_text_postgres_cannot_store_is_refused(use, written):
         encode(1, "it", "foreign")
 
 
-def test_a_serializer_that_raises_is_named_with_the_argument(use):
+def test_a_serializer_error_identifies_the_serializer_and_the_argument(use):
     use(Foreign(fault=RuntimeError("cannot pickle")))
     with pytest.raises(NotSerializable, match="'foreign' failed: cannot pickle"):
         encode(1, "it", "foreign")
@@ -346,7 +346,7 @@ def test_a_serializer_that_raises_is_named_with_the_argument(use):
     assert caught.value.where == "argument 'order'"
 
 
-def test_a_serializer_that_refuses_only_the_whole_call_names_the_arguments(use):
+def test_a_serializer_error_not_caused_by_one_argument_refers_to_all_arguments(use):
     class Whole(Foreign):
         def dumps(self, value, where):
             if isinstance(value, dict):
@@ -383,7 +383,7 @@ def test_the_default_serializer_uses_a_default_name_for_an_unnamed_value():
         (HttpResponse(), "value.content"),
     ],
 )
-def test_the_hint_fits_the_objects_of_a_view(value, hint):
+def test_objects_common_in_views_get_a_specific_serialization_hint(value, hint):
     assert hint in refusal(value).hint
 
 

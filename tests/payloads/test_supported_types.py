@@ -53,7 +53,7 @@ def test_a_dataclass_is_read_without_its_constructor():
     assert decode(write(kept), "json") == kept
 
 
-def test_a_dataclass_made_through_its_generic_alias_comes_back():
+def test_a_dataclass_made_through_its_generic_alias_is_restored():
     box = stored.Box[int](3)
     assert decode(write(box), "json") == box
 
@@ -62,14 +62,14 @@ def test_a_dataclass_made_through_its_generic_alias_comes_back():
     ("kind", "moment"),
     [("FakeDatetime", datetime(2030, 1, 1, 12, tzinfo=UTC)), ("FakeDate", date(2030, 1, 1))],
 )
-def test_a_freezegun_date_or_datetime_comes_back_as_the_real_type(kind, moment):
+def test_a_freezegun_date_or_datetime_is_restored_as_the_real_type(kind, moment):
     held = type(kind, (type(moment),), {"__module__": "freezegun.api"})
     parts = moment.timetuple()[:3] if kind == "FakeDate" else (*moment.timetuple()[:6], 0, UTC)
     back = decode(write({"at": [held(*parts)]}), "json")["at"][0]
     assert (type(back), back) == (type(moment), moment)
 
 
-def test_attributes_beside_the_fields_come_back_and_cached_ones_are_made_again():
+def test_extra_dataclass_attributes_are_restored_and_cached_ones_are_recomputed():
     money = Money(Decimal("1.10"))
     vars(money)["note"] = "extra"
     assert money.doubled() == Decimal("2.20")
@@ -77,16 +77,16 @@ def test_attributes_beside_the_fields_come_back_and_cached_ones_are_made_again()
     assert (back, vars(back)["note"], back.doubled()) == (money, "extra", Decimal("2.20"))
 
 
-def test_a_field_that_the_class_has_gained_takes_its_default():
+def test_a_newly_added_field_gets_its_default_when_decoding():
     back = decode(f'{{"$":"dataclass","v":["{HERE}:Money",{{"amount":1}}]}}', "json")
     assert back == Money(1, "EUR", [])
 
 
-def test_a_field_without_a_default_that_the_class_has_gained_is_named():
+def test_a_new_required_dataclass_field_is_reported_when_decoding():
     assert "new field 'amount'" in unreadable(f'{{"$":"dataclass","v":["{HERE}:Money",{{}}]}}')
 
 
-def test_a_field_that_a_class_with_slots_has_lost_is_named():
+def test_a_field_removed_from_a_slots_dataclass_is_reported_when_decoding():
     assert "gone" in unreadable(f'{{"$":"dataclass","v":["{HERE}:Frozen",{{"key":1,"gone":2}}]}}')
 
 
@@ -100,13 +100,13 @@ def test_a_dataclass_that_is_also_a_dict_is_refused():
     assert "also a dict" in refusal(stored.Loaded())
 
 
-def test_the_path_into_a_dataclass_names_its_field():
+def test_the_error_path_includes_the_dataclass_field():
     with pytest.raises(NotSerializable) as caught:
         write({"prices": [Money([1, object()])]})
     assert caught.value.path == "value['prices'][0].amount[1]"
 
 
-def test_the_path_into_a_named_tuple_names_its_field():
+def test_the_error_path_includes_the_named_tuple_field():
     with pytest.raises(NotSerializable) as caught:
         write(Point(1, object()))
     assert caught.value.path == "value.y"
@@ -141,7 +141,7 @@ def test_classes_that_another_process_cannot_import_are_refused(monkeypatch):
     assert not is_importable(interactive)
 
 
-def test_a_member_made_up_at_run_time_is_refused():
+def test_an_enum_member_created_at_run_time_is_rejected():
     class Fluid(enum.Enum):
         A = 1
 
@@ -150,7 +150,7 @@ def test_a_member_made_up_at_run_time_is_refused():
     assert "not a named member" in refusal(member)
 
 
-def test_a_composed_flag_comes_back():
+def test_a_combination_of_enum_flags_round_trips():
     assert decode(write(Right.READ | Right.WRITE), "json") is Right.READ | Right.WRITE
 
 
@@ -158,7 +158,7 @@ def test_a_composed_flag_comes_back():
     ("tag", "kind"),
     [("enum", "Plain"), ("dataclass", "Plain"), ("namedtuple", "Plain"), ("namedtuple", "Colour")],
 )
-def test_a_class_of_another_kind_than_stored_is_not_used(tag, kind):
+def test_decoding_fails_if_the_class_is_no_longer_of_the_stored_kind(tag, kind):
     assert "is no longer a" in unreadable(f'{{"$":"{tag}","v":["{HERE}:{kind}",{{}}]}}')
 
 
@@ -202,7 +202,7 @@ def test_a_class_whose_module_is_not_loaded_yet_is_imported(monkeypatch, tmp_pat
         '{"$":"datetime","v":{"iso":"2026-01-01","zone":"Mars/Olympus"}}',
     ],
 )
-def test_damaged_data_cannot_be_read_and_says_so(text):
+def test_corrupt_data_raises_a_clear_error(text):
     assert "a stored payload cannot be read" in unreadable(f"[{text}]")
 
 
@@ -244,7 +244,7 @@ def test_a_registered_codec_stores_a_type_and_its_subclasses(registry):
     assert unreadable('{"$":"reference","v":{"key":"damaged"}}').endswith("row 7 is gone")
 
 
-def test_a_registered_codec_comes_before_what_the_package_makes_of_a_class(registry):
+def test_a_registered_codec_overrides_the_built_in_serialization(registry):
     register_codec("colour", Colour, lambda colour: colour.name, Colour.__getitem__)
     assert write(Colour.RED) == '{"$":"colour","v":"RED"}'
     assert decode(write(Colour.RED), "json") is Colour.RED
@@ -257,7 +257,7 @@ def test_an_unexpected_codec_error_is_reported_with_the_name_of_the_serializer(r
         json_serializer.dumps(Reference(1))
 
 
-def test_a_tag_or_type_that_is_taken_is_refused(registry):
+def test_registering_a_duplicate_tag_or_type_is_rejected(registry):
     register_codec("reference", Reference, dump_reference, load_reference)
     with pytest.raises(InvalidOption, match="already used"):
         register_codec("reference", Special, dump_reference, load_reference)
@@ -269,12 +269,12 @@ def test_a_tag_or_type_that_is_taken_is_refused(registry):
         register_codec("other", Decimal, dump_reference, load_reference)
 
 
-def test_a_leaf_without_codec_is_refused():
+def test_a_value_without_a_codec_raises_type_error():
     with pytest.raises(TypeError, match="object cannot be stored"):
         tagged_leaf(object())
 
 
-def test_class_paths_are_readable_whatever_the_metaclass_says():
+def test_get_class_path_works_with_a_metaclass_that_hides_the_module():
     class Hiding(type):
         __module__ = property(lambda cls: 1 / 0)
 

@@ -25,7 +25,7 @@ def provoked(call, *args, **kwargs):
 
 
 @pytest.mark.parametrize("number", ["x", 3, 4])
-def test_a_pydantic_validation_error_comes_back_with_its_errors(number):
+def test_a_pydantic_validation_error_is_restored_with_its_errors(number):
     pydantic = pytest.importorskip("pydantic")
     core = import_module("pydantic_core")
 
@@ -45,7 +45,7 @@ def test_a_pydantic_validation_error_comes_back_with_its_errors(number):
     assert (str(back), repr(back.errors())) == (str(error), repr(error.errors()))
 
 
-def test_an_lxml_syntax_error_comes_back_with_its_position_and_error_log():
+def test_an_lxml_syntax_error_is_restored_with_its_position_and_error_log():
     etree = pytest.importorskip("lxml.etree")
     error = provoked(etree.fromstring, "<a><b></a>")
     back = again(error)
@@ -55,7 +55,7 @@ def test_an_lxml_syntax_error_comes_back_with_its_position_and_error_log():
     assert back.error_log.last_error.type_name == "ERR_TAG_NAME_MISMATCH"
 
 
-def test_a_jsonschema_error_comes_back_with_its_path_and_context():
+def test_a_jsonschema_error_is_restored_with_its_path_and_context():
     jsonschema = pytest.importorskip("jsonschema")
     schema = {"properties": {"a": {"items": {"anyOf": [{"type": "integer"}, {"type": "null"}]}}}}
     error = provoked(jsonschema.validate, {"a": [1, "x"]}, schema)
@@ -65,7 +65,7 @@ def test_a_jsonschema_error_comes_back_with_its_path_and_context():
     assert str(jsonschema.exceptions.best_match([back])) == str(jsonschema.exceptions.best_match([error]))
 
 
-def test_a_grpc_error_comes_back_with_its_code_details_and_metadata():
+def test_a_grpc_error_is_restored_with_its_code_details_and_metadata():
     grpc = pytest.importorskip("grpc")
     import_module("grpc._channel")
     state = grpc._channel._RPCState((), (), (("retry", "no"),), grpc.StatusCode.NOT_FOUND, "no such order")
@@ -75,7 +75,7 @@ def test_a_grpc_error_comes_back_with_its_code_details_and_metadata():
     assert back.trailing_metadata() == (("retry", "no"),)
 
 
-def test_a_botocore_error_comes_back_as_the_class_of_a_new_client(tmp_path):
+def test_a_botocore_error_is_restored_as_the_class_of_a_new_client(tmp_path):
     botocore = pytest.importorskip("botocore")
 
     def client():
@@ -107,7 +107,7 @@ class Sealed(Exception):
         return self.values.get(id(self))
 
 
-def test_a_urllib_http_error_comes_back_with_its_body_and_with_cookies_masked():
+def test_a_urllib_http_error_is_restored_with_its_body_and_with_cookies_masked():
     headers = Message()
     headers["Retry-After"], headers["Set-Cookie"] = "5", "session=secret"
     first = again(HTTPError("http://shop.example", 503, "busy", headers, BytesIO(b"later")))
@@ -117,7 +117,7 @@ def test_a_urllib_http_error_comes_back_with_its_body_and_with_cookies_masked():
     assert (first.read(), back.read()) == (b"later", b"later")
 
 
-def test_a_project_registers_a_class_of_its_own():
+def test_a_project_can_register_a_custom_exception_class():
     register_exception(Sealed, lambda error: error.value, Sealed)
     assert again(Sealed([1, 2])).value == [1, 2]
     assert again(ValueError(Sealed("held"))).args[0].value == "held"

@@ -102,7 +102,7 @@ def ignore(value=None):
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("kind", FORGED)
-def test_a_stored_input_calls_nothing(kind):
+def test_a_forged_input_payload_executes_no_code(kind):
     run = ignore.enqueue()
     WorkflowStatus.objects.filter(pk=run.id).update(input=json.dumps({"args": [FORGED[kind]]}))
     drain()
@@ -127,12 +127,12 @@ def test_standard_containers_in_an_error_keep_their_type(value):
     assert (type(back), back) == (type(value), value)
 
 
-def test_the_stand_in_of_a_dict_is_a_dict():
+def test_a_defaultdict_in_an_error_is_restored_as_an_equal_dict():
     assert held_again(defaultdict(list, a=[1])) == {"a": [1]}
 
 
 @pytest.mark.django_db
-def test_a_body_reads_the_attributes_of_a_stand_in_and_fails_with_the_first_message():
+def test_an_unserializable_object_in_a_step_error_keeps_its_attributes_and_message():
     seen = []
 
     @step
@@ -164,7 +164,7 @@ def test_registering_a_class_also_restores_it_from_earlier_records(monkeypatch):
     assert decode_error(earlier).args[0].label() == held_again(Order(7)).label() == "order 7"
 
 
-def test_errors_that_the_first_release_stored_as_constructor_arguments_keep_their_attributes():
+def test_errors_stored_by_the_first_release_keep_their_attributes():
     def restored(path, *args):
         record = {"type": path, "message": "code 7", "called": True, "args": json.dumps(args), "state": {}}
         return decode_error(json.dumps(record))
@@ -196,7 +196,7 @@ def test_an_error_whose_class_is_gone_matches_all_its_bases():
     ],
     ids=["plain", "same class", "other class", "html", "row", "error"],
 )
-def test_the_admin_form_adds_only_plain_types(admin_client, value, is_accepted):
+def test_the_run_again_form_rejects_new_values_that_are_not_plain_types(admin_client, value, is_accepted):
     run = ignore.enqueue(Kind.CARD)
     page = f"/admin/durable/workflowstatus/{run.id}/again/"
     admin_client.post(page, {"arguments": json.dumps({"args": [value]})})
@@ -205,7 +205,7 @@ def test_the_admin_form_adds_only_plain_types(admin_client, value, is_accepted):
 
 
 @pytest.mark.django_db
-def test_a_body_fails_with_a_deeply_nested_exception_group():
+def test_a_workflow_fails_with_a_deeply_nested_exception_group():
     @workflow(name="data.nested")
     def body():
         errors = ConnectionError(0)

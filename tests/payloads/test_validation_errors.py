@@ -43,14 +43,14 @@ def told(error):
     ],
     ids=repr,
 )
-def test_a_validation_error_comes_back_with_its_messages_codes_and_parameters(error):
+def test_a_validation_error_is_restored_with_its_messages_codes_and_parameters(error):
     back = again(error)
     if isinstance(error, StepRetriesExhausted):
         (back,), (error,) = back.errors, error.errors
     assert told(back) == told(error)
 
 
-def test_a_subclass_comes_back_with_its_attributes():
+def test_a_subclass_is_restored_with_its_attributes():
     error = Refused({"name": [LEAF]})
     vars(error)["form"] = "order"
     back = again(error)

@@ -20,50 +20,50 @@ def planned(planner: Planner) -> list[str]:
     return [candidate.id for candidate in planner.plan]
 
 
-class TestSettling:
-    def test_nothing_is_settled_before_the_first_window(self):
+class TestFinalPlan:
+    def test_a_plan_is_not_final_before_any_rows_are_read(self):
         planner = Planner(FreeCapacity(1))
         assert (planner.is_final, planner.plan, planner.cursor) == (False, [], HEAD)
 
     @pytest.mark.parametrize(
         "capacity", [FreeCapacity(0), FreeCapacity(3, queue=0), FreeCapacity(3, queue=-2)]
     )
-    def test_without_any_room_there_is_nothing_to_read(self, capacity):
+    def test_a_plan_is_final_immediately_when_there_is_no_capacity(self, capacity):
         assert Planner(capacity).is_final
 
-    def test_partitions_that_all_have_no_room_leave_nothing_to_read(self):
+    def test_a_plan_is_final_immediately_when_all_partitions_are_full(self):
         assert Planner(
             FreeCapacity(3, partition=PartitionCapacity(worker=0), partitions={"a": PartitionCapacity(0)})
         ).is_final
 
-    def test_a_full_plan_in_default_order_is_settled(self):
+    def test_a_plan_in_default_order_is_final_once_its_slots_are_filled(self):
         planner = Planner(FreeCapacity(2))
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w1"])
 
-    def test_a_full_plan_in_fair_order_is_settled_if_nobody_has_a_second_turn(self):
+    def test_a_full_fair_plan_is_final_if_no_group_is_picked_twice(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w2"])
 
-    def test_a_full_plan_in_fair_order_waits_for_a_group_that_may_have_no_load(self):
+    def test_a_full_fair_plan_is_not_final_while_an_idle_group_may_be_unread(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a"), ended=False)
         assert not planner.is_final
         planner.read([row(9, "b")], ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w9"])
 
-    def test_a_plan_above_the_rank_of_the_cursor_is_settled(self):
+    def test_a_full_plan_is_final_once_reading_reaches_a_lower_priority(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read([row(1, "a", rank=-1), row(2, "a", rank=-1), row(3, "a")], ended=False)
         assert planner.is_final
 
-    def test_a_window_may_have_looked_further_than_its_last_row(self):
+    def test_the_cursor_advances_to_the_last_scanned_position(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(1, "b")], ended=False, reached=(0, 9))
         assert (planner.is_final, planner.cursor) == (False, (0, 9))
 
-    def test_each_window_is_twice_as_large_as_the_one_before(self):
+    def test_each_read_window_is_twice_as_large_as_the_previous_one(self):
         planner = Planner(FreeCapacity(20))
         sizes = [planner.window]
         for line in range(2):
@@ -72,39 +72,39 @@ class TestSettling:
         assert sizes == [80, 160, 320]
 
 
-class TestLeavingOut:
-    def test_a_limit_key_without_room_is_left_out_of_the_first_window(self):
+class TestExclusions:
+    def test_a_full_limit_key_is_excluded_from_the_first_read(self):
         assert Planner(FreeCapacity(1, keys={"a": 0, "b": 1})).exclusions == (["a"], [], [])
 
-    def test_a_limit_key_used_up_is_left_out_in_default_order(self):
+    def test_a_limit_key_that_the_plan_fills_is_excluded_in_default_order(self):
         planner = Planner(FreeCapacity(3, keys={"a": 1}))
         planner.read(rows_of("a", "a"), ended=False)
         assert planner.exclusions.keys == ["a"]
 
-    def test_a_limit_key_used_up_by_a_loaded_group_is_not_left_out_in_fair_order(self):
+    def test_a_limit_key_filled_by_a_busy_group_is_not_excluded_in_fair_order(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"p:a": 1})
         planner.read([row(1, "k", "a")], ended=False)
         assert planner.exclusions.keys == []
         planner.read([row(2, "k", "b")], ended=True)
         assert planned(planner) == ["w2"]
 
-    def test_a_group_that_is_its_limit_key_is_left_out_once_enough_of_it_was_read(self):
+    def test_a_limit_key_group_is_excluded_once_enough_of_its_rows_are_read(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"k:k": 1})
         planner.read(rows_of("k", "k"), ended=False)
         assert planner.exclusions == ([], [], ["k:k"])
 
-    def test_the_null_partition_is_left_out_by_the_name_none(self):
+    def test_a_full_null_partition_is_excluded_as_none(self):
         planner = Planner(FreeCapacity(3, partition=PartitionCapacity(1)))
         planner.read([row(1), row(2, "k"), row(3, None, "a")], ended=False)
         assert (planned(planner), planner.exclusions.partitions) == (["w1", "w3"], [None, "a"])
 
-    def test_groups_too_loaded_to_win_are_left_out_whether_met_or_not(self):
+    def test_groups_too_busy_to_be_picked_are_excluded_even_if_not_yet_read(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 1, "k:b": 1, "k:unmet": 1, "k:far": 5})
         planner.read(rows_of("a", "b", "a"), ended=False)
         assert not planner.is_final
         assert set(planner.exclusions.groups) == {"k:a", "k:b", "k:unmet", "k:far"}
 
-    def test_a_key_that_finds_room_in_a_new_count_is_read_again_from_where_it_was_left_out(self):
+    def test_an_excluded_key_is_read_again_when_a_recount_finds_capacity(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read(rows_of("b", "c"), ended=False)
         assert planner.is_final
@@ -113,7 +113,7 @@ class TestLeavingOut:
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
         assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
 
-    def test_a_window_asked_for_before_reading_started_again_does_not_move_the_cursor(self):
+    def test_a_read_requested_before_a_restart_does_not_move_the_cursor(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
         assert planner.cursor == (0, 5)
@@ -124,7 +124,7 @@ class TestLeavingOut:
 
 
 class TestLocking:
-    def test_a_held_row_keeps_its_turn_and_a_later_one_gets_the_slot(self):
+    def test_a_locked_row_counts_toward_its_limit_and_a_later_row_gets_the_slot(self):
         planner = Planner(FreeCapacity(1, keys={"a": 2}))
         planner.read(rows_of("a", "a", "a", "b"), ended=True)
         planner.held(["w0"])
@@ -132,33 +132,33 @@ class TestLocking:
         planner.held(["w1"])
         assert planner.to_lock == ["w3"]
 
-    def test_a_gone_row_leaves_its_room_and_its_turn_to_others(self):
+    def test_a_deleted_row_frees_its_capacity_for_the_next_row(self):
         planner = Planner(FreeCapacity(1, keys={"a": 1}))
         planner.read(rows_of("a", "a"), ended=True)
         planner.gone(["w0"])
         assert planner.to_lock == ["w1"]
 
-    def test_a_gone_row_that_is_read_again_stays_out(self):
+    def test_a_deleted_row_stays_out_of_the_plan_if_it_is_read_again(self):
         planner = Planner(FreeCapacity(1))
         planner.read(rows_of("a", "b"), ended=False)
         planner.gone(["w0"])
         planner.read(rows_of("a", "b"), ended=True)
         assert planned(planner) == ["w1"]
 
-    def test_a_gone_row_that_had_no_room_or_was_never_read_changes_nothing(self):
+    def test_deleting_an_unplanned_row_does_not_change_the_plan(self):
         planner = Planner(FreeCapacity(1, keys={"a": 0}))
         planner.read(rows_of("a", "b"), ended=True)
         planner.gone(["w0", "w9"])
         planner.gone(["w0"])
         assert planned(planner) == ["w1"]
 
-    def test_a_taken_row_is_planned_and_not_locked_again(self):
+    def test_an_acquired_row_stays_in_the_plan_and_is_not_locked_again(self):
         planner = Planner(FreeCapacity(2))
         planner.read(rows_of("a", "b"), ended=True)
         planner.taken(["w0"])
         assert (planned(planner), planner.to_lock) == (["w0", "w1"], ["w1"])
 
-    def test_a_taken_row_leaves_the_plan_when_a_gone_row_lets_an_earlier_one_use_its_limit_key(self):
+    def test_an_acquired_row_is_dropped_if_a_deletion_gives_its_limit_key_to_an_earlier_row(self):
         planner = Planner(FreeCapacity(3, keys={"j": 1}, partition=PartitionCapacity(1)))
         planner.read([row(1, "k", "a"), row(2, "j", "a"), row(3, "j", "b")], ended=True)
         assert planned(planner) == ["w1", "w3"]
@@ -166,7 +166,7 @@ class TestLocking:
         planner.gone(["w1"])
         assert planned(planner) == ["w2"]
 
-    def test_a_held_row_makes_the_planner_read_excluded_groups_again(self):
+    def test_a_locked_row_makes_the_planner_read_excluded_groups_again(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 0, "k:b": 1})
         planner.read([row(1, "a"), row(2, "b")], ended=False)
         assert set(planner.exclusions.groups) >= {"k:a", "k:b"}
@@ -178,25 +178,25 @@ class TestLocking:
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w3"])
 
 
-class TestDirectory:
-    def test_a_queue_whose_every_group_has_no_room_is_settled_without_reading_a_row(self):
+class TestGroupListing:
+    def test_a_plan_is_final_without_reading_rows_if_every_group_is_full(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1), "k:b": (0, 2)}, complete=True)
         assert (planner.is_final, planner.next_groups) == (True, [])
 
-    def test_a_part_of_the_directory_settles_nothing(self):
+    def test_a_partial_list_of_groups_does_not_make_the_plan_final(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1)}, complete=False)
         assert not planner.is_final
         planner.directory({"k:b": (0, 2)}, complete=True)
         assert planner.is_final
 
-    def test_an_empty_directory_is_an_empty_queue(self):
+    def test_an_empty_list_of_groups_makes_the_plan_final(self):
         planner = Planner(FreeCapacity(5))
         planner.directory({}, complete=True)
         assert planner.is_final
 
-    def test_groups_that_all_have_rows_in_flight_are_settled_by_knowing_them(self):
+    def test_a_plan_with_only_busy_groups_is_final_once_all_groups_are_listed(self):
         keys = [f"t{number}" for number in range(400)]
         planner = Planner(FreeCapacity(20), fair=True, busy={f"k:{key}": 1 for key in keys})
         planner.read(rows_of(*keys[:80]), ended=False)
@@ -204,7 +204,7 @@ class TestDirectory:
         planner.directory({f"k:{key}": (0, line) for line, key in enumerate(keys)}, complete=True)
         assert (planner.is_final, len(planner.plan)) == (True, 20)
 
-    def test_only_groups_that_can_still_win_are_named_the_least_loaded_first(self):
+    def test_only_groups_that_can_still_be_picked_are_read_least_busy_first(self):
         planner = Planner(FreeCapacity(3), fair=True, busy={"k:b": 1, "k:c": 2, "k:d": 3})
         planner.read(rows_of("a", "a", "a", "a"), ended=False)
         places: dict[str, Position] = {
@@ -218,7 +218,7 @@ class TestDirectory:
         assert [seek.group for seek in planner.next_groups] == ["k:e", "k:b"]
         assert [seek.after for seek in planner.next_groups] == [(0, 39), (0, 29)]
 
-    def test_a_group_is_read_on_behind_its_last_row_until_it_ends(self):
+    def test_reading_a_group_continues_after_its_last_row_until_it_ends(self):
         planner = Planner(FreeCapacity(4))
         planner.directory({"": (0, 1)}, complete=True)
         planner.read_group("", [row(1), row(2)], ended=False)
@@ -226,7 +226,7 @@ class TestDirectory:
         planner.read_group("", [row(3)], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2", "w3"])
 
-    def test_an_answer_to_an_earlier_seek_does_not_move_a_group_that_is_read_again(self):
+    def test_a_stale_read_does_not_advance_a_group_that_is_being_reread(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
         planner.directory({"p:a": (0, 1)}, complete=True)
         seek = planner.next_groups[0]
@@ -237,11 +237,11 @@ class TestDirectory:
         planner.read_group(seek.group, [], ended=False)
         assert [seek.after for seek in planner.next_groups] == [(0, 0)]
 
-    def test_a_group_can_be_read_on_its_own_only_once_all_are_known(self):
+    def test_reading_a_single_group_before_groups_are_listed_raises_an_error(self):
         with pytest.raises(ValueError, match="'k:a' was read on its own"):
             Planner(FreeCapacity(1)).read_group("k:a", [], ended=True)
 
-    def test_a_group_that_leaves_a_key_out_is_read_again_for_it_from_its_own_place(self):
+    def test_a_group_is_reread_from_its_own_position_when_an_excluded_key_gains_capacity(self):
         """The key was left out of windows far behind the group, and of the group from its own place on."""
         planner = Planner(FreeCapacity(4, queue=2), fair=True, busy={"p:a": 1, "p:b": 1, "p:c": 1})
         planner.read([row(1, None, "b"), row(2, None, "c")], ended=False)
@@ -266,7 +266,7 @@ class TestStoppedBy:
         planner.read(rows, ended)
         return {name: value for name, value in planner.stopped_by._asdict().items() if value}
 
-    def test_an_empty_line_stops_a_claim_with_room_to_spare(self):
+    def test_a_claim_with_spare_capacity_stops_at_the_end_of_the_queue(self):
         assert self.stop(FreeCapacity(3), rows_of("a")) == {"queue_ended": True}
 
     def test_a_claim_stops_when_the_worker_has_no_free_slot(self):
@@ -275,22 +275,22 @@ class TestStoppedBy:
     def test_a_claim_stops_when_the_queue_has_no_capacity(self):
         assert self.stop(FreeCapacity(3, queue=1), rows_of("a", "b")) == {"queue": True}
 
-    def test_limit_keys_are_named_in_the_order_in_which_rows_wait_for_them(self):
+    def test_full_limit_keys_are_reported_in_the_order_of_their_waiting_rows(self):
         capacity = FreeCapacity(9, keys={"a": 0, "b": 1, "c": 0, "d": 1})
         assert self.stop(capacity, rows_of("c", "b", "b", "a", "d")) == {"limit_keys": ("c", "b", "a")}
 
-    def test_partitions_are_named_the_null_partition_too(self):
+    def test_full_partitions_are_reported_including_the_null_partition(self):
         capacity = FreeCapacity(9, partition=PartitionCapacity(1))
         rows = [row(1), row(2), row(3, None, "a"), row(4, None, "a"), row(5, None, "b")]
         assert self.stop(capacity, rows) == {"partitions": (None, "a")}
 
-    def test_groups_known_from_the_directory_alone_are_named_as_well(self):
+    def test_a_full_limit_key_is_reported_even_if_none_of_its_rows_were_read(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.directory({"k:a": (0, 1)}, complete=True)
         assert planner.stopped_by.limit_keys == ("a",)
         assert not planner.stopped_by.queue_ended
 
-    def test_a_line_of_which_a_part_was_left_out_has_not_ended(self):
+    def test_the_queue_is_not_reported_as_exhausted_if_rows_were_excluded(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.read([], ended=True)
         assert (planner.is_final, planner.cursor, planner.stopped_by.queue_ended) == (True, END, False)

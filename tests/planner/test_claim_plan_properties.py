@@ -24,14 +24,14 @@ def worlds(block: int) -> range:
 
 
 @pytest.mark.parametrize("block", range(WORLDS // BLOCK))
-def test_a_claim_takes_exactly_what_ranking_the_whole_queue_takes(block):
+def test_the_planner_picks_the_same_runs_as_the_reference_implementation(block):
     for seed in worlds(block):
         world = random_world(seed)
         assert Claim(world).take() == world.expected(), seed
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_the_line_is_read_in_a_bounded_number_of_passes(block):
+def test_the_queue_is_read_in_a_bounded_number_of_passes(block):
     for seed in worlds(block):
         world = random_world(seed)
         world.first_count = None
@@ -41,7 +41,7 @@ def test_the_line_is_read_in_a_bounded_number_of_passes(block):
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_an_unsettled_plan_exceeds_no_capacity(block):
+def test_an_intermediate_plan_never_exceeds_capacity(block):
     for seed in worlds(block):
         world = random_world(seed)
         planner = Planner(world.capacity, fair=world.fair, busy=world.busy, served=world.served)
@@ -64,7 +64,7 @@ def overrun(plan: list[Candidate], capacity: FreeCapacity) -> list[str]:
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_the_picks_of_a_ranking_strictly_increase(block):
+def test_picked_rows_are_in_strictly_increasing_rank_order(block):
     for seed in worlds(block):
         world = random_world(seed)
         line = RankedLine(world.capacity, world.busy, world.fair, world.served)
@@ -74,7 +74,7 @@ def test_the_picks_of_a_ranking_strictly_increase(block):
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_an_unsettled_plan_is_one_that_some_next_row_would_change(block):
+def test_a_plan_stays_open_only_if_another_row_could_change_it(block):
     for seed in worlds(block):
         world = random_world(seed)
         if world.capacity.partition is not None and world.capacity.partition.is_full:

@@ -88,13 +88,13 @@ LAYOUTS = {
 
 
 @pytest.mark.parametrize(("world", "most"), LAYOUTS.values(), ids=LAYOUTS.keys())
-def test_a_claim_reads_no_more_than_it_has_to(world, most):
+def test_a_claim_reads_a_bounded_number_of_rows(world, most):
     claim = Claim(replace(world, windows=[*world.windows]))
     assert claim.take() == world.expected()
     assert claim.reader.rows_read <= most
 
 
-def test_partitions_that_are_busy_are_passed_over():
+def test_full_partitions_are_skipped_without_extra_reads():
     rows = [Candidate(f"w{line}", 0, line, f"p{line % 300}") for line in range(ROWS)]
     busy: dict[str | None, PartitionCapacity] = {
         f"p{number}": PartitionCapacity(0) for number in range(0, 300, 2)

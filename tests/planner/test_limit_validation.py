@@ -26,7 +26,7 @@ SECOND, MINUTE, HOUR = timedelta(seconds=1), timedelta(minutes=1), timedelta(hou
     ],
     ids=str,
 )
-def test_limits_that_can_be_met_together_are_left_alone(limits):
+def test_compatible_limits_pass_validation(limits):
     assert validate_queue_limits(QueueLimits(**limits)) == {}
 
 
@@ -88,11 +88,11 @@ def test_limits_that_can_be_met_together_are_left_alone(limits):
     ],
     ids=str,
 )
-def test_conflicting_limits_are_reported_at_the_wrong_column(limits, at, words):
+def test_conflicting_limits_are_reported_on_the_offending_field(limits, at, words):
     assert words in validate_queue_limits(QueueLimits(**limits))[at]
 
 
-def test_equal_rates_of_unlike_periods_are_equal():
+def test_equivalent_rates_with_different_periods_compare_as_equal():
     """Divided, each of these pairs differs in the last bit."""
     for limit, length, other, period in ((1, 0.3, 3, 0.9), (1, 0.3, 7, 2.1), (1, 0.6, 3, 1.8)):
         one, two = Rate(limit, timedelta(seconds=length)), Rate(other, timedelta(seconds=period))
@@ -114,7 +114,7 @@ def test_equal_rates_of_unlike_periods_are_equal():
     ],
     ids=str,
 )
-def test_the_limit_of_a_key_needs_a_concurrency_or_a_complete_rate(limit, at):
+def test_a_key_limit_requires_a_concurrency_or_both_a_rate_and_a_period(limit, at):
     row = Limit("key", *limit)
     with nullcontext() if at is None else pytest.raises(ValidationError, match=f"^{{'{at}'"):
         assert row.clean() is None

@@ -16,12 +16,12 @@ def line(*rows: tuple[str, int]) -> list[Candidate]:
     return [Candidate(f"{key}{at}", rank, at, None, key) for at, (key, rank) in enumerate(rows)]
 
 
-def test_default_order_goes_down_the_line_and_passes_over_rows_without_room():
+def test_default_order_follows_the_queue_and_skips_rows_whose_limit_is_full():
     rows = line(("a", 0), ("a", 0), ("b", 0), ("c", 0))
     assert oracle.rank(rows, FreeCapacity(3, keys={"a": 1}), {}, fair=False) == ["a0", "b2", "c3"]
 
 
-def test_a_higher_priority_goes_before_the_fairest_turn():
+def test_priority_takes_precedence_over_fairness():
     rows = line(("a", 0), ("b", -1), ("b", -1))
     assert oracle.rank(rows, FreeCapacity(2), {"k:b": 9}, fair=True) == ["b1", "b2"]
 
@@ -31,7 +31,7 @@ def test_fair_order_takes_from_the_least_loaded_group_first():
     assert oracle.rank(rows, FreeCapacity(3), {"k:c": 1}, fair=True) == ["a0", "b2", "a1"]
 
 
-def test_a_pick_at_one_priority_is_no_load_at_another():
+def test_a_pick_at_one_priority_does_not_affect_fairness_at_another():
     rows = line(("a", -1), ("a", 0), ("b", 0))
     assert oracle.rank(rows, FreeCapacity(2), {}, fair=True) == ["a0", "a1"]
 
@@ -41,13 +41,13 @@ def test_a_partition_and_a_limit_key_of_one_name_are_two_groups():
     assert oracle.rank(rows, FreeCapacity(1), {"p:a": 1}, fair=True) == ["k"]
 
 
-def test_a_held_row_uses_the_capacity_of_the_fleet_but_not_that_of_the_worker():
+def test_a_locked_row_uses_global_capacity_but_not_worker_capacity():
     rows = [Candidate(f"w{at}", 0, at, "p") for at in range(4)]
     capacity = FreeCapacity(2, queue=3, partition=PartitionCapacity(fleet=3, worker=2))
     assert oracle.rank(rows, capacity, {}, fair=False, held={"w0"}) == ["w1", "w2"]
 
 
-def test_rows_without_a_partition_share_the_room_of_one():
+def test_rows_without_a_partition_share_one_partition_limit():
     rows = [Candidate("w0", 0, 0), Candidate("w1", 0, 1, None, "k"), Candidate("w2", 0, 2, "p")]
     assert oracle.rank(rows, FreeCapacity(3, partition=PartitionCapacity(1)), {}, fair=False) == ["w0", "w2"]
 
@@ -69,7 +69,7 @@ def by_formula(rows: list[Candidate], capacity: FreeCapacity, busy: dict[str, in
 
 
 @pytest.mark.parametrize("fair", [False, True])
-def test_the_oracle_agrees_with_the_closed_formula_where_a_row_has_one_key(fair):
+def test_the_reference_implementation_matches_a_formula_for_rows_with_one_key(fair):
     for seed in range(500):
         rng = random.Random(seed)
         keys = [None, *"abcde"[: rng.randint(1, 5)]]

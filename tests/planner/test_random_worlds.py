@@ -14,7 +14,7 @@ from tests.planner.worlds import (
 )
 
 
-def test_a_window_skips_excluded_keys_partitions_and_groups():
+def test_a_simulated_read_skips_excluded_keys_partitions_and_groups():
     rows = [
         Candidate("key", 0, 1, None, "a"),
         Candidate("partition", 0, 2, "a", "b"),
@@ -26,18 +26,18 @@ def test_a_window_skips_excluded_keys_partitions_and_groups():
     assert ([row.id for row in found], ended, reached) == (["left"], True, None)
 
 
-def test_a_window_that_fills_up_does_not_say_that_the_line_ended():
+def test_a_full_simulated_read_does_not_report_the_end_of_the_queue():
     reader = Reader(World([Candidate("w1", 0, 1)], FreeCapacity(1)))
     assert reader.window(HEAD, Exclusions([], [], []), 1) == ([Candidate("w1", 0, 1)], False, None)
 
 
-def test_a_window_looks_no_further_than_its_stretch():
+def test_a_simulated_read_stops_at_its_scan_limit():
     rows = [Candidate(f"w{line}", 0, line, None, "a") for line in range(9)]
     reader = Reader(World(rows, FreeCapacity(1), stretch=4))
     assert reader.window(HEAD, Exclusions(["a"], [], []), 3) == ([], False, (0, 3))
 
 
-def test_every_rule_is_at_work_in_random_worlds():
+def test_random_queues_exercise_every_planner_rule():
     claims = [Claim(random_world(seed)) for seed in range(3000)]
     met = Counter(name for claim in claims for name in claim.met())
     assert min(met[name] for name in ("seek", "new pass", "last pass", "held", "gone", "surplus")) >= 3, met

@@ -23,7 +23,7 @@ def pages():
     return [LIST, f"{LIST}?status=PENDING", reverse("admin:durable_workflowstatus_change", args=["w"])]
 
 
-def test_no_page_waits_for_a_row_that_is_held(race, admin_client):
+def test_no_admin_page_waits_for_a_locked_row(race, admin_client):
     running()
     with race.holding(lock_everything):
         for url in [*pages(), "/admin/durable/queue/", "/admin/durable/executor/"]:
@@ -31,7 +31,7 @@ def test_no_page_waits_for_a_row_that_is_held(race, admin_client):
 
 
 @pytest.mark.parametrize("write", ["end", "checkpoint", "recover", "claim"])
-def test_no_page_that_is_being_read_holds_up_a_write(race, admin_client, write):
+def test_rendering_an_admin_page_never_blocks_a_write(race, admin_client, write):
     run = running()
     lost = owner(run)
     echo.enqueue()

@@ -138,7 +138,7 @@ def continue_run(run_id: str = "w") -> Outcome:
     return execute_claimed(run)
 
 
-def test_a_loop_of_enqueues_fills_one_batch(bench, django_assert_num_queries):
+def test_children_enqueued_in_a_loop_are_written_in_one_query(bench, django_assert_num_queries):
     bench.start(lambda: [echo.enqueue(number).id for number in range(20)], writes=20)
     with django_assert_num_queries(1):
         bench.writer.tick()
@@ -148,7 +148,7 @@ def test_a_loop_of_enqueues_fills_one_batch(bench, django_assert_num_queries):
 
 
 @pytest.mark.parametrize("taken", [["w-1"], ["w-2"], ["w-3"], ["w-1", "w-3"]], ids=" ".join)
-def test_a_taken_child_id_restarts_the_body_and_no_child_is_started_twice(bench, taken):
+def test_a_child_id_collision_replays_the_workflow_and_starts_no_child_twice(bench, taken):
     def body() -> list[str]:
         ids = ["first"]
         for _ in range(3):
@@ -165,7 +165,7 @@ def test_a_taken_child_id_restarts_the_body_and_no_child_is_started_twice(bench,
     assert [control.handle(child).result() for child in expected] == ["first", *expected[:2]]
 
 
-def test_a_taken_child_id_does_not_repeat_the_step_before_it(bench):
+def test_a_child_id_collision_does_not_repeat_the_previous_step(bench):
     calls = []
 
     @step
@@ -179,7 +179,7 @@ def test_a_taken_child_id_does_not_repeat_the_step_before_it(bench):
     assert (control.handle("w").result(), len(calls)) == ([1, "w-2.2"], 1)
 
 
-def test_a_taken_child_id_does_not_keep_a_run_from_continuing_as_new(bench):
+def test_a_child_id_collision_does_not_prevent_continue_as_new(bench):
     calls = []
 
     def body() -> None:
@@ -194,7 +194,7 @@ def test_a_taken_child_id_does_not_keep_a_run_from_continuing_as_new(bench):
     assert (len(calls), list_children(), status()) == (2, ["w-1.2"], Status.WAITING)
 
 
-def test_a_query_in_a_body_sees_the_child_that_it_has_just_started(bench):
+def test_a_query_in_a_workflow_sees_the_child_that_it_has_just_started(bench):
     is_querying = threading.Event()
 
     def body() -> str:
@@ -254,7 +254,7 @@ def test_a_parent_gets_the_result_of_a_quick_child_without_suspending(bench, lon
     assert parent.result() == Completed("7")
 
 
-def test_a_parent_suspends_if_its_child_takes_longer(bench):
+def test_a_parent_suspends_if_its_child_is_slow(bench):
     bench.has_spare_slot = True
     bench.start(lambda: echo(7))
     bench.write_until_ended("w")
@@ -330,7 +330,7 @@ def test_a_run_is_not_suspended_while_a_message_to_it_is_uncommitted(race, bench
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_an_open_sender_with_the_same_idempotency_key_does_not_block_the_writer(race, bench, commits):
+def test_an_uncommitted_send_with_the_same_idempotency_key_does_not_block_the_writer(race, bench, commits):
     running("receiver")
     with race.holding(send, "receiver", "view", idempotency_key="once", commits=commits):
         bench.start(lambda: send("receiver", "body", idempotency_key="once"))

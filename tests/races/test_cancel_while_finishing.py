@@ -19,7 +19,7 @@ LEFT_IN = {
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_outcome_that_waits_for_a_cancel_is_refused(race, how):
+def test_an_outcome_blocked_by_a_concurrent_cancel_is_rejected(race, how):
     run = running()
     with race.holding(cancel):
         late = race.blocked(end, run, how)
@@ -28,7 +28,7 @@ def test_an_outcome_that_waits_for_a_cancel_is_refused(race, how):
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_outcome_that_waits_for_a_cancel_is_written_if_the_cancel_rolls_back(race, how):
+def test_an_outcome_blocked_by_a_cancel_is_written_if_the_cancel_rolls_back(race, how):
     run = running()
     with race.holding(cancel, commits=False):
         late = race.blocked(end, run, how)
@@ -37,7 +37,7 @@ def test_an_outcome_that_waits_for_a_cancel_is_written_if_the_cancel_rolls_back(
 
 
 @pytest.mark.parametrize("how", ["complete", "fail", "cancel"])
-def test_a_cancel_that_waits_for_a_final_outcome_is_refused(race, how):
+def test_a_cancel_blocked_by_a_final_outcome_is_rejected(race, how):
     run = running()
     with race.holding(end, run, how):
         late = race.blocked(cancel)
@@ -47,7 +47,7 @@ def test_a_cancel_that_waits_for_a_final_outcome_is_refused(race, how):
 
 
 @pytest.mark.parametrize("how", ["defer", "park"])
-def test_a_cancel_that_waits_for_a_run_that_may_still_be_cancelled_cancels_it(race, how):
+def test_a_cancel_blocked_by_another_write_succeeds_if_the_run_is_still_cancellable(race, how):
     run = running()
     with race.holding(end, run, how):
         late = race.blocked(cancel)
@@ -55,7 +55,7 @@ def test_a_cancel_that_waits_for_a_run_that_may_still_be_cancelled_cancels_it(ra
     assert status() == Status.CANCELLED
 
 
-def test_a_cancel_that_waits_for_an_outcome_succeeds_if_the_outcome_rolls_back(race):
+def test_a_cancel_blocked_by_an_outcome_succeeds_if_the_outcome_rolls_back(race):
     run = running()
     with race.holding(end, run, "complete", commits=False):
         late = race.blocked(cancel)
@@ -64,14 +64,14 @@ def test_a_cancel_that_waits_for_an_outcome_succeeds_if_the_outcome_rolls_back(r
     assert end(run, "complete") is False
 
 
-def test_a_checkpoint_that_waits_for_a_cancel_is_refused(race):
+def test_a_checkpoint_blocked_by_a_concurrent_cancel_is_rejected(race):
     run = running()
     with race.holding(cancel):
         late = race.blocked(checkpoint, run)
     assert late.result(30) is False
 
 
-def test_a_cancel_that_waits_for_a_claim_cancels_the_running_run(race):
+def test_a_cancel_blocked_by_a_claim_cancels_the_running_run(race):
     echo.using(id="w").enqueue()
     with race.holding(claim_the_head) as runs:
         late = race.blocked(cancel)
@@ -81,7 +81,7 @@ def test_a_cancel_that_waits_for_a_claim_cancels_the_running_run(race):
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_a_claim_passes_over_a_row_that_is_being_cancelled(race, commits):
+def test_a_claim_skips_a_row_that_is_being_cancelled(race, commits):
     echo.using(id="w").enqueue()
     with race.holding(cancel, commits=commits):
         assert race.side().do(claim_the_head) == []

@@ -66,7 +66,9 @@ def after_meeting(*held_elsewhere: object) -> Claimer:
 
 
 @pytest.mark.parametrize("meeting", MEETINGS)
-def test_after_meeting_peers_a_claim_waits_for_the_next_one_and_reads_what_that_left(meeting, peer, other):
+def test_after_contention_a_claim_waits_for_the_other_worker_and_takes_the_remaining_runs(
+    meeting, peer, other
+):
     claimer = after_meeting(*MEETINGS[meeting])
     before = set(ids(Claimer(uuid4(), "default").claim(HERE, 1)))
     waiting = other.blocked(claimer.claim, HERE, 9)
@@ -76,11 +78,11 @@ def test_after_meeting_peers_a_claim_waits_for_the_next_one_and_reads_what_that_
     assert not taken & before
 
 
-def test_a_claim_that_met_nobody_does_not_wait(peer):
+def test_a_claim_without_earlier_contention_does_not_wait(peer):
     assert ids(Claimer(uuid4(), "default").claim(HERE, 1)) == ["w1"]
 
 
-def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, monkeypatch):
+def test_a_claim_waits_for_a_stalled_worker_once_and_then_skips_it(peer, monkeypatch):
     monkeypatch.setattr(claimer_module, "PEER_TIMEOUT", 0.02)
     claimer = after_meeting(LOCK_LIMIT, "k")
     assert ids(claimer.claim(HERE, 1)) == ["w1"]
@@ -89,7 +91,7 @@ def test_a_peer_that_does_not_end_is_waited_for_once_and_then_passed_by(peer, mo
     assert ids(claimer.claim(HERE, 1)) == ["w2"]
 
 
-def test_a_claim_that_holds_woken_runs_does_not_wait(peer):
+def test_a_claim_with_woken_runs_does_not_wait_for_other_workers(peer):
     claimer = after_meeting(LOCK_LIMIT, "k")
     woken = WorkflowFactory.create(queue=HERE, status=Status.WAITING, wake_at=Now())
     assert ids(claimer.claim(HERE, 2)) == [woken.id, "w1"]
@@ -103,7 +105,7 @@ def test_waiting_leaves_the_users_own_lock_timeout_in_force(transactional_db):
         assert cursor.fetchone()[0] == "7s"
 
 
-def test_a_lock_timeout_outside_the_wait_for_a_peer_is_raised(monkeypatch):
+def test_a_lock_timeout_outside_the_wait_for_another_worker_is_raised(monkeypatch):
     line("k", queue="there", first=9)
     QueueFactory(name="there")
     claimer = Claimer(uuid4(), "default")

@@ -48,7 +48,7 @@ def failing_at(number: int) -> Iterator[list[str]]:
         yield sent
 
 
-def test_a_claim_that_fails_at_any_statement_takes_nothing_and_holds_nothing(claimer):
+def test_a_claim_that_fails_at_any_statement_keeps_no_runs_or_locks(claimer):
     QueueFactory(name=HERE, partition_concurrency=2, rate_limit=9, rate_period=timedelta(minutes=1))
     LimitFactory(key="k", max_running=3)
     taken: list[str] = []
@@ -65,7 +65,7 @@ def test_a_claim_that_fails_at_any_statement_takes_nothing_and_holds_nothing(cla
 
 
 @pytest.mark.parametrize("limits", [{}, {"rate_limit": 9, "rate_period": timedelta(minutes=1)}])
-def test_a_receiver_that_raises_for_one_run_undoes_the_claim_of_that_alone(claimer, caplog, limits):
+def test_a_receiver_that_raises_for_one_run_rolls_back_only_the_claim_of_that_run(claimer, caplog, limits):
     QueueFactory(name=HERE, **limits)
 
     def refuse(run: Any, **_: Any) -> None:
@@ -98,9 +98,7 @@ def by_sql() -> None:
 
 
 @pytest.mark.parametrize("fail", [by_orm, by_sql])
-def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_claim_of_that_run(
-    claimer, fail, caplog
-):
+def test_a_receiver_that_swallows_a_database_error_undoes_the_claim_of_that_run(claimer, fail, caplog):
     QueueFactory(name=HERE)
     LimitFactory(key="taken", max_running=1)
 
@@ -118,7 +116,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_claim_of_t
     assert ids(claimer) == ["w3", "w4"]
 
 
-def test_a_receiver_may_swallow_what_fails_in_an_atomic_of_its_own(claimer):
+def test_a_receiver_can_catch_a_database_error_from_its_own_atomic_block(claimer):
     QueueFactory(name=HERE)
     LimitFactory(key="taken", max_running=1)
 
@@ -161,7 +159,7 @@ def test_a_claimer_notices_a_removed_pause_limit_or_fairness_on_a_known_queue(cl
     assert ids(claimer, slots=4) == [f"w{seq}" for seq in range(1 + taken, 5)]
 
 
-def test_a_limit_set_for_a_key_holds_from_the_next_claim(claimer):
+def test_a_new_limit_on_a_key_applies_from_the_next_claim(claimer):
     QueueFactory(name=HERE)
     assert ids(claimer, slots=1) == ["w1"]
     LimitFactory(key="k", max_running=2)

@@ -123,7 +123,7 @@ def crew(transactional_db, monkeypatch) -> Iterator[ThreadPoolExecutor]:
 
 
 @pytest.mark.parametrize("first", range(0, WORLDS, WORLDS_A_TEST))
-def test_claims_stepped_through_each_other_leave_what_is_held_and_take_what_the_oracle_says(
+def test_interleaved_claims_skip_locked_rows_and_match_the_reference_implementation(
     first, crew, peer, monkeypatch
 ):
     for seed in range(first, min(first + WORLDS_A_TEST, WORLDS)):

@@ -51,7 +51,7 @@ def stage(transactional_db) -> Iterator[Stage]:
     stage.close()
 
 
-def test_a_peer_that_claims_between_count_and_lock_does_not_cause_a_limit_to_be_exceeded(stage):
+def test_a_concurrent_claim_between_counting_and_locking_does_not_exceed_a_limit(stage):
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=2)
     line("k", "k", "k", "k")
@@ -63,7 +63,7 @@ def test_a_peer_that_claims_between_count_and_lock_does_not_cause_a_limit_to_be_
     assert running(limit_key="k") == 2
 
 
-def test_a_rate_counted_before_a_peer_claimed_is_counted_again_under_the_lock(stage):
+def test_rate_limit_usage_is_recounted_after_locking(stage):
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=None, max_starts=3, window=timedelta(minutes=1))
     line(*"kkkkkk")
@@ -76,7 +76,7 @@ def test_a_rate_counted_before_a_peer_claimed_is_counted_again_under_the_lock(st
 
 
 @pytest.mark.parametrize("limit", [{"max_running": 2}, {"max_starts": 2, "per": 60}], ids=str)
-def test_a_key_under_a_pattern_is_counted_again_under_its_lock(stage, limit):
+def test_usage_of_a_pattern_limit_is_recounted_after_locking(stage, limit):
     QueueFactory(name=HERE)
     Limit.objects.set("k:*", pattern=True, **limit)
     line(*["k:1"] * 4)
@@ -87,7 +87,7 @@ def test_a_key_under_a_pattern_is_counted_again_under_its_lock(stage, limit):
     assert ids(stage.results["late"]) == []
 
 
-def test_a_rate_that_a_key_gains_between_count_and_lock_counts_the_starts_of_that_claim(stage):
+def test_a_rate_limit_added_during_a_claim_counts_the_runs_of_that_claim(stage):
     QueueFactory(name=HERE)
     Limit.objects.set("k", max_running=5)
     line("k", "k")
@@ -99,7 +99,7 @@ def test_a_rate_that_a_key_gains_between_count_and_lock_counts_the_starts_of_tha
 
 
 @pytest.mark.parametrize("gets_a_row", [False, True])
-def test_a_claim_locks_its_key_under_a_pattern_against_other_queues_but_no_other_key(stage, gets_a_row):
+def test_a_claim_under_a_pattern_limit_locks_only_its_own_key_across_queues(stage, gets_a_row):
     QueueFactory(name=HERE), QueueFactory(name="other")
     Limit.objects.set("k:*", max_running=1, pattern=True)
     line("k:1")
@@ -113,7 +113,7 @@ def test_a_claim_locks_its_key_under_a_pattern_against_other_queues_but_no_other
     assert (ids(claims), claims.peer_at_work, ids(stage.results["early"])) == (["w3"], True, ["w1"])
 
 
-def test_a_queue_is_counted_only_once_its_row_is_held(stage):
+def test_queue_usage_is_counted_only_after_the_queue_row_is_locked(stage):
     QueueFactory(name=HERE, concurrency=2)
     line(None, None, None, None)
     stage.enter("late", claim)
@@ -124,7 +124,7 @@ def test_a_queue_is_counted_only_once_its_row_is_held(stage):
     assert running() == 2
 
 
-def test_a_queue_that_a_peer_holds_ends_the_claim_and_says_so(stage):
+def test_a_claim_on_a_locked_queue_takes_nothing_and_reports_contention(stage):
     QueueFactory(name=HERE, concurrency=5)
     line(None, None)
     claimer = Claimer(uuid4(), "default")
@@ -136,7 +136,7 @@ def test_a_queue_that_a_peer_holds_ends_the_claim_and_says_so(stage):
     assert ids(claimer.claim(HERE, 2)) == ["w1", "w2"]
 
 
-def test_a_deleted_queue_is_not_mistaken_for_one_that_a_peer_holds():
+def test_a_deleted_queue_is_not_mistaken_for_a_locked_one():
     QueueFactory(name=HERE, concurrency=5)
     claimer = Claimer(uuid4(), "default")
     claimer.claim(HERE, 1)
@@ -145,14 +145,14 @@ def test_a_deleted_queue_is_not_mistaken_for_one_that_a_peer_holds():
     assert not claimer.claim(HERE, 1).peer_at_work
 
 
-def test_a_queue_without_limits_of_its_own_is_claimed_while_a_user_edits_it():
+def test_a_queue_without_global_limits_can_be_claimed_from_while_its_row_is_locked():
     QueueFactory(name=HERE, fair=True, worker_concurrency=2)
     line(None, None, None)
     with held(LOCK_QUEUE, HERE):
         assert ids(claim()) == ["w1", "w2"]
 
 
-def test_a_key_that_a_peer_holds_waits_for_the_next_claim_and_the_others_do_not():
+def test_a_claim_skips_runs_of_a_locked_limit_key_and_takes_the_others():
     QueueFactory(name=HERE)
     for key in "ab":
         LimitFactory(key=key, max_running=9)
@@ -164,7 +164,7 @@ def test_a_key_that_a_peer_holds_waits_for_the_next_claim_and_the_others_do_not(
     assert ids(claim()) == ["w1", "w3"]
 
 
-def test_a_limit_edited_meanwhile_holds_from_the_next_claim_and_keeps_none_waiting():
+def test_a_claim_skips_a_limit_being_edited_and_the_next_claim_uses_the_new_value():
     QueueFactory(name=HERE)
     LimitFactory(key="k", max_running=3)
     line(*"kkk")
@@ -175,7 +175,7 @@ def test_a_limit_edited_meanwhile_holds_from_the_next_claim_and_keeps_none_waiti
     assert ids(claim()) == ["w1"]
 
 
-def test_keys_met_in_opposite_orders_do_not_deadlock(stage):
+def test_claims_that_need_limit_keys_in_opposite_orders_do_not_deadlock(stage):
     for queue in "there", HERE:
         QueueFactory(name=queue)
     for key in "ab":
@@ -193,7 +193,7 @@ def test_keys_met_in_opposite_orders_do_not_deadlock(stage):
     assert max(running(limit_key="a"), running(limit_key="b")) == 1
 
 
-def test_a_held_row_keeps_its_place_and_its_share_of_the_limits():
+def test_a_locked_run_keeps_its_position_and_counts_toward_limits():
     QueueFactory(name=HERE, concurrency=2)
     line(None, None, None, None)
     with held(LOCK_ROWS, ["w1"]):
@@ -208,7 +208,7 @@ def test_a_locked_row_keeps_its_partitions_turn_in_a_fair_queue(stage):
         assert ids(claim()) == ["w3", "w2"]
 
 
-def test_a_row_that_is_gone_leaves_its_place_to_the_next(stage):
+def test_a_run_deleted_during_a_claim_is_replaced_by_the_next_one(stage):
     QueueFactory(name=HERE, concurrency=2)
     line(None, None, None)
     stage.enter("late", claim)
@@ -218,7 +218,7 @@ def test_a_row_that_is_gone_leaves_its_place_to_the_next(stage):
     assert ids(stage.results["late"]) == ["w2", "w3"]
 
 
-def test_a_row_that_a_peer_claimed_meanwhile_is_not_claimed_again(stage):
+def test_a_row_that_another_worker_claimed_meanwhile_is_not_claimed_again(stage):
     QueueFactory(name=HERE, fair=True)
     line("a", "b", "c")
     stage.enter("late", claim)
@@ -229,7 +229,7 @@ def test_a_row_that_a_peer_claimed_meanwhile_is_not_claimed_again(stage):
     assert list(WorkflowStatus.objects.order_by("id").values_list("claims", flat=True)) == [1, 1, 1]
 
 
-def test_two_claims_of_one_fair_queue_share_it_without_gaps(stage):
+def test_concurrent_claims_on_a_fair_queue_keep_the_fair_order(stage):
     QueueFactory(name=HERE, fair=True)
     line(*"aabbcc")
     stage.enter("late", claim)

@@ -31,7 +31,7 @@ def let_others_be_given_up():
     ],
     ids=["cancel", "resume", "set_priority", "set_delay"],
 )
-def test_a_control_call_that_is_the_victim_of_a_deadlock_is_tried_again(race, verb):
+def test_a_control_call_that_is_the_victim_of_a_deadlock_is_retried(race, verb):
     first, second = (WorkflowFactory.create(status=Status.ENQUEUED, id=name).id for name in "ab")
     rival, ours = race.side(), race.side()
     rival.begin()
@@ -43,7 +43,7 @@ def test_a_control_call_that_is_the_victim_of_a_deadlock_is_tried_again(race, ve
     assert late.result(30) == [first, second]
 
 
-def test_a_copy_has_its_history_though_its_original_is_deleted_meanwhile(race):
+def test_a_fork_keeps_its_history_if_the_original_is_deleted_concurrently(race):
     run = WorkflowFactory.create(status=Status.ERROR).id
     for number in (1, 2):
         StepFactory.create(workflow_id=run, step=number)

@@ -47,7 +47,7 @@ LIMITS = [{}, {"fair": True}, {"worker_concurrency": 9}]
 
 
 @pytest.mark.parametrize("limits", LIMITS, ids=str)
-def test_a_claim_takes_none_of_the_rows_that_another_holds(race, limits):
+def test_a_claim_skips_rows_locked_by_another_claim(race, limits):
     QueueFactory(name="q", **limits)
     handles = echo.using(queue="q").enqueue_many([((n,), {}) for n in range(4)])
     with claim_held_open(race, "q", slots=2) as first:
@@ -76,7 +76,7 @@ def test_a_rolled_back_claim_leaves_its_rows_to_the_next_claim(race):
     [{"concurrency": 2}, {"partition_concurrency": 2}, {"rate_limit": 2, "rate_period": "01:00"}],
     ids=str,
 )
-def test_a_budget_of_the_queue_is_counted_by_one_claim_at_a_time(race, limits):
+def test_only_one_claim_at_a_time_checks_the_limits_of_a_queue(race, limits):
     QueueFactory(name="q", **limits)
     echo.using(queue="q", partition_key="p").enqueue_many([((n,), {}) for n in range(6)])
     with claim_held_open(race, "q", slots=1) as first:
@@ -103,7 +103,7 @@ def test_a_limit_key_is_counted_by_one_claim_at_a_time_over_all_queues(race):
     assert claim("a") == []
 
 
-def test_many_claims_at_once_take_every_row_once(race):
+def test_concurrent_claims_take_each_run_exactly_once(race):
     handles = echo.enqueue_many([((n,), {}) for n in range(300)])
     gate = threading.Barrier(6)
 
@@ -118,7 +118,7 @@ def test_many_claims_at_once_take_every_row_once(race):
     assert sorted(taken) == sorted(handle.id for handle in handles)
 
 
-def test_a_pause_that_is_not_committed_yet_holds_up_no_claim_and_none_comes_after_it(race):
+def test_a_pause_stops_claims_only_after_it_commits(race):
     echo.enqueue_many([((), {})] * 2)
     with race.holding(Queue.objects.filter(name="default").pause):
         assert len(race.side().do(claim, slots=1)) == 1

@@ -32,7 +32,7 @@ def test_a_second_enqueue_with_the_same_id_creates_the_run_if_the_first_rolls_ba
     assert '"second"' in WorkflowStatus.objects.get().input
 
 
-def test_a_run_of_another_function_is_refused_once_the_first_committed(race):
+def test_a_concurrent_enqueue_of_another_workflow_with_the_same_id_is_rejected(race):
     with race.holding(mine.enqueue, "first"):
         late = race.blocked(two_steps.using(id="same").enqueue)
     with pytest.raises(ConflictingWorkflow):
@@ -68,7 +68,7 @@ def test_the_callers_transaction_stays_usable_after_its_enqueue_loses_the_race(r
     assert set(WorkflowStatus.objects.values_list("id", flat=True)) == {"same", "other"}
 
 
-def test_twenty_callers_at_once_make_one_run_and_all_hold_it(race):
+def test_twenty_concurrent_enqueues_with_the_same_id_all_get_one_run(race):
     gate = threading.Barrier(20)
 
     def enqueue(n):
@@ -84,7 +84,7 @@ def test_twenty_callers_at_once_make_one_run_and_all_hold_it(race):
     assert len(claim()) == 1
 
 
-def test_twenty_callers_with_one_key_make_one_run_and_the_others_get_its_id_in_an_error(race):
+def test_concurrent_enqueues_with_one_deduplication_id_create_one_run_and_the_rest_raise(race):
     gate = threading.Barrier(20)
 
     def enqueue():

@@ -86,24 +86,24 @@ def compensated(act: Callable[[], Any]) -> Callable[[], Any]:
     return body
 
 
-def test_an_outage_between_a_step_and_its_record_is_no_error_of_the_step(execute):
+def test_an_outage_while_recording_a_step_does_not_fail_the_step(execute):
     execute(compensated(done_and_cut_off))
     assert (ran, result(), steps()) == (["done"], '"done"', [1])
 
 
-def test_a_conflict_between_a_step_and_its_record_is_not_an_error_of_the_step(execute):
+def test_a_serialization_failure_while_recording_a_step_does_not_fail_the_step(execute):
     with fault("40001", times=1, verb="INSERT", table="durable_step_output"):
         execute(compensated(done))
     assert (ran, result(), steps()) == (["done"], '"done"', [1])
 
 
-def test_a_body_that_swallows_what_keeps_a_record_from_being_written_goes_nowhere(execute):
+def test_a_run_fails_if_a_step_cannot_be_recorded_even_if_it_catches_the_error(execute):
     with fault("22000", times=1, verb="INSERT", table="durable_step_output"):
         execute(compensated(done))
     assert (ran, status(), steps()) == (["done"], Status.ERROR, [])
 
 
-def test_an_outage_before_the_outcome_is_waited_for(execute):
+def test_a_run_survives_an_outage_before_its_outcome_is_written(execute):
     def body() -> None:
         done()
         cut_off()
@@ -112,7 +112,7 @@ def test_an_outage_before_the_outcome_is_waited_for(execute):
     assert (ran, status(), steps()) == (["done"], Status.SUCCESS, [1])
 
 
-def test_an_outage_before_the_history_is_read_is_waited_for(execute):
+def test_a_run_survives_an_outage_before_its_history_is_read(execute):
     workflow(name="test.plain")(lambda: done()).using(id="w").enqueue()
     (run,) = claim()
 

@@ -25,7 +25,7 @@ def store_undo(run):
     write(Change(run.fence, "insert_undo", {**texts, "step": 1, "headers": headers}))
 
 
-def test_a_cancel_that_waits_for_the_first_undo_enqueues_the_undo_run(race):
+def test_a_cancel_blocked_while_an_undo_is_registered_still_enqueues_the_undo(race):
     run = running()
     with race.holding(store_undo, run):
         late = race.blocked(cancel)
@@ -37,7 +37,7 @@ def test_a_cancel_that_waits_for_the_first_undo_enqueues_the_undo_run(race):
     assert "UnknownUndo" in undo.record.error
 
 
-def test_an_undo_that_waits_for_a_cancel_is_not_stored(race):
+def test_an_undo_is_not_registered_if_a_concurrent_cancel_commits_first(race):
     run = running()
     with race.holding(cancel):
         late = race.blocked(store_undo, run)
@@ -46,7 +46,7 @@ def test_an_undo_that_waits_for_a_cancel_is_not_stored(race):
 
 
 @pytest.mark.parametrize(("how", "verb"), [("fail", control.retry), ("cancel", control.resume)])
-def test_a_restart_that_waits_for_the_end_is_refused(race, how, verb):
+def test_a_restart_is_rejected_if_the_run_concurrently_ends_and_starts_its_undo(race, how, verb):
     run = running()
     store_undo(run)
     with race.holding(end, run, how):

@@ -30,7 +30,7 @@ def test_an_edit_waits_for_another_edit_and_keeps_its_committed_values(race: Rac
     assert (queue.concurrency, queue.fair) == (2 if commits else 5, True)
 
 
-def test_a_claim_does_not_wait_for_an_edit_and_takes_nothing_of_its_key(race: Race) -> None:
+def test_a_claim_skips_a_limit_that_is_being_edited_without_blocking(race: Race) -> None:
     Limit.objects.set("k", max_running=5)
     echo.using(limit_key="k").enqueue_many([((n,), {}) for n in range(3)])
     free = echo.using(limit_key="other").enqueue()

@@ -100,7 +100,7 @@ def steps() -> list[int]:
     return list(StepOutput.objects.order_by("step").values_list("step", flat=True))
 
 
-def test_a_body_goes_on_before_the_commit_and_its_next_step_begins_after_it(slot):
+def test_a_workflow_continues_before_its_checkpoint_commits_but_its_next_step_waits(slot):
     seen: list[Any] = []
     went_on = threading.Event()
 
@@ -164,7 +164,7 @@ def test_a_cancel_between_the_last_step_and_the_outcome_is_kept(slot):
     assert (slot.told, status(), steps()) == ([False], Status.CANCELLED, [])
 
 
-def test_a_body_that_swallows_the_loss_makes_no_further_call(slot):
+def test_a_workflow_that_catches_superseded_cannot_run_more_steps(slot):
     ran: list[int] = []
     raised: list[BaseException] = []
     called = threading.Event()
@@ -214,7 +214,7 @@ def test_a_failed_step_is_recorded_before_a_retry_of_the_run_drops_it(served):
     assert (status(), steps()) == (Status.DELAYED, [1])
 
 
-def test_a_body_whose_last_value_cannot_be_stored_did_not_succeed(slot):
+def test_a_run_fails_if_its_last_step_result_cannot_be_stored(slot):
     future = slot.begin(lambda: plain("fine"))
     slot.await_writes(2)
     with fault("22000", times=100, verb="INSERT", table="durable_step_output"):
@@ -225,7 +225,7 @@ def test_a_body_whose_last_value_cannot_be_stored_did_not_succeed(slot):
     assert "a fault made for a test" in str(decode_error(error))
 
 
-def test_a_body_cannot_continue_after_a_value_that_could_not_be_stored(slot):
+def test_a_workflow_cannot_continue_after_a_value_that_could_not_be_stored(slot):
     def body() -> str:
         for number in range(3):
             try:
@@ -258,7 +258,7 @@ def test_a_checkpoint_is_written_after_an_outage_and_the_run_succeeds(served):
     assert (served.told, status(), steps()) == ([True], Status.SUCCESS, [1, 2, 3])
 
 
-def test_an_async_body_goes_on_once_its_checkpoint_is_committed(served):
+def test_an_async_workflow_continues_once_its_checkpoint_is_committed(served):
     seen: list[list[int]] = []
 
     @step
@@ -273,7 +273,7 @@ def test_an_async_body_goes_on_once_its_checkpoint_is_committed(served):
     assert seen == [[1]]
 
 
-def test_a_branch_goes_on_while_the_checkpoint_of_another_is_in_flight(slot):
+def test_a_branch_continues_while_the_checkpoint_of_another_is_in_flight(slot):
     began = threading.Event()
 
     @step

@@ -82,7 +82,7 @@ def steps() -> list[tuple[str, int]]:
     return list(StepOutput.objects.order_by("workflow_id", "step").values_list("workflow_id", "step"))
 
 
-def test_a_checkpoint_whose_row_is_locked_holds_up_no_other(race, desk):
+def test_a_checkpoint_for_a_locked_run_does_not_block_other_checkpoints(race, desk):
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
         waiting = desk.checkpoint(held), desk.checkpoint(free)
@@ -96,7 +96,7 @@ def test_a_checkpoint_whose_row_is_locked_holds_up_no_other(race, desk):
 
 
 @pytest.mark.parametrize("outcome", OUTCOMES, ids=lambda outcome: type(outcome).__name__)
-def test_an_outcome_whose_row_is_locked_holds_up_no_other(race, desk, outcome):
+def test_an_outcome_for_a_locked_run_does_not_block_other_outcomes(race, desk, outcome):
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
         desk.end(held, outcome)
@@ -108,7 +108,7 @@ def test_an_outcome_whose_row_is_locked_holds_up_no_other(race, desk, outcome):
     assert status("held") == status("free") != Status.PENDING
 
 
-def test_an_outcome_that_wakes_a_run_whose_row_is_locked_holds_up_no_other(race, desk):
+def test_an_outcome_that_wakes_a_locked_run_does_not_block_other_outcomes(race, desk):
     parent, held, free = running("parent"), running("held"), running("free")
     WorkflowStatus.objects.filter(pk__in=["held", "free"]).update(awaited=True)
     desk.end(parent, Waiting(Wait(runs=("held",))))
@@ -209,7 +209,7 @@ def test_the_writer_thread_writes_unlocked_rows_first_and_locked_rows_later(race
     assert service_thread.stop(LONGEST)
 
 
-def test_a_run_to_release_whose_row_is_locked_holds_up_no_other(race):
+def test_releasing_a_locked_run_does_not_block_other_releases(race):
     side, returns = race.side(), ResultWriter("default")
     held, free = running("held"), running("free")
     with race.holding(lock, "held"):
@@ -221,7 +221,7 @@ def test_a_run_to_release_whose_row_is_locked_holds_up_no_other(race):
     assert status("held") == Status.ENQUEUED
 
 
-def test_a_run_to_release_whose_row_stays_locked_is_left_at_the_end(race):
+def test_the_writer_gives_up_releasing_a_run_that_is_still_locked_at_shutdown(race):
     side, returns = race.side(), ResultWriter("default")
     held = running("held")
     with race.holding(lock, "held"):

@@ -29,7 +29,7 @@ from tests.testapp.workflows import echo
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_a_run_that_is_just_ending_is_left_alone(race, how):
+def test_recovery_skips_a_run_whose_outcome_is_being_written(race, how):
     run = running()
     lost = owner(run)
     with race.holding(end, run, how):
@@ -39,7 +39,7 @@ def test_a_run_that_is_just_ending_is_left_alone(race, how):
     assert as_it_stands() == before
 
 
-def test_a_run_whose_outcome_was_rolled_back_is_recovered_by_the_next_pass(race):
+def test_a_run_whose_outcome_was_rolled_back_is_recovered_by_the_next_maintenance_pass(race):
     run = running()
     lost = owner(run)
     with race.holding(end, run, "complete", commits=False):
@@ -48,7 +48,7 @@ def test_a_run_whose_outcome_was_rolled_back_is_recovered_by_the_next_pass(race)
 
 
 @pytest.mark.parametrize("how", ENDINGS)
-def test_an_outcome_that_waits_for_a_recovery_is_refused(race, how):
+def test_an_outcome_blocked_by_a_concurrent_recovery_is_rejected(race, how):
     run = running()
     with race.holding(recover, owner(run)):
         late = race.blocked(end, run, how)
@@ -75,7 +75,7 @@ def test_a_run_that_is_being_recovered_can_be_claimed_only_after_the_commit(race
     assert [again.claims for again in claim()] == [2]
 
 
-def test_a_recovered_run_stands_before_those_that_came_later(race):
+def test_a_recovered_run_is_claimed_before_runs_enqueued_later(race):
     first = running("first")
     echo.using(id="second").enqueue()
     recover(owner(first))
@@ -93,7 +93,7 @@ def test_recovery_skips_a_run_while_its_checkpoint_is_written_and_keeps_the_chec
     assert StepOutput.objects.count() == 1
 
 
-def test_a_checkpoint_that_waits_for_a_recovery_is_refused(race):
+def test_a_checkpoint_blocked_by_a_concurrent_recovery_is_rejected(race):
     run = running()
     with race.holding(recover, owner(run)):
         late = race.blocked(checkpoint, run)
@@ -101,7 +101,7 @@ def test_a_checkpoint_that_waits_for_a_recovery_is_refused(race):
     assert not StepOutput.objects.exists()
 
 
-def test_a_recovery_passes_over_a_run_that_is_being_cancelled(race):
+def test_a_recovery_skips_a_run_that_is_being_cancelled(race):
     run = running()
     lost = owner(run)
     with race.holding(cancel):
@@ -110,7 +110,7 @@ def test_a_recovery_passes_over_a_run_that_is_being_cancelled(race):
     assert status() == Status.CANCELLED
 
 
-def test_an_atomic_step_of_a_worker_that_was_overtaken_meanwhile_leaves_no_row(race):
+def test_an_atomic_step_is_rolled_back_if_another_worker_took_over_its_run(race):
     """Both are inside the same step; the successor commits, then the first wants to."""
     inside, go_on = threading.Event(), threading.Event()
     zombie = race.side()

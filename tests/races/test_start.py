@@ -40,7 +40,7 @@ def declare(function):
     return workflow(name=function.__name__)(function)
 
 
-def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is():
+def test_a_started_run_is_cancelled_at_its_deadline_without_a_worker():
     let_go = threading.Event()
 
     @declare
@@ -55,7 +55,7 @@ def test_a_started_run_is_cancelled_at_its_deadline_where_no_worker_is():
     assert run.status == Status.CANCELLED
 
 
-def test_a_started_run_runs_here_on_another_thread_and_ends():
+def test_start_executes_the_run_on_another_thread_of_the_same_process():
     @step
     def place():
         return os.getpid(), threading.current_thread().name
@@ -100,7 +100,7 @@ def test_a_started_run_stays_queued_if_its_queue_or_limit_changes_before_the_com
     assert run.status == Status.ENQUEUED
 
 
-def test_the_process_is_registered_while_something_runs_and_not_longer():
+def test_start_registers_the_process_only_while_a_run_is_executing():
     held, go = threading.Event(), threading.Event()
 
     @step
@@ -158,7 +158,7 @@ def frozen():
     frozen.end()
 
 
-def test_a_process_that_was_taken_for_lost_starts_under_a_new_executor(frozen, caplog):
+def test_start_registers_the_process_again_after_it_was_presumed_dead(frozen, caplog):
     @step
     def owner():
         return WorkflowStatus.objects.get(pk=workflow_id()).executor_id
@@ -177,7 +177,7 @@ def test_a_process_that_was_taken_for_lost_starts_under_a_new_executor(frozen, c
     assert not Executor.objects.exists()
 
 
-def test_a_lease_that_cannot_be_renewed_is_followed_by_another(frozen):
+def test_a_process_gets_a_new_lease_if_its_lease_cannot_be_renewed(frozen):
     frozen.process._renew_at = 0.0
     frozen.process.tick()
     assert Executor.objects.get().id == frozen.process._heartbeat.executor != frozen.lost
@@ -185,7 +185,7 @@ def test_a_lease_that_cannot_be_renewed_is_followed_by_another(frozen):
     assert not Executor.objects.exists()
 
 
-def test_a_process_drops_its_executor_even_if_the_row_cannot_be_deleted(monkeypatch, caplog):
+def test_a_process_drops_its_registration_even_if_the_row_cannot_be_deleted(monkeypatch, caplog):
     @declare
     def returns():
         return 1
@@ -201,7 +201,7 @@ def test_a_process_drops_its_executor_even_if_the_row_cannot_be_deleted(monkeypa
     assert inline._get_executor("default")._heartbeat.executor is None
 
 
-def test_a_started_run_that_waits_long_leaves_the_process():
+def test_a_started_run_is_suspended_during_a_long_sleep():
     @declare
     def sleeps():
         sleep(3600)
@@ -211,7 +211,7 @@ def test_a_started_run_that_waits_long_leaves_the_process():
     assert (run.status, run.record.executor_id) == (Status.WAITING, None)
 
 
-def test_a_body_gets_its_arguments_as_they_were_given_once_the_database_is_back():
+def test_a_workflow_gets_its_arguments_as_they_were_given_once_the_database_is_back():
     cuts = []
 
     @declare
@@ -258,7 +258,7 @@ def test_start_refuses_invalid_options_and_arguments_before_any_query(
         echo.using(**options).start(given)
 
 
-def test_start_is_refused_inside_a_body():
+def test_start_is_refused_inside_a_workflow():
     @declare
     def wrong():
         echo.start(1)

@@ -32,7 +32,7 @@ def sides(request):
         yield first, second
 
 
-def test_a_step_waits_for_the_commit_of_another_and_then_counts_its_start(sides):
+def test_a_step_waits_for_a_concurrent_step_to_commit_before_checking_the_rate_limit(sides):
     first, second = sides
     first.begin()
     assert first.do(ask, "first") is None
@@ -42,7 +42,7 @@ def test_a_step_waits_for_the_commit_of_another_and_then_counts_its_start(sides)
     assert RateStart.objects.count() == 1
 
 
-def test_a_claim_leaves_the_key_to_a_step_that_is_taking_a_start(sides):
+def test_a_claim_skips_a_limit_key_that_a_step_has_locked(sides):
     first, _ = sides
     first.begin()
     assert first.do(ask, "first") is None

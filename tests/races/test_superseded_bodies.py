@@ -130,7 +130,7 @@ def test_a_superseded_execution_changes_nothing(world, how, call):
     assert everything() == seen[0]
 
 
-def test_steps_that_change_each_others_runs_at_once_are_both_done(race):
+def test_steps_that_deadlock_by_updating_each_others_runs_both_complete(race):
     """Each holds its own row and asks for the other's: a deadlock, which PostgreSQL ends for one of them."""
     meeting, met = threading.Barrier(2), set()
 

@@ -1,4 +1,4 @@
-"""No turn is lost or given twice while other transactions are open."""
+"""Ordered and deduplicated runs start once and in order despite concurrent transactions."""
 
 from __future__ import annotations
 
@@ -47,7 +47,7 @@ def test_a_run_starts_although_the_one_ahead_ended_before_its_enqueue_committed(
     claim_only(second)
 
 
-def test_a_cancel_passes_the_turn_to_a_run_that_its_snapshot_lacks(race):
+def test_cancelling_an_ordered_run_unblocks_one_enqueued_after_the_cancel_snapshot(race):
     first, canceller = ordered.using(delay=60).enqueue(), race.side()
     assert claim() == []
     canceller.begin()
@@ -71,7 +71,7 @@ def test_transactions_that_enqueue_keys_in_opposite_orders_do_not_wait(race):
     assert sorted(run.limit_key for run in claim()) == ["a", "b"]
 
 
-def test_an_earlier_enqueue_that_commits_late_gets_no_second_turn(race):
+def test_an_ordered_run_that_commits_late_waits_for_the_run_already_started(race):
     passer = race.side()
     with race.holding(ordered.enqueue) as late:
         early = ordered.enqueue()
@@ -83,7 +83,7 @@ def test_an_earlier_enqueue_that_commits_late_gets_no_second_turn(race):
     claim_only(late)
 
 
-def test_a_locked_run_gets_its_turn_later_and_holds_up_no_other_key(race):
+def test_a_locked_ordered_run_starts_later_without_blocking_other_keys(race):
     first, *_ = ordered.enqueue_many([((), {})] * 5)
     other = ordered.using(limit_key="other").enqueue()
     with race.holding(control.set_priority, first, 1):
@@ -94,7 +94,7 @@ def test_a_locked_run_gets_its_turn_later_and_holds_up_no_other_key(race):
     claim_only(first)
 
 
-def test_a_queued_run_does_not_start_before_the_caller_that_follows_it_commits(race):
+def test_a_queued_run_does_not_start_until_an_enqueue_merged_into_it_commits(race):
     queued = follow.enqueue(2)
     pass_turns("default")
     enqueue_delayed("default")
@@ -112,7 +112,7 @@ def test_a_queued_run_does_not_start_before_the_caller_that_follows_it_commits(r
     ("age", "delay", "is_behind", "starts"),
     [(10, None, False, True), (-60, None, False, False), (10, 600, False, False), (10, None, True, False)],
 )
-def test_callers_who_pass_the_lock_on_cannot_keep_an_overdue_run_waiting(race, age, delay, is_behind, starts):
+def test_overlapping_duplicate_enqueues_cannot_starve_an_overdue_run(race, age, delay, is_behind, starts):
     if is_behind:
         claim_only(follow.enqueue(0))
     waiting, one, other = follow.using(delay=delay).enqueue(1), race.side(), race.side()
@@ -128,7 +128,7 @@ def test_callers_who_pass_the_lock_on_cannot_keep_an_overdue_run_waiting(race, a
     assert get_arguments(last) == [3]
 
 
-def test_following_a_run_that_started_after_the_snapshot_makes_a_new_run(race):
+def test_on_duplicate_follow_creates_a_new_run_if_the_first_started_after_the_snapshot(race):
     run, caller = follow.enqueue(1), race.side()
     caller.begin()
     caller.do(take_snapshot)
@@ -153,7 +153,7 @@ def test_a_caller_keeps_no_lock_on_a_run_that_started_while_it_waited(race):
 
 
 @pytest.mark.parametrize("function", [follow, replace])
-def test_callers_at_once_leave_one_waiting_run(race, function):
+def test_concurrent_duplicate_enqueues_leave_one_waiting_run(race, function):
     claim_only(function.enqueue())
     gate = threading.Barrier(6)
 
@@ -166,7 +166,7 @@ def test_callers_at_once_leave_one_waiting_run(race, function):
     assert WorkflowStatus.objects.filter(status=Status.DELAYED).count() == 1
 
 
-def test_a_burst_executes_all_runs_of_a_key_in_order():
+def test_a_burst_worker_executes_all_runs_of_a_key_in_order():
     applied = []
 
     @workflow(name="test.apply", limit_key="customer:{customer}", ordered=True)
@@ -179,7 +179,7 @@ def test_a_burst_executes_all_runs_of_a_key_in_order():
     assert sorted(applied, key=lambda call: call[0]) == sorted(calls)
 
 
-def test_turns_survive_dumpdata_and_loaddata(tmp_path):
+def test_ordered_runs_keep_their_order_after_dumpdata_and_loaddata(tmp_path):
     first, second = ordered.enqueue(), ordered.enqueue()
     pass_turns("default")
     enqueue_delayed("default")

@@ -65,7 +65,7 @@ def is_woken():
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_a_run_does_not_suspend_if_what_it_waits_for_commits_meanwhile(race, two, kind):
+def test_a_run_does_not_suspend_if_its_wake_up_commits_concurrently(race, two, kind):
     waiter, other = two
     with race.holding(comes, kind, other):
         leaving = race.blocked(suspend, waiter, WAITS[kind])
@@ -74,7 +74,7 @@ def test_a_run_does_not_suspend_if_what_it_waits_for_commits_meanwhile(race, two
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_a_run_suspends_if_what_it_waits_for_is_rolled_back(race, two, kind):
+def test_a_run_suspends_if_a_concurrent_wake_up_is_rolled_back(race, two, kind):
     waiter, other = two
     with race.holding(comes, kind, other, commits=False):
         leaving = race.blocked(suspend, waiter, WAITS[kind])
@@ -83,7 +83,7 @@ def test_a_run_suspends_if_what_it_waits_for_is_rolled_back(race, two, kind):
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_an_arrival_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race, two, kind):
+def test_a_wake_up_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race, two, kind):
     waiter, other = two
     with race.holding(suspend, waiter, WAITS[kind]):
         coming = race.blocked(comes, kind, other)
@@ -92,7 +92,7 @@ def test_an_arrival_during_a_suspend_waits_for_the_commit_and_wakes_the_run(race
 
 
 @pytest.mark.parametrize("kind", WAITS)
-def test_an_arrival_during_a_rolled_back_suspend_is_found_by_the_next_suspend(race, two, kind):
+def test_a_wake_up_during_a_rolled_back_suspend_is_seen_by_the_next_suspend(race, two, kind):
     waiter, other = two
     with race.holding(suspend, waiter, WAITS[kind], commits=False):
         coming = race.blocked(comes, kind, other)
@@ -102,7 +102,7 @@ def test_an_arrival_during_a_rolled_back_suspend_is_found_by_the_next_suspend(ra
 
 
 @pytest.mark.parametrize("how", [how for how in ENDINGS if how != "defer"])
-def test_every_end_of_a_run_wakes_the_run_that_waits_for_it(race, two, how):
+def test_a_waiting_run_is_woken_however_the_awaited_run_ends(race, two, how):
     waiter, other = two
     assert suspend(waiter, WAITS["run"]) == "suspended"
     assert end(other, how)
@@ -139,7 +139,7 @@ def test_a_superseded_execution_cannot_suspend(race, two):
     assert status() == Status.ENQUEUED
 
 
-def test_a_message_that_is_being_sent_holds_up_no_checkpoint(race, two):
+def test_a_message_that_is_being_sent_blocks_no_checkpoint(race, two):
     from tests.races.executions import checkpoint
 
     waiter, _ = two

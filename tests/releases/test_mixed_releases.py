@@ -122,7 +122,7 @@ def test_the_previous_release_and_this_one_take_turns_on_the_same_runs(worker, s
     assert set(entries.values()) == {len(groups)}
 
 
-def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
+def test_a_worker_of_the_previous_release_skips_runs_of_a_newer_format(worker):
     Limit.objects.set("limited", max_running=1)
     woken = waits.enqueue()
     drain()
@@ -144,7 +144,7 @@ def test_a_worker_of_the_previous_release_leaves_runs_of_a_newer_format(worker):
     assert {run.result() for run in (woken, *newer)} == {TODAY}
 
 
-def test_a_worker_of_the_previous_release_leaves_a_task_that_asks_for_a_reused_process(worker, settings):
+def test_a_worker_of_the_previous_release_skips_a_task_that_needs_a_reused_process(worker, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.releases.mixed.tasks import get_release
 
@@ -166,7 +166,7 @@ def test_the_previous_release_finishes_the_celery_retries_chains_and_chords_of_t
         check_finished(play("finish", old))
 
 
-def test_a_worker_whose_row_was_lost_postpones_no_run():
+def test_an_unregistered_worker_does_not_postpone_runs_that_need_the_current_format():
     woken = waits.enqueue()
     drain()
     send(woken, None)
@@ -188,7 +188,7 @@ def test_a_run_of_a_newer_format_is_not_postponed_while_a_live_worker_could_take
     assert (drain(), run.status) == (0, "DELAYED")
 
 
-def test_a_fork_requires_the_format_of_its_original():
+def test_a_fork_requires_the_same_worker_format_version_as_its_original():
     run = once.enqueue()
     require(run, formats.current() + 1)
     (fork,) = control.fork(run.id)
@@ -204,7 +204,7 @@ def test_workers_warn_about_a_worker_of_the_first_release_and_about_no_other(wor
     assert PREVIOUS not in log.read_text()
 
 
-def test_both_releases_pass_on_the_turns_of_a_key(worker):
+def test_ordered_runs_keep_their_order_across_workers_of_both_releases(worker):
     ordered = once.using(limit_key="k", ordered=True)
     first = ordered.using(delay=3600, expires_in=7200).enqueue()
     second = ordered.enqueue()

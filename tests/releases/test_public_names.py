@@ -30,13 +30,13 @@ def name_to_use(path: str, parameters: list[str]) -> str:
     return first if is_argument else last
 
 
-def test_each_name_is_there_and_takes_what_it_took(released):
+def test_every_released_public_name_exists_and_accepts_its_original_arguments(released):
     now = public_names()
     installed = [path for path in released if "agents" in EXPORTING or not path.startswith("agents.")]
     assert [path for path in installed if path not in now or not takes(now[path], released[path])] == []
 
 
-def test_the_program_uses_each_name_and_option(released):
+def test_the_compatibility_programs_use_every_released_name_and_option(released):
     used = set()
     program = "\n".join(path.read_text() for path in HERE.glob("test_program*.py"))
     for node in ast.walk(ast.parse(program.replace("from __future__ import annotations", ""))):

@@ -73,7 +73,7 @@ def _opened(migrated, django_db_blocker, settings, _only_the_declarations_of_the
         yield
 
 
-def test_runs_have_their_statuses_results_and_errors():
+def test_stored_runs_keep_their_statuses_results_and_errors():
     found = {row.id: row.status for row in control.list_workflows(limit=None)}
     assert {id: found[id] for id in STATUSES} == STATUSES
     assert retrieve("nothing").result() == [*BEGUN, None, "last"]
@@ -86,7 +86,7 @@ def test_runs_have_their_statuses_results_and_errors():
         assert getattr(raised.value, "code", 404) == 404
 
 
-def test_what_runs_published_and_how_they_are_found_is_there():
+def test_stored_runs_keep_their_events_streams_and_searchable_fields():
     assert (get_event("nothing", "stage"), get_event("time", "stage")) == ("ended", "begun")
     assert list(read_stream("nothing", "log")) == ["nothing"]
     assert [row.id for row in control.list_workflows(attributes={"tenant": "blue"})] == ["values"]
@@ -98,7 +98,7 @@ def test_what_runs_published_and_how_they_are_found_is_there():
     assert [control.replay(id).divergence for id in WAITING] == [""] * len(WAITING)
 
 
-def test_queues_and_limits_hold():
+def test_stored_queues_and_limits_are_still_enforced():
     mail, closed = Queue.objects.get(name="mail"), Queue.objects.get(name="closed")
     assert (mail.concurrency, mail.rate_limit, mail.fair, closed.paused_at is None) == (2, 5, True, False)
     (limit,) = [each for each in Limit.objects.in_use() if each.key == "stripe"]
@@ -111,7 +111,7 @@ def test_queues_and_limits_hold():
     ]
 
 
-def test_a_worker_goes_on_with_the_runs_and_repeats_no_recorded_step():
+def test_a_worker_continues_with_the_runs_and_repeats_no_recorded_step():
     called.clear()
     for id in ("message", "child"):
         send(id, "go on", "go")
@@ -158,7 +158,7 @@ def test_a_worker_fires_a_stored_schedule_again_and_repeats_no_occurrence():
 
 
 @since_0_2
-def test_stored_tasks_have_their_results_or_go_on():
+def test_stored_tasks_keep_their_results_and_unfinished_ones_continue():
     found = [confirm.get_result(row.id) for row in control.list_workflows(name=confirm.module_path)]
     results = {result.args[0]: result for result in found}
     statuses = {name: result.status for name, result in results.items()}
@@ -200,7 +200,7 @@ def test_stored_runs_break_no_invariant_before_or_after_they_continue():
     assert violations("default") == []
 
 
-def test_the_history_of_each_unfinished_run_fits_its_code(settings):
+def test_the_history_of_each_unfinished_run_matches_its_code(settings):
     settings.DURABLE = stored_encrypted.DURABLE
     rows = control.list_workflows(status=["WAITING", "DELAYED"], limit=None)
     runs = [row.id for row in rows if row.queue != "celery"]  # Those belong to another project.
@@ -231,7 +231,7 @@ def test_stored_undos_and_handlers_are_executed_once_and_in_order(effects):
 
 
 @since_0_3
-def test_stored_runs_keep_their_turns(effects):
+def test_stored_ordered_and_deduplicated_runs_keep_their_order(effects):
     drain(features.QUEUE)
     assert statuses("ordered 1", "ordered 2", "ordered 3") == ["WAITING", "DELAYED", "DELAYED"]
     assert statuses("followed", "follower") == ["WAITING", "DELAYED"]
@@ -251,7 +251,7 @@ def test_stored_runs_keep_their_turns(effects):
 
 
 @since_0_3
-def test_stored_patterns_holds_and_step_limits_apply(effects):
+def test_stored_pattern_limits_holds_and_step_limits_are_still_enforced(effects):
     held_back = ("customer a 2", "held run", "held step", "over rate")
     work("customer b 1", "customer a 2", "held run")
     assert statuses("customer b 1", "within rate") == ["SUCCESS", "SUCCESS"]
@@ -291,7 +291,7 @@ def test_an_async_run_and_a_snoozed_step_continue(effects):
 
 
 @since_0_3
-def test_stored_tasks_are_retried_followed_and_handled(effects):
+def test_stored_tasks_keep_their_retries_queued_duplicates_and_failure_handlers(effects):
     rows = control.list_workflows(name=features.export.module_path, newest_first=False)
     retrying, waiting, follower = (features.export.get_result(row.id) for row in rows)
     retrieve(waiting.id).cancel()
@@ -330,7 +330,7 @@ def test_deleting_a_row_cancels_and_undoes_its_stored_runs(effects):
 
 
 @since_0_4
-def test_an_encrypted_step_that_was_between_two_attempts_is_refunded_once(effects, settings):
+def test_a_stored_encrypted_step_awaiting_retry_is_undone_once(effects, settings):
     settings.DURABLE = stored_encrypted.DURABLE
     shift(HOUR)
     drain(stored_encrypted.QUEUE)
@@ -347,7 +347,7 @@ def test_stored_celery_retries_chains_and_chords_finish_and_repeat_no_task():
 
 
 @since_0_5
-def test_a_stored_erasure_deletes_the_row_and_its_runs_after_their_undo(effects, settings):
+def test_an_erasure_started_by_an_earlier_release_finishes_after_the_upgrade(effects, settings):
     settings.DURABLE = stored_encrypted.DURABLE  # A run that the erasure can't read may need the row.
     person = stored_erasure.create_person()
     (job,) = control.list_workflows(queue=stored_erasure.QUEUE)

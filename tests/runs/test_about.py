@@ -1,4 +1,4 @@
-"""Runs that are about a row: finding them, and cancelling them when the row is deleted."""
+"""Runs linked to a model instance with `about`: finding them, and cancelling them on delete."""
 
 from __future__ import annotations
 
@@ -89,7 +89,7 @@ def test_deleting_the_runs_of_a_row_spares_unfinished_ones(fulfil, order, delete
         delete(order.runs)
 
 
-def test_a_row_has_the_runs_that_name_it(fulfil, order, customer):
+def test_an_instance_lists_the_runs_that_are_linked_to_it(fulfil, order, customer):
     other = Order.objects.create(customer=customer)
     first, second = fulfil.enqueue(order), fulfil.using(about=customer).enqueue(order=order)
     fulfil.enqueue(other)
@@ -103,13 +103,13 @@ def test_a_row_has_the_runs_that_name_it(fulfil, order, customer):
     assert control.list_workflows(about=[]) == []
 
 
-def test_every_spelling_of_a_row_has_the_same_runs(fulfil, order, customer):
+def test_equivalent_references_to_an_instance_find_the_same_runs(fulfil, order, customer):
     run = fulfil.using(about=Customer(pk=customer.pk.hex.upper())).enqueue(RushOrder.objects.get())
     for row in (order, customer, f"testapp.Order:0{order.pk}", f"testapp.customer:{customer.pk}"):
         assert ids(control.list_workflows(about=row)) == {run.id}
 
 
-def test_rows_are_filtered_by_their_runs(fulfil, order, customer):
+def test_a_queryset_can_be_filtered_by_linked_runs(fulfil, order, customer):
     other = Order.objects.create(customer=customer)
     fulfil.using(about=customer).enqueue(order).cancel()
     fulfil.enqueue(other)
@@ -123,7 +123,7 @@ def test_rows_are_filtered_by_their_runs(fulfil, order, customer):
         Order.runs.exists(staus="ERROR")
 
 
-def test_each_run_of_enqueue_many_is_about_its_own_row(fulfil, order, customer, drain):
+def test_enqueue_many_links_each_run_to_its_own_instance(fulfil, order, customer, drain):
     other = Order.objects.create(customer=customer)
     calls = [((order,), {}), ((other,), {}), ((), {})]
 
@@ -137,7 +137,7 @@ def test_each_run_of_enqueue_many_is_about_its_own_row(fulfil, order, customer, 
     assert (order.runs.count(), other.runs.count(), customer.runs.count()) == (2, 2, 4)
 
 
-def test_children_follow_ups_and_forks_inherit_the_rows(order, drain, settings):
+def test_children_undos_handlers_and_forks_inherit_linked_instances(order, drain, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
 
     @step
@@ -169,7 +169,7 @@ def test_children_follow_ups_and_forks_inherit_the_rows(order, drain, settings):
     assert {each.headers["min_format"] for each in order.runs} == {4}
 
 
-def test_a_run_that_continues_with_another_row_moves_to_it(order, customer, drain):
+def test_continue_as_new_with_another_instance_links_the_run_to_it(order, customer, drain):
     following = Order.objects.create(customer=customer)
 
     @workflow(about="order")
@@ -186,7 +186,7 @@ def test_a_run_that_continues_with_another_row_moves_to_it(order, customer, drai
         run.result()
 
 
-def test_a_body_can_pass_on_a_row_that_has_been_deleted(customer, drain):
+def test_a_workflow_can_pass_on_a_row_that_has_been_deleted(customer, drain):
     @workflow(about="customer")
     def child(customer):
         return "done"
@@ -206,7 +206,7 @@ def notify(order=None):
     pass
 
 
-def test_tasks_are_about_rows_too(order, customer, drain, settings, monkeypatch):
+def test_tasks_can_be_linked_to_instances(order, customer, drain, settings, monkeypatch):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     declared = task(about="order")(notify)
     monkeypatch.setitem(globals(), "notify", declared)
@@ -222,7 +222,7 @@ def test_tasks_are_about_rows_too(order, customer, drain, settings, monkeypatch)
     assert [run.status for run in order.runs] == [Status.SUCCESS] * 3
 
 
-def test_enqueue_by_name_applies_about_and_keep_if_it_has_the_code(order, customer):
+def test_enqueue_by_name_applies_the_about_and_keep_options_of_a_known_workflow(order, customer):
     @workflow(about="order", keep=3600)
     def fulfil(order):
         pass
@@ -233,13 +233,13 @@ def test_enqueue_by_name_applies_about_and_keep_if_it_has_the_code(order, custom
     assert (ids(order.runs), ids(customer.runs)) == ({plain.id, changed.id}, {changed.id})
 
 
-def test_the_runs_of_a_schedule_are_about_its_arguments(fulfil, order):
+def test_scheduled_runs_are_linked_to_the_instances_in_their_arguments(fulfil, order):
     schedules.set("daily", fulfil, every=86_400, args=[order])
     run = schedules.run_now("daily")
     assert ids(order.runs) == {run.id}
 
 
-def test_the_commands_filter_by_row(fulfil, order):
+def test_commands_can_filter_runs_by_linked_instance(fulfil, order):
     run, other, output = fulfil.enqueue(order), fulfil.enqueue(), StringIO()
     call_command("durable_runs", "cancel", "--about", f"testapp.order:{order.pk}", stdout=StringIO())
     assert (run.status, other.status) == (Status.CANCELLED, Status.ENQUEUED)
@@ -250,7 +250,7 @@ def test_the_commands_filter_by_row(fulfil, order):
 
 
 @pytest.mark.parametrize("row", [7, "order", "shop.nothing:7", "testapp.order:x", Order(), Order, [[]]])
-def test_only_rows_are_accepted(fulfil, row):
+def test_the_about_option_accepts_only_model_instances(fulfil, row):
     with pytest.raises(InvalidOption, match="model instance"):
         fulfil.using(about=row)
     with pytest.raises(InvalidOption, match="argument 'order'"):
@@ -266,7 +266,7 @@ def test_mistakes_in_declarations_are_reported(order):
 
 
 @isolate_apps("tests.testapp")
-def test_a_composite_key_names_a_row(fulfil):
+def test_a_run_can_be_linked_to_an_instance_with_a_composite_key(fulfil):
     columns = {"row": models.IntegerField(), "letter": models.TextField()}
     model = create_table("Seat", pk=models.CompositePrimaryKey(*columns), **columns)
     seat, _ = model.objects.bulk_create([model(row=1, letter="A"), model(row=1, letter="B")])
@@ -292,7 +292,7 @@ def test_a_composite_key_names_a_row(fulfil):
     ids=["decimal", "datetime", "date", "address", "large", "small", "time", "duration", "boolean", "binary"],
 )
 @isolate_apps("tests.testapp")
-def test_other_types_of_keys_name_a_row(fulfil, field, value, spelling):
+def test_a_run_can_be_linked_to_instances_with_other_primary_key_types(fulfil, field, value, spelling):
     parent = create_table("Parent", key=field(primary_key=True))
     child = create_table("Child", parent=models.OneToOneField(parent, models.CASCADE, primary_key=True))
     child.objects.create(parent=parent.objects.create(pk=value))
@@ -302,7 +302,7 @@ def test_other_types_of_keys_name_a_row(fulfil, field, value, spelling):
 
 
 @isolate_apps("tests.testapp")
-def test_a_proxy_can_give_runs_to_the_model_of_another_app(fulfil):
+def test_a_proxy_model_can_add_the_runs_attribute_to_another_apps_model(fulfil):
     def declare_proxy(name, **attributes):
         meta = type("Meta", (), {"proxy": True, "app_label": "testapp"})
         return type(name, (account,), {"__module__": __name__, "Meta": meta, **attributes})
@@ -353,7 +353,7 @@ def test_one_statement_cancels_the_runs_of_any_number_of_rows(fulfil, customer):
     assert not WorkflowStatus.objects.active().exists()
 
 
-def test_a_delete_that_fails_leaves_nothing_for_the_next_one(fulfil, order, customer):
+def test_a_failed_delete_does_not_make_the_next_delete_cancel_its_runs(fulfil, order, customer):
     def refuse(**kwargs):
         raise PermissionError
 
@@ -366,7 +366,7 @@ def test_a_delete_that_fails_leaves_nothing_for_the_next_one(fulfil, order, cust
     assert run.status == Status.ENQUEUED
 
 
-def test_undos_and_handlers_finish_whenever_they_began(order, drain):
+def test_deleting_an_instance_does_not_cancel_undos_or_failure_handlers(order, drain):
     @step
     def release(name):
         Group.objects.create(name=name)
@@ -419,7 +419,7 @@ def test_a_run_that_deletes_its_row_continues_and_so_does_its_parent(fulfil, ord
     assert (run.result(), other.status) == ("removed", Status.CANCELLED)
 
 
-def test_tenants_do_not_share_rows(fulfil, order, settings, monkeypatch):
+def test_tenants_do_not_share_the_runs_of_an_instance(fulfil, order, settings, monkeypatch):
     settings.TENANT_APPS = ["tests.testapp"]
     group = Group.objects.create(name=str(uuid4()))
     monkeypatch.setitem(vars(connections["default"]), "schema_name", "acme")
@@ -434,7 +434,7 @@ def test_tenants_do_not_share_rows(fulfil, order, settings, monkeypatch):
         assert ids(control.list_workflows(about=row)) == {run.id}
 
 
-def test_a_row_in_another_database_is_another_row_unless_it_is_a_replica(fulfil, order, settings):
+def test_the_same_key_in_another_database_has_separate_runs_unless_it_is_a_replica(fulfil, order, settings):
     class Router:
         def db_for_write(self, model, **hints):
             return "default"
@@ -471,7 +471,7 @@ def test_a_delete_spares_the_row_with_the_same_key_in_another_shard(fulfil, orde
     assert (order.runs.get().status, other.status) == (Status.CANCELLED, Status.WAITING)
 
 
-def test_a_run_that_deletes_its_row_spares_its_whole_family(fulfil, order, drain):
+def test_a_run_that_deletes_its_instance_cancels_no_run_in_its_own_tree(fulfil, order, drain):
     @step(atomic=True)
     def remove():
         Order.objects.all().delete()
@@ -519,7 +519,7 @@ def test_a_delete_that_keeps_the_parent_row_keeps_its_runs(fulfil):
 
 
 @isolate_apps("tests.testapp")
-def test_a_child_model_may_number_its_rows_separately(fulfil):
+def test_a_child_model_with_its_own_primary_key_shares_runs_with_its_parent_row(fulfil):
     parent = create_table("Parent")
 
     class Child(parent):

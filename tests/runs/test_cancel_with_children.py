@@ -22,7 +22,7 @@ def status_of(run):
 
 
 @pytest.mark.parametrize("ended", sorted(FINAL - {Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED}))
-def test_a_cascade_cancels_the_children_of_a_child_that_has_ended(ended):
+def test_a_cascading_cancel_cancels_the_children_of_a_child_that_has_ended(ended):
     root = WorkflowFactory.create(status=Status.PENDING)
     middle = started_by(root, ended)
     leaf = started_by(middle)
@@ -61,5 +61,5 @@ def test_a_tree_of_thousands_of_children_is_cancelled_with_a_few_queries(django_
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.CANCELLED}
 
 
-def test_a_cascade_from_invalid_or_unknown_ids_cancels_nothing():
+def test_a_cascading_cancel_from_invalid_or_unknown_ids_cancels_nothing():
     assert control.cancel(["a\0b", "nobody"], cascade=True) == []

@@ -64,7 +64,7 @@ def three_steps(hits):
     return three
 
 
-def test_a_fork_goes_on_with_what_was_recorded_before_its_step(drain, three_steps, hits):
+def test_a_fork_reuses_the_steps_recorded_before_its_starting_step(drain, three_steps, hits):
     run = three_steps.using(priority=5, attributes={"k": 1}, partition_key="p").enqueue("!")
     drain()
     copy = run.fork(5)
@@ -84,7 +84,7 @@ def test_a_fork_goes_on_with_what_was_recorded_before_its_step(drain, three_step
     assert get_event(run.id, "stage") == "done"
 
 
-def test_a_fork_under_a_given_id_is_made_once(drain, three_steps):
+def test_forking_twice_with_the_same_id_creates_one_run(drain, three_steps):
     run = three_steps.enqueue()
     drain()
     assert run.fork(new_id="again").id == "again"
@@ -99,7 +99,7 @@ def retrieve_unchecked(workflow_id):
 
 
 @pytest.mark.parametrize("number", [0, -1, True, 1.5, "2", 2**40])
-def test_a_step_to_fork_from_or_rewind_to_is_a_number_from_1(drain, three_steps, number):
+def test_fork_and_rewind_reject_an_invalid_step_number(drain, three_steps, number):
     run = three_steps.enqueue()
     drain()
     with pytest.raises(InvalidOption):
@@ -108,7 +108,7 @@ def test_a_step_to_fork_from_or_rewind_to_is_a_number_from_1(drain, three_steps,
         run.rewind(number)
 
 
-def test_a_rewind_cuts_the_history_away_and_goes_on_from_there(drain, hits):
+def test_a_rewind_drops_later_steps_and_continues_from_the_given_step(drain, hits):
     @step
     def work(name):
         hits.append(name)
@@ -149,7 +149,7 @@ def test_a_deleted_run_leaves_nothing_behind(drain, three_steps):
 
 @pytest.mark.parametrize("status", Status)
 @pytest.mark.parametrize("verb", ["delete", "postpone", "reprioritise", "annotate", "rewind"])
-def test_each_verb_does_what_its_table_allows_and_refuses_the_rest(verb, status):
+def test_each_control_function_accepts_only_the_statuses_it_is_allowed_for(verb, status):
     run = WorkflowFactory.create(status=status)
     act = {
         "delete": lambda: control.delete([run.id]),
@@ -165,7 +165,7 @@ def test_each_verb_does_what_its_table_allows_and_refuses_the_rest(verb, status)
             act()
 
 
-def test_a_bulk_verb_changes_the_runs_whose_status_allows_it_and_returns_their_ids():
+def test_a_bulk_control_function_changes_the_runs_whose_status_allows_it_and_returns_their_ids():
     runs = {status: WorkflowFactory.create(status=status).id for status in Status}
     assert sorted(control.delete(runs.values())) == sorted(runs[status] for status in FINAL)
     assert sorted(control.cancel([*runs.values(), "nobody"])) == sorted(runs[status] for status in ACTIVE)
@@ -185,7 +185,7 @@ def test_a_postponed_run_starts_at_its_new_time(drain, three_steps):
         control.set_delay(["any"])
 
 
-def test_a_raised_priority_goes_first(db, three_steps):
+def test_a_run_starts_first_after_its_priority_is_raised(db, three_steps):
     first, second = three_steps.enqueue(), three_steps.enqueue()
     control.set_priority([second.id], 50)
     assert [run.id for run in claim_ready(slots=1)] == [second.id]
@@ -260,7 +260,7 @@ def test_a_parent_cancelled_while_it_waits_can_be_resumed_and_gets_the_result(dr
 
 @pytest.mark.parametrize("caught", [Exception, BaseException])
 @pytest.mark.parametrize("is_async", [False, True])
-def test_a_cancelled_body_runs_no_further_step_whatever_it_catches(drain, caught, is_async):
+def test_a_cancelled_workflow_runs_no_further_step_whatever_it_catches(drain, caught, is_async):
     ticks = []
 
     def tick():
@@ -288,7 +288,7 @@ def test_a_cancelled_body_runs_no_further_step_whatever_it_catches(drain, caught
     assert run.status == Status.CANCELLED
 
 
-def test_a_body_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(drain, monkeypatch, caplog):
+def test_a_workflow_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(drain, monkeypatch, caplog):
     monkeypatch.setattr(context, "REFUSALS", 3)
 
     @step
@@ -358,7 +358,7 @@ def test_a_run_cancelled_while_it_waits_continues_to_wait_after_a_resume(drain, 
 
 
 @pytest.mark.parametrize("verb", ["cancel", "resume", "retry", "rewind", "fork", "delete"])
-def test_a_verb_inside_a_body_is_recorded_and_done_once(drain, verb):
+def test_a_control_function_inside_a_workflow_is_recorded_and_done_once(drain, verb):
     @workflow(name="operates")
     def operates(target):
         call = {
@@ -385,7 +385,7 @@ def test_a_verb_inside_a_body_is_recorded_and_done_once(drain, verb):
     assert StepOutput.objects.get(workflow_id=run.id, step=1).name == f"durable.{verb}"
 
 
-def test_a_refused_verb_inside_a_body_is_a_recorded_error(drain):
+def test_a_refused_control_function_inside_a_workflow_is_a_recorded_error(drain):
     @workflow(name="operates")
     def operates():
         try:
@@ -398,7 +398,7 @@ def test_a_refused_verb_inside_a_body_is_a_recorded_error(drain):
     assert run.result() == "refused"
 
 
-def test_a_body_that_cancels_itself_ends_cancelled(drain):
+def test_a_workflow_that_cancels_itself_ends_cancelled(drain):
     @workflow(name="stops")
     def stops():
         retrieve_unchecked(workflow_id()).cancel("enough")
@@ -461,7 +461,7 @@ def test_forked_and_debounced_runs_are_found_by_their_kind(three_steps):
         {"attributes": {1: 2}},
     ],
 )
-def test_a_filter_that_means_nothing_is_refused(filters):
+def test_an_invalid_filter_is_rejected(filters):
     with pytest.raises(InvalidOption):
         control.list_workflows(**filters)
 
@@ -471,7 +471,7 @@ def test_counting_by_an_unknown_column_is_refused():
         control.counts(by=["input"])
 
 
-def test_a_deadline_that_passed_stops_the_body_at_its_next_call(drain):
+def test_a_deadline_that_passed_stops_the_workflow_at_its_next_call(drain):
     @workflow(name="late")
     def late():
         for _ in range(10_000):

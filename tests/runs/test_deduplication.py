@@ -31,13 +31,13 @@ def test_a_second_run_is_refused_with_the_first_ones_id_and_the_transaction_stay
     echo.enqueue()
 
 
-def test_return_existing_returns_the_first_run():
+def test_on_duplicate_return_existing_returns_the_first_run():
     first = once.enqueue("first")
     assert once.using(on_duplicate="return_existing").enqueue("second") == first
     assert WorkflowStatus.objects.count() == 1
 
 
-def test_the_key_also_blocks_runs_of_other_functions():
+def test_a_deduplication_id_also_blocks_runs_of_other_workflows():
     first = once.enqueue()
     with pytest.raises(Deduplicated, match=first.id):
         two_steps.using(deduplication_id="k").enqueue()
@@ -54,24 +54,24 @@ def test_the_key_also_blocks_runs_of_other_functions():
         (("default", "1"), ("default", "01")),
     ],
 )
-def test_keys_of_two_queues_never_conflict(one, other):
+def test_deduplication_ids_in_different_queues_do_not_conflict(one, other):
     for queue, key in (one, other):
         echo.using(queue=queue, deduplication_id=key).enqueue()
     assert WorkflowStatus.objects.count() == 2
 
 
-def test_runs_without_a_key_never_conflict():
+def test_runs_without_a_deduplication_id_never_conflict():
     echo.enqueue()
     echo.enqueue()
     assert WorkflowStatus.objects.count() == 2
 
 
-def test_the_same_id_again_is_the_same_run_although_it_holds_the_key_itself():
+def test_enqueueing_the_same_run_id_again_is_not_a_deduplication_conflict():
     first = once.using(id="a").enqueue()
     assert once.using(id="a").enqueue() == first
 
 
-def test_the_key_is_held_while_the_run_waits_runs_and_is_retried(drain):
+def test_a_deduplication_id_is_held_while_its_run_waits_executes_or_retries(drain):
     held = []
 
     @workflow(max_attempts=2)
@@ -95,7 +95,7 @@ def test_the_key_is_held_while_the_run_waits_runs_and_is_retried(drain):
     assert once.enqueue().status == Status.ENQUEUED
 
 
-def test_a_run_that_is_put_back_in_line_never_conflicts_with_itself(drain):
+def test_a_requeued_run_does_not_conflict_with_itself(drain):
     @workflow
     def body():
         if len(seen) < 3:
@@ -210,14 +210,14 @@ ENDS = {
 
 
 @pytest.mark.parametrize("end", ENDS, ids=lambda end: end.__name__)
-def test_every_end_lets_the_key_go_at_once(drain, end):
+def test_a_deduplication_id_is_released_however_its_run_ends(drain, end):
     run = end(drain)
     assert run.record.status == ENDS[end]
     assert run.record.deduplication_id is None
     assert once.enqueue().id != run.id
 
 
-def test_a_run_that_is_resumed_or_retried_comes_back_without_its_key(drain):
+def test_a_resumed_or_retried_run_does_not_regain_its_deduplication_id(drain):
     cancelled = cancel_in_line(drain)
     other = once.enqueue()
     cancelled.resume()
@@ -235,7 +235,7 @@ def test_a_run_of_a_retired_version_holds_its_key_until_it_is_cancelled(db):
     assert once.using(app_version="v2").enqueue().status == Status.ENQUEUED
 
 
-def test_a_run_moved_to_a_queue_where_its_key_is_held_is_refused_and_stays():
+def test_a_run_cannot_move_to_a_queue_where_its_deduplication_id_is_in_use():
     other = QueueFactory.create().name
     holder = once.using(queue=other).enqueue()
     run, free = once.enqueue(), echo.enqueue()
@@ -248,7 +248,7 @@ def test_a_run_moved_to_a_queue_where_its_key_is_held_is_refused_and_stays():
     assert control.resume([run.id, free.id], queue=other) == [run.id, free.id]
 
 
-def test_two_runs_with_one_key_are_not_moved_to_one_queue():
+def test_runs_with_the_same_deduplication_id_cannot_move_to_the_same_queue():
     one, other, target = (QueueFactory.create().name for _ in range(3))
     runs = [once.using(queue=queue).enqueue().id for queue in (one, other)]
     with pytest.raises(Deduplicated):
@@ -256,7 +256,7 @@ def test_two_runs_with_one_key_are_not_moved_to_one_queue():
     assert control.resume(runs[0], queue=target) == [runs[0]]
 
 
-def test_an_enqueue_outlasts_a_series_of_holders_that_end_before_they_can_be_read(monkeypatch):
+def test_an_enqueue_succeeds_when_duplicates_keep_ending_before_they_can_be_read(monkeypatch):
     def replace_holder(*args, **kwargs):
         control.cancel(holders[-1])
         found = find_existing(*args, **kwargs)

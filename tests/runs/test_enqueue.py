@@ -58,13 +58,13 @@ def test_every_option_is_stored_as_it_was_given(door):
     assert (run.name, run.status) == ("testapp.echo", Status.ENQUEUED)
 
 
-def test_bulk_stores_every_option_that_runs_can_share():
+def test_enqueue_many_stores_every_shared_option():
     shared = {name: value for name, value in OPTIONS.items() if name not in ("id", "deduplication_id")}
     run = in_bulk(**shared).record
     assert {name: getattr(run, name) for name in shared} == shared
 
 
-def test_options_of_the_declaration_hold_until_the_call_says_otherwise():
+def test_decorator_options_apply_unless_the_call_overrides_them():
     @workflow(queue="mail", priority=3, timeout=60, max_attempts=4, limit_key="stripe")
     def body():
         pass
@@ -75,7 +75,7 @@ def test_options_of_the_declaration_hold_until_the_call_says_otherwise():
     assert (other.queue, other.priority, other.limit_key) == ("slow", -3, "stripe")
 
 
-def test_using_leaves_the_function_as_it_was():
+def test_using_does_not_modify_the_original_workflow():
     echo.using(priority=5).using(queue="mail")
     assert (echo.enqueue().record.priority, echo.enqueue().record.queue) == (0, "default")
 
@@ -90,7 +90,7 @@ INSTANT = datetime(2100, 7, 1, 12, 0, 0, 123456, tzinfo=UTC)
     ids=str,
 )
 @pytest.mark.parametrize("session", ["UTC", "Asia/Kolkata", "America/Caracas"])
-def test_an_instant_is_stored_exactly_whatever_zone_it_is_written_in(option, zone, session, execute):
+def test_a_datetime_is_stored_exactly_whatever_zone_it_is_written_in(option, zone, session, execute):
     execute(f"SET LOCAL timezone = '{session}'")
     echo.using(**{option: INSTANT.astimezone(zone)}).enqueue()
     column = "delay_until" if option == "run_at" else option
@@ -104,7 +104,7 @@ def test_run_at_distinguishes_the_two_occurrences_of_a_repeated_hour():
     assert second.delay_until - first.delay_until == timedelta(hours=1)
 
 
-def test_a_delay_counts_from_the_databases_clock_and_the_run_waits_out_of_line(drain):
+def test_a_delay_uses_the_database_clock_and_keeps_the_run_out_of_the_queue(drain):
     run = echo.using(delay=60).enqueue().record
     assert run.status == Status.DELAYED
     assert run.delay_until - run.created_at == timedelta(seconds=60)
@@ -113,18 +113,18 @@ def test_a_delay_counts_from_the_databases_clock_and_the_run_waits_out_of_line(d
 
 
 @pytest.mark.parametrize("options", [{"delay": 0}, {"run_at": datetime(2000, 1, 1, tzinfo=UTC)}])
-def test_a_delay_that_is_over_already_puts_the_run_in_line(options):
+def test_a_run_whose_delay_has_already_passed_is_queued_immediately(options):
     assert echo.using(**options).enqueue().record.status == Status.ENQUEUED
 
 
-def test_a_run_that_expired_before_it_began_is_not_begun(drain):
+def test_an_expired_run_is_not_started(drain):
     run = echo.using(expires_at=datetime(2000, 1, 1, tzinfo=UTC)).enqueue()
     assert claim_ready() == []
     assert drain() == 0
     assert run.status == Status.CANCELLED
 
 
-class TestTheCallersTransaction:
+class TestCallerTransaction:
     @transaction.atomic
     def enqueue_and_fail(self, workflow_id):
         echo.using(id=workflow_id).enqueue()
@@ -135,7 +135,7 @@ class TestTheCallersTransaction:
             self.enqueue_and_fail("a")
         assert not WorkflowStatus.objects.exists()
 
-    def test_what_a_savepoint_took_back_is_gone_and_the_rest_stays(self, drain):
+    def test_a_savepoint_rollback_discards_only_the_runs_enqueued_inside_it(self, drain):
         with transaction.atomic():
             echo.using(id="kept").enqueue()
             with pytest.raises(ValueError, match="no"):
@@ -148,7 +148,7 @@ class TestTheCallersTransaction:
             assert echo.enqueue().status == Status.ENQUEUED
 
 
-class TestMany:
+class TestEnqueueMany:
     def test_many_runs_keep_the_order_they_were_given_in(self, db, django_assert_max_num_queries):
         with django_assert_max_num_queries(6):  # three inserts, a look at the queue, two savepoints at most
             handles = echo.enqueue_many(((n,), {}) for n in range(2500))
@@ -174,7 +174,7 @@ class TestMany:
 
 
 class TestUnknownQueues:
-    def test_the_run_waits_and_a_warning_says_so(self, drain, caplog):
+    def test_a_run_in_an_unknown_queue_waits_and_a_warning_is_logged(self, drain, caplog):
         with caplog.at_level(logging.WARNING, "django_durable"):
             run = echo.using(queue="not made yet").enqueue("a")
         assert "Queue 'not made yet'" in caplog.text
@@ -210,7 +210,7 @@ def test_a_receiver_gets_the_new_runs_and_its_error_does_not_fail_the_enqueue(ca
     assert told == [([run.id], "testapp.echo", "default")]
 
 
-def test_calling_a_workflow_plainly_records_nothing():
+def test_workflow_call_runs_the_function_without_creating_a_run():
     assert echo.call(1) == 1
     assert not WorkflowStatus.objects.exists()
 

@@ -90,7 +90,7 @@ def exists(run):
 
 
 @pytest.mark.parametrize("waits", [False, True])
-def test_a_parent_finishes_with_the_result_before_it_is_erased(ada, bob, bill, waits):
+def test_a_child_is_erased_only_after_its_parent_has_used_the_result(ada, bob, bill, waits):
     @workflow
     def bill_all(ids):
         rows = step(name="load")(lambda: [Customer.objects.get(pk=pk) for pk in ids])()
@@ -114,7 +114,7 @@ def test_a_parent_finishes_with_the_result_before_it_is_erased(ada, bob, bill, w
     assert retrieve("bill-1").result() == f"Invoice for {bob}"
 
 
-def test_a_run_that_waits_for_the_persons_run_gets_its_result(ada, bill):
+def test_erasure_lets_a_waiting_run_get_the_result_of_an_erased_run(ada, bill):
     own = bill.enqueue(ada, waits=True)
     waiter = workflow(name="waiter")(lambda: len(own.result())).enqueue()
     drain()
@@ -128,7 +128,7 @@ def test_a_run_that_waits_for_the_persons_run_gets_its_result(ada, bill):
         fork.result()
 
 
-def test_a_parent_that_has_continued_as_new_no_longer_needs_its_child(ada, buy):
+def test_a_child_can_be_erased_after_its_parent_continues_as_new(ada, buy):
     @workflow
     def loop(key):
         if key:
@@ -142,7 +142,7 @@ def test_a_parent_that_has_continued_as_new_no_longer_needs_its_child(ada, buy):
     assert parent.status == Status.WAITING
 
 
-def test_a_shared_run_is_neither_cancelled_nor_refunded(ada, bob, buy, refunds):
+def test_a_run_shared_with_another_person_is_neither_cancelled_nor_undone(ada, bob, buy, refunds):
     order = Order.objects.create(customer=ada)  # A plain delete cascades to it, and cancels its runs.
     refer = workflow(name="refer")(lambda: buy.using(id="gift", about=[bob, order]).enqueue("Bob's").id)
     own = refer.using(about=ada).enqueue()
@@ -154,7 +154,7 @@ def test_a_shared_run_is_neither_cancelled_nor_refunded(ada, bob, buy, refunds):
     assert not exists(own)
 
 
-def test_a_row_stays_while_a_shared_run_holds_one_that_would_be_deleted_with_it(ada, bob, bill):
+def test_erasure_waits_for_a_shared_run_that_uses_a_dependent_row(ada, bob, bill):
     shared = bill.using(about=[ada, bob]).enqueue(Order.objects.create(customer=ada), waits=True)
     erasure = erase(ada)
     assert not read_report(erasure)["row_deleted"]
@@ -164,7 +164,7 @@ def test_a_row_stays_while_a_shared_run_holds_one_that_would_be_deleted_with_it(
     assert not Order.objects.exists()
 
 
-def test_a_failed_refund_stays_until_it_is_paid(ada, buy, refunds):
+def test_erasure_waits_until_a_failed_undo_is_retried_successfully(ada, buy, refunds):
     run = buy.using(about=ada).enqueue("expired")
     drain()
     erasure = erase(ada)
@@ -176,7 +176,7 @@ def test_a_failed_refund_stays_until_it_is_paid(ada, buy, refunds):
     assert len(refunds) == 2
 
 
-def test_an_undo_can_still_load_the_person(ada, buy, refunds):
+def test_an_undo_can_still_load_the_person_being_erased(ada, buy, refunds):
     name = str(ada)
     buy.using(about=ada).enqueue(ada)
     drain()
@@ -211,7 +211,7 @@ def test_given_runs_are_erased_with_their_children_and_forks(ada, buy):
     assert {each.id for each in WorkflowStatus.objects.all()} == {erasure.id, other.id}
 
 
-def test_a_rollback_takes_the_erasure_back(ada, buy):
+def test_a_rollback_discards_the_erasure(ada, buy):
     run = buy.using(about=ada).enqueue("card")
     with transaction.atomic():
         erasure = erase(ada)
@@ -220,7 +220,7 @@ def test_a_rollback_takes_the_erasure_back(ada, buy):
 
 
 @pytest.mark.parametrize("person", [None, 7, "ada", [], Order()])
-def test_anything_but_one_row_is_refused(person):
+def test_erase_rejects_anything_but_a_single_model_instance(person):
     with pytest.raises(InvalidOption, match="person"):
         erase(person)
 
@@ -241,7 +241,7 @@ def test_a_failed_parent_keeps_its_child_until_it_is_deleted(ada, bill):
     assert finish(erasure) == {"erased": 1, "kept": {}, "row_deleted": True}
 
 
-def test_a_run_about_someone_elses_order_is_shared(ada, bob, buy, refunds):
+def test_erasure_keeps_a_run_that_is_also_linked_to_another_persons_order(ada, bob, buy, refunds):
     @workflow(about="customer")
     def refer(customer, own, gift):
         buy.using(about=own).enqueue("Ada's")
@@ -254,7 +254,7 @@ def test_a_run_about_someone_elses_order_is_shared(ada, bob, buy, refunds):
 
 
 @pytest.mark.parametrize("holds_order", [False, True])
-def test_the_row_stays_for_a_run_that_holds_it_without_being_about_it(ada, bob, holds_order):
+def test_erasure_waits_for_an_unlinked_run_that_has_the_row_as_an_argument(ada, bob, holds_order):
     @workflow(about="sender")
     def transfer(sender, target):
         recv("go")
@@ -269,7 +269,7 @@ def test_the_row_stays_for_a_run_that_holds_it_without_being_about_it(ada, bob, 
     assert run.status == Status.SUCCESS
 
 
-def test_an_undo_can_still_load_the_persons_order(ada, buy, refunds):
+def test_an_undo_can_still_load_the_order_of_the_person_being_erased(ada, buy, refunds):
     order = Order.objects.create(customer=ada)
     buy.using(about=order).enqueue(order)
     drain()
@@ -277,7 +277,7 @@ def test_an_undo_can_still_load_the_persons_order(ada, buy, refunds):
     assert refunds == [str(order)]
 
 
-def test_a_run_that_waits_for_an_event_of_the_persons_run_gets_it(ada):
+def test_erasure_lets_a_waiting_run_get_the_event_of_an_erased_run(ada):
     own = workflow(name="sign")(lambda: set_event("signed", recv("go"))).using(about=ada).enqueue()
     waiter = workflow(name="waiter")(lambda: get_event(own.id, "signed", timeout=600)).enqueue()
     drain()
@@ -287,13 +287,13 @@ def test_a_run_that_waits_for_an_event_of_the_persons_run_gets_it(ada):
     assert waiter.result(timeout=0) is True
 
 
-def test_a_run_that_holds_the_person_can_wait_for_its_own_erasure(ada):
+def test_a_run_with_the_person_as_an_argument_can_wait_for_the_erasure_it_started(ada):
     forget = step(name="forget", atomic=True)(lambda customer: erase(customer).id)
     run = workflow(name="close")(lambda customer: retrieve(forget(customer)).result()).enqueue(ada)
     assert finish(run)["row_deleted"]
 
 
-def test_the_copy_of_an_event_is_erased(ada):
+def test_an_event_value_recorded_by_another_run_is_erased(ada):
     own = workflow(name="sign")(lambda: set_event("name", "Lovelace")).using(about=ada).enqueue()
     reader = workflow(name="reader")(lambda: len(get_event(own.id, "name"))).enqueue()
     drain()
@@ -369,7 +369,7 @@ def test_the_undo_of_a_shared_run_can_still_load_the_person_by_id(ada, bob, refu
     assert refunds == [pk]
 
 
-def test_a_run_can_wait_for_the_erasure_of_the_runs_that_it_names(ada, buy):
+def test_a_run_can_wait_for_an_erasure_of_run_ids_from_its_own_arguments(ada, buy):
     forget = step(name="forget", atomic=True)(lambda ids: erase(ada, runs=ids).id)
     own = buy.enqueue("card")
     drain()
@@ -377,7 +377,7 @@ def test_a_run_can_wait_for_the_erasure_of_the_runs_that_it_names(ada, buy):
     assert finish(run) == {"erased": 2, "kept": {}, "row_deleted": True}
 
 
-def test_someone_elses_handler_can_still_load_the_person(ada, bob):
+def test_the_failure_handler_of_another_person_can_still_load_the_person_being_erased(ada, bob):
     name, seen = str(ada), []
     handler = workflow(name="apologize")(lambda run: seen.append(str(run.arguments()["target"])))
     transfer = workflow(name="transfer", on_failure=handler)(lambda target: recv("go"))
@@ -388,7 +388,7 @@ def test_someone_elses_handler_can_still_load_the_person(ada, bob):
     assert seen == [name]
 
 
-def test_an_undo_can_still_load_the_person_by_id(ada, refunds):
+def test_an_undo_can_still_load_the_person_being_erased_by_id(ada, refunds):
     @step
     def refund(customer_id):
         refunds.append(Customer.objects.get(pk=customer_id))
@@ -400,7 +400,7 @@ def test_an_undo_can_still_load_the_person_by_id(ada, refunds):
     assert len(refunds) == 1
 
 
-def test_a_parent_that_is_kept_loses_the_digests_of_its_steps(ada, bill):
+def test_erasing_a_child_clears_the_argument_hashes_of_its_parents_steps(ada, bill):
     @step
     def archive(invoice):
         pass

@@ -101,13 +101,13 @@ def test_a_dependent_row_stays_until_its_undo_has_finished(member, buy, refunds,
     assert not type(seat).objects.exists()
 
 
-def test_a_dependent_row_cancels_its_runs(member, buy):
+def test_erasure_cancels_the_runs_of_rows_deleted_by_cascade(member, buy):
     run = buy.using(about=member.booking.seat).enqueue("drink")
     erase(member)
     assert run.status == Status.CANCELLED
 
 
-def test_a_run_about_another_persons_dependent_row_is_shared(member, buy):
+def test_erasure_keeps_a_run_also_linked_to_another_persons_dependent_row(member, buy):
     other = type(member).objects.create()
     run = buy.using(about=[other, member.booking.seat]).enqueue("drink")
     erasure = erase(other)
@@ -131,7 +131,7 @@ def test_a_soft_delete_happens_once_and_is_not_reported_as_a_deletion(member, bu
     assert about_seat.status == Status.WAITING
 
 
-def test_the_key_of_an_existing_row_is_not_reported_as_deleted(member):
+def test_erasing_by_key_string_does_not_report_the_row_as_deleted(member):
     erasure = erase(f"testapp.member:{member.pk}")
     drain()
     assert erasure.result(timeout=0) == {"erased": 0, "kept": {}, "row_deleted": False}

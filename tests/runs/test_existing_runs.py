@@ -1,4 +1,4 @@
-"""An enqueue that finds an existing run: when that run starts, and what it keeps of a debounced call."""
+"""Enqueueing an existing run: when it starts, and which options a debounced run keeps."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def open_enqueue(enqueuer):
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("is_overdue", [False, True])
-def test_overlapping_callers_hold_a_run_only_until_it_is_overdue(is_overdue):
+def test_overlapping_enqueues_delay_an_existing_run_only_until_it_is_overdue(is_overdue):
     once = language.using(id="a")
     once.enqueue()
     WorkflowStatus.objects.update(updated_at=timezone.now() + timedelta(hours=-1 if is_overdue else 1))

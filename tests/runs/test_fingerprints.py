@@ -82,7 +82,7 @@ def declare(settings, monkeypatch):
 
 @pytest.mark.parametrize("deploy", [*CHANGES, replace_key], indirect=True)
 @pytest.mark.parametrize(("amounts", "expected"), [([5, 5], [5]), ([5, 6], [6, 5])])
-def test_each_payment_is_refunded_once(deploy, amounts, expected):
+def test_each_distinct_step_call_is_undone_once_across_a_deploy(deploy, amounts, expected):
     attempts, refunds = [], []
 
     @step
@@ -137,7 +137,7 @@ def test_a_retried_task_enqueues_only_new_calls(deploy, declare):
     assert WorkflowStatus.objects.filter(name="child").count() == 3
 
 
-def test_a_replay_does_not_warn_about_other_arguments(deploy, caplog):
+def test_a_replay_after_a_deploy_does_not_warn_about_unchanged_arguments(deploy, caplog):
     child = workflow(name="child")(lambda entry, number: None)
 
     @workflow
@@ -166,7 +166,7 @@ def test_a_unique_task_finds_its_duplicate(deploy, declare, get_value, options):
     assert job.enqueue("Grace").id != first.id
 
 
-def test_a_task_follows_a_duplicate_that_has_started(deploy, declare):
+def test_a_task_still_waits_for_its_running_duplicate_after_a_deploy(deploy, declare):
     job = declare(lambda entry: recv(), unique=True, on_duplicate="follow")
     job.enqueue(Ledger.objects.get())
     drain()
@@ -176,7 +176,7 @@ def test_a_task_follows_a_duplicate_that_has_started(deploy, declare):
     assert sorted(WorkflowStatus.objects.values_list("status", flat=True)) == ["DELAYED", "WAITING"]
 
 
-def test_a_row_that_a_run_passes_on_is_the_same_argument(declare):
+def test_an_instance_passed_through_a_workflow_still_matches_a_duplicate_task(declare):
     job, entry = declare(lambda entry: recv(), unique=True), Ledger.objects.create()
     first = job.enqueue(entry)
     run = workflow(name="parent")(lambda entry: job.enqueue(entry).id).enqueue(entry)
@@ -216,7 +216,7 @@ def test_an_encrypted_fork_has_no_plain_hashes_and_still_recognizes_its_calls(de
 
 
 @pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
-def test_an_encrypted_import_has_no_plain_hash_and_is_refunded_once(deploy, tmp_path):
+def test_a_run_imported_under_encryption_gets_a_new_undo_key_and_is_undone_once(deploy, tmp_path):
     refunds = []
 
     @step
@@ -244,7 +244,7 @@ def test_an_encrypted_import_has_no_plain_hash_and_is_refunded_once(deploy, tmp_
     assert refunds == [5]
 
 
-def test_reading_an_event_does_not_tie_a_retried_task_to_its_enqueue(declare):
+def test_a_retried_task_can_enqueue_a_new_job_after_reading_an_event_of_the_old_one(declare):
     seen, numbers = [], [2, 1]
     child = workflow(name="child")(lambda number: seen.append(number))
 

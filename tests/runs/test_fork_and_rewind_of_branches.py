@@ -90,7 +90,7 @@ def log(run):
     return list(read_stream(run, "log"))
 
 
-def test_a_rewind_between_branches_keeps_those_before(run, drain):
+def test_a_rewind_keeps_the_async_branches_before_the_given_step(run, drain):
     control.rewind([run.id], to_step=2)
     assert [number for number in numbers(run) if number < FIRST] == [1]
     assert max(numbers(run)) < AFTER
@@ -102,7 +102,7 @@ def test_a_rewind_between_branches_keeps_those_before(run, drain):
     assert control.replay(run.id).fits
 
 
-def test_a_fork_between_branches_takes_those_before_with_it(run, drain):
+def test_a_fork_copies_the_async_branches_before_the_given_step(run, drain):
     copy = run.fork(2)
     assert get_event(copy, "who") in ("a", "b")
     assert numbers(copy) == [number for number in numbers(run) if number == 1 or BEFORE <= number < AFTER]
@@ -127,7 +127,7 @@ def test_a_fork_or_rewind_from_step_1_keeps_no_steps(run, drain):
     assert Message.objects.filter(workflow_id=run.id, consumed_step=None).count() == 3
 
 
-def test_an_event_that_the_body_set_after_a_branch_is_what_a_fork_and_a_rewind_restore(drain):
+def test_fork_and_rewind_restore_an_event_value_set_after_an_async_branch(drain):
     @workflow(name="cuts.events")
     async def body():
         async def branch():

@@ -26,7 +26,7 @@ def test_a_second_enqueue_with_the_same_id_returns_the_existing_run_unchanged(dr
 
 
 @pytest.mark.parametrize("status", [Status.ENQUEUED, Status.SUCCESS])
-def test_another_function_under_the_id_is_refused_and_the_transaction_stays_usable(drain, status):
+def test_reusing_an_id_for_another_workflow_raises_and_keeps_the_transaction_usable(drain, status):
     echo.using(id="a").enqueue("mine")
     if status == Status.SUCCESS:
         drain()
@@ -48,7 +48,7 @@ def test_on_conflict_reject_raises_if_the_id_is_in_use(db):
     assert echo.using(id="b", on_conflict="reject").enqueue().id == "b"
 
 
-def test_a_run_enqueued_by_an_alias_or_before_a_rename_is_a_run_of_the_function():
+def test_an_id_enqueued_under_an_alias_does_not_conflict_with_the_current_name():
     @workflow(name="after", aliases=["before"])
     def body():
         pass
@@ -70,7 +70,7 @@ def test_a_run_enqueued_by_the_current_name_is_found_by_an_alias_and_by_no_other
         enqueue_by_name("unknown here", options=Options(id=run.id))
 
 
-def test_a_run_under_an_alias_is_run_by_the_function(drain):
+def test_a_run_enqueued_under_an_alias_executes_the_workflow(drain):
     @workflow(name="after", aliases=["before"])
     def body(value):
         return value

@@ -45,7 +45,7 @@ NO_IDS = [None, 5, True, b"ab", [None], [1], ["a", 1], {"a": 1}.items(), [["a"]]
     ("verb", "form"),
     [*(("cancel", form) for form in ("id", "ids", "handles")), *((verb, "handle") for verb in VERBS)],
 )
-def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
+def test_a_control_function_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
     act, status = VERBS[verb]
     run = WorkflowFactory.create(status=status)
     one = run.id if form.startswith("id") else control.handle(run.id)
@@ -57,7 +57,7 @@ def test_a_verb_accepts_an_id_a_handle_or_a_list_of_either(verb, form):
 @pytest.mark.parametrize(
     ("verb", "given"), [*(("cancel", given) for given in NO_IDS), *((verb, [5]) for verb in VERBS)], ids=repr
 )
-def test_a_verb_refuses_an_id_of_the_wrong_type(verb, given):
+def test_a_control_function_refuses_an_id_of_the_wrong_type(verb, given):
     with pytest.raises(InvalidIdentifier, match="run id must be a"):
         VERBS[verb][0](given)
 
@@ -135,7 +135,7 @@ def test_a_filter_for_runs_takes_handles(name):
     ],
     ids=repr,
 )
-def test_a_filter_that_is_no_text_is_refused_by_its_name(filters):
+def test_the_error_for_a_non_string_filter_includes_the_filter_name(filters):
     with pytest.raises(InvalidOption, match=next(iter(filters))):
         control.list_workflows(**filters)
 
@@ -147,7 +147,7 @@ def test_a_limit_or_offset_beyond_64_bits_is_refused(count):
         control.list_workflows(**{count: 2**70})
 
 
-def test_runs_are_counted_by_one_column_alone():
+def test_counts_accepts_a_single_column_name_and_rejects_an_empty_list():
     WorkflowFactory.create(status=Status.SUCCESS)
     assert control.counts(by="status") == control.counts(by=["status"]) == {Status.SUCCESS: 1}
     with pytest.raises(InvalidOption, match="what to count by"):
@@ -176,7 +176,7 @@ def test_a_queue_name_of_the_wrong_type_is_refused(given):
         control.pause(given)
 
 
-def test_a_version_that_is_not_there_is_reported_with_those_that_are(drain):
+def test_set_latest_version_rejects_an_unknown_or_invalid_version(drain):
     with pytest.raises(AppVersion.DoesNotExist, match="'zz'"):
         control.set_latest_version("zz")
     with pytest.raises(InvalidIdentifier, match="app version"):
@@ -184,7 +184,7 @@ def test_a_version_that_is_not_there_is_reported_with_those_that_are(drain):
 
 
 @pytest.mark.parametrize("turn", ["pause", "unpause"])
-def test_a_pause_or_unpause_in_a_body_is_not_repeated_on_replay(drain, turn):
+def test_a_pause_or_unpause_in_a_workflow_is_not_repeated_on_replay(drain, turn):
     Queue.objects.create(name="other")
 
     @workflow(name="turns")
@@ -209,7 +209,7 @@ async def first_of(stream):
 
 
 @pytest.mark.parametrize("position", [-1, "x", None, 1.5, True, 2**63])
-def test_a_position_of_a_stream_is_a_whole_number_from_0(position):
+def test_a_stream_position_must_be_a_non_negative_integer(position):
     run = WorkflowFactory.create(status=Status.SUCCESS).id
     with pytest.raises(InvalidOption, match="position"):
         next(read_stream(run, "key", position))
@@ -218,7 +218,7 @@ def test_a_position_of_a_stream_is_a_whole_number_from_0(position):
     assert list(read_stream(run, "key", 2**63 - 1)) == []
 
 
-def test_attributes_are_as_large_as_an_enqueue_takes_them_and_no_larger(settings):
+def test_set_attributes_enforces_the_maximum_payload_size(settings):
     settings.DURABLE = {"MAX_PAYLOAD": 1000}
     run = WorkflowFactory.create().id
     assert control.set_attributes(run, {"a": "x" * 900}) == [run]

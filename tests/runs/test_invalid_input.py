@@ -50,7 +50,7 @@ UNKNOWN = {
 
 
 @pytest.mark.parametrize("name", UNKNOWN)
-def test_an_unknown_option_is_reported_with_the_nearest_known(name):
+def test_an_unknown_option_is_reported_with_the_closest_match(name):
     refused(InvalidOption, lambda: echo.using(**{name: 1}).enqueue(), repr(name), UNKNOWN[name])
 
 
@@ -149,7 +149,7 @@ NONSENSE: dict[str, list[Any]] = {
 @pytest.mark.parametrize(
     ("option", "position"), [(option, n) for option, values in NONSENSE.items() for n in range(len(values))]
 )
-def test_a_value_that_makes_no_sense_is_refused_by_the_name_of_its_option(option, position):
+def test_the_error_for_an_invalid_value_includes_the_option_name(option, position):
     value = NONSENSE[option][position]
     refused((InvalidOption, InvalidIdentifier), lambda: echo.using(**{option: value}).enqueue(), option)
 
@@ -170,12 +170,12 @@ def test_attributes_that_only_look_like_a_nul_are_stored_as_they_are():
 
 
 @pytest.mark.parametrize(("one", "other"), [("delay", "run_at"), ("expires_in", "expires_at")])
-def test_a_duration_and_an_instant_for_the_same_option_are_refused_together(one, other):
+def test_a_duration_and_a_datetime_for_the_same_option_are_refused_together(one, other):
     instant = datetime(2100, 1, 1, tzinfo=UTC)
     refused(InvalidOption, lambda: echo.using(**{one: 5, other: instant}).enqueue(), one, other)
 
 
-def test_many_runs_cannot_share_what_is_unique():
+def test_enqueue_many_rejects_an_id_or_deduplication_id():
     for option in ("id", "deduplication_id"):
         with pytest.raises(InvalidOption, match=option):
             echo.using(**{option: "a"}).enqueue_many([((), {})])
@@ -187,7 +187,7 @@ def test_many_runs_cannot_share_what_is_unique():
     [object(), Silent(), looped, deep, lambda: None, iter("ab"), Path, re.compile("a"), complex(1, 2)],
     ids=lambda value: type(value).__name__,
 )
-def test_an_argument_that_cannot_be_stored_is_named_with_the_path_to_it(value):
+def test_the_error_for_an_unserializable_argument_includes_its_path(value):
     refused(NotSerializable, lambda: echo.enqueue(1, value), "argument 2")
     WorkflowStatus.objects.all().delete()
     refused(
@@ -203,7 +203,7 @@ def test_an_argument_that_is_too_large_is_refused_with_both_sizes(settings):
     refused(PayloadTooLarge, lambda: echo.enqueue("x" * 1000), "the arguments", "1000")
 
 
-def test_a_call_that_does_not_fit_the_function_is_refused_in_the_caller():
+def test_arguments_that_do_not_match_the_signature_are_rejected_at_enqueue():
     wrong: Any = two_steps
     for call in (
         lambda: wrong.enqueue(1),
@@ -253,14 +253,14 @@ def test_the_step_decorator_refuses_invalid_options(options):
         step(**options)(lambda: None)
 
 
-def test_two_functions_under_one_name_are_refused_with_both_places():
+def test_a_duplicate_workflow_name_is_rejected_with_both_locations():
     with pytest.raises(DuplicateDeclaration, match=r"testapp\.echo.*testapp\.workflows"):
         workflow(name="testapp.echo")(lambda: None)
     with pytest.raises(DuplicateDeclaration):
         workflow(name="other", aliases=["testapp.echo"])(lambda: None)
 
 
-def test_an_argument_among_many_is_named_by_its_number_alone():
+def test_an_unserializable_variadic_argument_is_identified_by_position():
     @workflow(name="names.many")
     def many(a, *rest, b=None): ...
 
@@ -271,7 +271,7 @@ def test_an_argument_among_many_is_named_by_its_number_alone():
 
 
 @pytest.mark.parametrize("calls", [[1, 2], "ab", [((1,), {}), ((1,),)]])
-def test_calls_of_the_wrong_shape_are_reported_by_their_number(calls):
+def test_malformed_calls_are_reported_by_position(calls):
     with pytest.raises(InvalidOption, match=r"pair .* call [01]"):
         echo.enqueue_many(calls)
     assert not WorkflowStatus.objects.exists()

@@ -1,4 +1,4 @@
-"""Keys that the decorator gives are filled from the arguments of each call."""
+"""Key templates in the decorator are filled from the arguments of each call."""
 
 from __future__ import annotations
 
@@ -52,7 +52,7 @@ def test_a_scheduled_run_gets_keys_from_its_arguments(bill):
     assert fire_schedules() == 1
 
 
-def test_a_key_that_a_call_gives_is_taken_as_it_is(bill):
+def test_a_key_passed_to_using_is_not_treated_as_a_template(bill):
     bill.using(limit_key="{account_id}").enqueue(7)
     assert keys() == [("{account_id}", "eu")]
 
@@ -70,7 +70,7 @@ def test_using_warns_about_a_template_that_will_not_be_filled(bill, caplog, key,
     ("key", "why"),
     [("{account}", "not an argument"), ("{account_id", "not a valid template"), ("{}", "not an argument")],
 )
-def test_a_key_that_names_no_argument_is_refused_where_it_is_declared(key, why):
+def test_a_key_template_with_an_unknown_argument_is_rejected_at_declaration(key, why):
     with pytest.raises(InvalidOption, match=why):
 
         @workflow(limit_key=key)

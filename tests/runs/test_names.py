@@ -63,7 +63,7 @@ def test_a_name_with_special_characters_is_stored_and_matched_unchanged(drain, n
 
 
 @pytest.mark.parametrize("name", NAMES)
-def test_verbs_accept_an_id_with_special_characters(db, name):
+def test_control_functions_accept_an_id_with_special_characters(db, name):
     run = echo.using(id=name).enqueue()
     run.cancel(reason=name)
     assert run.record.status == Status.CANCELLED
@@ -71,7 +71,7 @@ def test_verbs_accept_an_id_with_special_characters(db, name):
     assert (run.record.status, run.record.queue) == (Status.ENQUEUED, name)
 
 
-def test_a_value_that_looks_like_a_placeholder_is_a_value(drain):
+def test_a_value_that_looks_like_an_sql_placeholder_is_treated_as_data(drain):
     given = {"%(id)s": "%s", "{{ready}}": "{0}", "$1": ":id"}
     run = echo.enqueue(given)
     drain()

@@ -124,7 +124,7 @@ def is_carried(name, way, client):
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("way", Way, ids=lambda way: way.name)
-def test_a_way_carries_the_options_that_are_declared_for_it(way, admin_client, settings):
+def test_each_way_to_start_a_run_stores_exactly_its_supported_options(way, admin_client, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
     for queue in ("mail", "parents"):
         Queue.objects.create(name=queue)
@@ -137,7 +137,7 @@ def test_a_way_carries_the_options_that_are_declared_for_it(way, admin_client, s
     assert carried == set(list_options(way))
 
 
-def test_the_typed_signatures_have_the_declared_options():
+def test_type_hints_list_the_declared_options():
     for function in (get_overloads(workflow)[-1], workflow):
         assert signature(function).parameters.keys() & NAMES == {*list_options(Way.DECORATOR), "about"}
     of_tasks = {TASK_NAMES.get(name, name) for name in list_options(Way.TASK)}

@@ -85,7 +85,7 @@ def test_paused_runs_neither_wake_nor_retry(options):
 
 
 @pytest.mark.parametrize("names", [("shop.sync", "shop.old_sync"), ("shop.old_sync", "shop.sync")])
-def test_a_pause_covers_aliases(sync, names):
+def test_pausing_a_workflow_also_pauses_its_aliases(sync, names):
     for name in names:
         WorkflowStatus.objects.filter(pk=sync.enqueue(1).id).update(name=name)
     control.pause_workflows(names[0])
@@ -141,7 +141,7 @@ def test_the_command_warns_about_older_workers(sync):
     assert "outdated" in manage("durable_workflows", "pause", "shop.sync")
 
 
-def test_a_pause_is_shown_and_only_other_runs_fail_the_health_check():
+def test_runs_of_a_paused_workflow_are_shown_as_paused_and_pass_the_health_check():
     job = workflow(name="shop.nap")(lambda: sleep(60))
     sleeping = job.enqueue()
     drain()
@@ -165,7 +165,7 @@ def test_a_pause_is_shown_and_only_other_runs_fail_the_health_check():
         manage("durable_health")
 
 
-def test_a_hold_on_the_name_of_a_workflow_points_to_the_pause(sync):
+def test_holding_a_limit_key_named_like_a_workflow_suggests_pausing_the_workflow(sync):
     assert "durable_workflows pause shop.sync" in manage("durable_limits", "hold", "shop.sync", "1h")
     assert "durable_workflows" not in manage("durable_limits", "hold", "customer:7", "1h")
     sync.enqueue(1)

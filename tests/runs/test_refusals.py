@@ -1,4 +1,4 @@
-"""The API, the terminal and the admin agree on what may be done to a run."""
+"""The API, the management commands and the admin allow the same actions on a run."""
 
 from __future__ import annotations
 
@@ -79,7 +79,7 @@ def spoil_undo(store, how):
 
 
 @pytest.mark.parametrize("how", ["queued", "failed", "cancelled"])
-def test_starting_over_waits_for_a_successful_undo(store, admin_client, how):
+def test_fork_and_run_again_are_refused_until_the_undo_succeeds(store, admin_client, how):
     run = spoil_undo(store, how)
     prune()
     with pytest.raises(TransitionRefused, match="undo"):
@@ -104,7 +104,7 @@ def test_deleting_a_failed_undo_allows_a_fork(store):
 
 
 @pytest.mark.parametrize("verb", ["fork", "rewind"])
-def test_starting_over_waits_for_the_undo_of_a_descendant_that_it_would_repeat(store, verb):
+def test_restarting_is_refused_until_the_undo_of_a_repeated_descendant_succeeds(store, verb):
     middle = workflow(name="middle")(lambda: store.buy(7))
     run = workflow(name="top")(lambda: middle()).enqueue()
     with fail_step(store.refund, OSError):
@@ -182,7 +182,9 @@ def test_only_runs_that_wait_for_an_attempt_are_counted_for_retry_now(admin_clie
 
 
 @pytest.mark.parametrize("where", ["terminal", "background"])
-def test_a_bulk_cancel_leaves_its_own_follow_ups_alone(store, admin_client, monkeypatch, where):
+def test_a_bulk_cancel_does_not_cancel_the_undos_and_handlers_that_it_triggers(
+    store, admin_client, monkeypatch, where
+):
     for path in ("management.arguments.BATCH", "admin.runs.bulk.BATCH", "admin.runs.bulk.AT_ONCE"):
         monkeypatch.setattr(f"django_durable.{path}", 2)
     store.buy.enqueue_many([((order, "wait"), {}) for order in range(5)])
@@ -198,7 +200,7 @@ def test_a_bulk_cancel_leaves_its_own_follow_ups_alone(store, admin_client, monk
     assert [sum(line.startswith(word) for line in store.log) for word in ("refund", "close")] == [5, 5]
 
 
-def test_a_cascade_counts_the_descendants_that_it_cancels_and_undoes(store, admin_client):
+def test_a_cascading_cancel_counts_the_descendants_that_it_cancels_and_undoes(store, admin_client):
     run = workflow(name="parent")(lambda: store.buy(7, "wait")).enqueue()
     drain()
     assert "1 run will be undone" in admin_client.get(f"{LIST}{run.id}/do/cancel/").text
@@ -213,7 +215,7 @@ def test_the_admin_counts_no_descendants_of_a_run_that_it_skips(store, admin_cli
     assert (context["allowed"], context["descendants"], context["undone"]) == (0, 0, 0)
 
 
-def test_the_terminal_says_why_it_skips_the_runs_that_it_is_given(store):
+def test_the_command_explains_why_it_skips_runs(store):
     undone, succeeded = store.buy.enqueue(7), store.buy.enqueue(8, "succeed")
     drain()
     with pytest.raises(CommandError, match="3 skipped: 1 succeeded, 1 with an undo, 1 not found"):
@@ -259,7 +261,7 @@ def test_set_delay_moves_the_next_attempt_of_a_snoozed_step(delay):
 
 @pytest.mark.parametrize("stop", ["returns", "crashes"])
 @pytest.mark.parametrize("limit", ["key", "concurrency", "partition_concurrency"])
-def test_a_deleted_run_keeps_its_place_until_its_code_has_stopped(admin_client, limit, stop):
+def test_a_deleted_run_counts_toward_limits_until_its_code_stops(admin_client, limit, stop):
     QueueFactory(name="mail", **({} if limit == "key" else {limit: 1}))
     LimitFactory(key="k", max_running=1 if limit == "key" else 9)
     job = echo.using(queue="mail", limit_key="k", partition_key="p", id="first")

@@ -127,7 +127,7 @@ def timed_out(run):
 
 @pytest.mark.parametrize("end", [cancelled, timed_out])
 @pytest.mark.parametrize("wait", WAITS, ids=lambda wait: wait.__name__)
-def test_a_run_that_was_ended_in_a_wait_goes_on_from_there(drain, wait, end):
+def test_a_run_stopped_during_a_wait_resumes_from_that_wait(drain, wait, end):
     @workflow(name="waits.body", max_attempts=2, backoff=lambda attempt, error: LONG)
     def body():
         return wait()

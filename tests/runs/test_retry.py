@@ -91,7 +91,7 @@ def names(run):
     return list(StepOutput.objects.filter(workflow_id=run.id, step__gt=0).values_list("name", flat=True))
 
 
-def test_steps_that_cleaned_up_after_the_failure_are_dropped_with_it(again, shop):
+def test_a_retry_drops_the_failed_step_and_the_cleanup_steps_after_it(again, shop):
     reserve, charge, refund, ship = map(shop, ("reserve", "charge", "refund", "ship"))
 
     @workflow
@@ -110,7 +110,7 @@ def test_steps_that_cleaned_up_after_the_failure_are_dropped_with_it(again, shop
 
 
 @pytest.mark.parametrize("how", ["from", "within", "group"])
-def test_the_failure_behind_the_bodys_own_error_is_found(again, shop, how):
+def test_a_retry_repeats_a_failed_step_whose_error_the_workflow_wrapped(again, shop, how):
     charge, ring, ship = map(shop, ("charge", "ring", "ship"))
 
     @workflow
@@ -131,7 +131,7 @@ def test_the_failure_behind_the_bodys_own_error_is_found(again, shop, how):
     assert shop.calls == {"charge": 2, "ring": 1, "ship": 1}
 
 
-def test_a_failure_that_the_body_dealt_with_stays_and_so_does_what_it_did_instead(again, shop):
+def test_a_retry_keeps_a_handled_failure_and_its_fallback_step(again, shop):
     card, invoice, ship = map(shop, ("card", "invoice", "ship"))
 
     @workflow
@@ -147,7 +147,7 @@ def test_a_failure_that_the_body_dealt_with_stays_and_so_does_what_it_did_instea
     assert shop.calls == {"card": 1, "invoice": 1, "ship": 2}
 
 
-def test_failures_that_were_only_collected_are_done_again(again, shop):
+def test_a_retry_repeats_failed_steps_that_were_caught_before_the_workflow_raised(again, shop):
     steps = [shop(name) for name in ("first", "second", "third")]
 
     @workflow
@@ -167,7 +167,7 @@ def test_failures_that_were_only_collected_are_done_again(again, shop):
     assert shop.calls == {"first": 1, "second": 2, "third": 2}
 
 
-def test_a_retry_keeps_all_steps_if_the_body_itself_raised_after_a_successful_step(again, shop):
+def test_a_retry_keeps_all_steps_if_the_workflow_itself_raised_after_a_successful_step(again, shop):
     card, invoice = map(shop, ("card", "invoice"))
     tries = []
 
@@ -188,7 +188,7 @@ def test_a_retry_keeps_all_steps_if_the_body_itself_raised_after_a_successful_st
 
 
 @pytest.mark.parametrize("grouped", [False, True])
-def test_steps_that_ran_beside_the_failed_one_are_not_run_again(again, shop, grouped):
+def test_a_retry_does_not_repeat_steps_that_ran_concurrently_with_the_failed_one(again, shop, grouped):
     left, middle, right, last = (shop.later(name) for name in ("left", "middle", "right", "last"))
 
     @workflow
@@ -224,7 +224,7 @@ def child(shop):
     return child
 
 
-def test_a_child_that_failed_goes_on_from_its_own_step_that_failed(again, shop, child):
+def test_retrying_a_parent_resumes_its_child_from_the_failed_step(again, shop, child):
     before, after = shop("before"), shop("after")
 
     @workflow
@@ -254,7 +254,7 @@ def test_a_retry_also_retries_a_failed_grandchild(again, shop, child):
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_all_children_that_failed_together_go_on_and_the_others_are_kept(again, shop, is_async):
+def test_a_retry_repeats_all_failed_children_and_keeps_the_successful_ones(again, shop, is_async):
     fire = shop("fire")
 
     @workflow(name="again.one")
@@ -278,7 +278,7 @@ def test_all_children_that_failed_together_go_on_and_the_others_are_kept(again, 
     assert shop.calls["fire"] == 4
 
 
-def test_a_child_begins_again_no_sooner_than_its_parent(drain, shop, child):
+def test_a_retried_child_waits_for_the_retry_delay_of_its_parent(drain, shop, child):
     @workflow(max_attempts=2, backoff=lambda attempt, error: 60)
     def parent():
         return child()
@@ -293,7 +293,7 @@ def test_a_child_begins_again_no_sooner_than_its_parent(drain, shop, child):
     )
 
 
-def test_a_child_that_was_cancelled_stays_so_until_it_is_resumed(drain, shop, child):
+def test_a_cancelled_child_stays_cancelled_until_it_is_resumed(drain, shop, child):
     @workflow
     def parent():
         return child()
@@ -332,7 +332,7 @@ def test_a_retry_does_not_retry_an_awaited_run_that_is_not_a_child(drain, shop, 
     assert (run.status, other.status, shop.calls["fire"]) == (Status.ERROR, Status.ERROR, 1)
 
 
-def test_the_deadline_of_a_child_is_again_its_parents(drain, shop, child):
+def test_a_retried_child_inherits_the_deadline_of_its_parent_again(drain, shop, child):
     @workflow(timeout=3600, max_attempts=2)
     def parent():
         return child.using(timeout=60)()
@@ -345,7 +345,7 @@ def test_the_deadline_of_a_child_is_again_its_parents(drain, shop, child):
     assert own.timeout == timedelta(minutes=1)
 
 
-def test_what_the_dropped_steps_received_published_and_streamed_is_taken_back(again, shop):
+def test_a_retry_reverts_the_messages_events_and_stream_writes_of_dropped_steps(again, shop):
     charge, cleanup = shop("charge"), shop("cleanup")
 
     @workflow
@@ -383,7 +383,7 @@ def again_from(run, shop):
     testing.drain()
 
 
-def test_a_failure_recorded_without_its_origin_is_dropped_where_no_success_followed(db, shop):
+def test_a_retry_drops_a_failure_of_unknown_origin_unless_a_later_step_succeeded(db, shop):
     charge = shop("charge")
 
     @workflow(name="again.old")
@@ -416,7 +416,7 @@ def test_a_run_with_a_huge_attempt_number_still_gets_a_bounded_retry_delay(drain
     assert run.record.delay_until - run.record.updated_at <= timedelta(hours=1, seconds=1)
 
 
-def test_a_rewind_lets_a_failed_child_go_on(drain, shop, child):
+def test_a_rewind_lets_a_failed_child_continue(drain, shop, child):
     @workflow
     def parent():
         return child()

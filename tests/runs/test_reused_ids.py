@@ -56,7 +56,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS.values(), ids=CALLS)
-def test_the_old_body_leaves_nothing_on_the_new_run(db, call):
+def test_a_deleted_run_that_is_still_executing_cannot_write_to_a_new_run_with_its_id(db, call):
     @workflow(name="old")
     def body():
         commands.cancel([run.id], using="default")

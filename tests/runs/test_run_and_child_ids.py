@@ -25,13 +25,13 @@ def test_an_id_is_a_uuid_of_version_7():
     assert str(made) == check_identifier("workflow id", str(made))
 
 
-def test_an_id_holds_the_time_it_was_made():
+def test_an_id_contains_its_creation_time():
     before = time.time_ns() // 1_000_000
     milliseconds = uuid.UUID(uuid7()).int >> 80
     assert before <= milliseconds <= time.time_ns() // 1_000_000
 
 
-def test_an_id_holds_parts_of_its_millisecond(monkeypatch):
+def test_an_id_has_sub_millisecond_precision(monkeypatch):
     monkeypatch.setattr(time, "time_ns", lambda: 10**18 + 500_000)
     assert uuid.UUID(uuid7()).int >> 64 & 0xFFF == ids.STEPS // 2
 
@@ -41,7 +41,7 @@ def test_ids_of_one_thread_increase():
     assert all(earlier < later for earlier, later in pairwise(made))
 
 
-def test_ids_increase_though_the_clock_stands_or_is_set_back(monkeypatch):
+def test_ids_increase_even_if_the_clock_stops_or_moves_back(monkeypatch):
     times = iter([10**18, 10**18, 10**18 - 3600 * 10**9, 10**18 + 1, 10**18 + 10**6])
     monkeypatch.setattr(time, "time_ns", lambda: next(times))
     made = [uuid7() for _ in range(5)]
@@ -49,7 +49,7 @@ def test_ids_increase_though_the_clock_stands_or_is_set_back(monkeypatch):
     assert len({text[:18] for text in made}) == 5
 
 
-def test_a_millisecond_is_carried_over_when_its_steps_are_used_up(monkeypatch):
+def test_ids_stay_ordered_when_the_counter_overflows_within_a_millisecond(monkeypatch):
     monkeypatch.setattr(time, "time_ns", lambda: 10**18)
     made = [uuid7() for _ in range(ids.STEPS + 2)]
     assert made == sorted(made)
@@ -57,7 +57,7 @@ def test_a_millisecond_is_carried_over_when_its_steps_are_used_up(monkeypatch):
     assert len({text[:13] for text in made}) == 2
 
 
-def test_no_two_threads_get_the_same_stamp(monkeypatch):
+def test_ids_from_different_threads_have_distinct_timestamps(monkeypatch):
     monkeypatch.setattr(time, "time_ns", lambda: 10**18)
 
     def many(_):
@@ -71,7 +71,7 @@ def test_no_two_threads_get_the_same_stamp(monkeypatch):
 
 
 @pytest.mark.parametrize("count", [0, 1, 100, 2345])
-def test_ids_drawn_together_are_valid_and_ascend_between_single_ones(count):
+def test_ids_generated_in_bulk_are_valid_and_ordered_with_single_ids(count):
     made = [uuid7(), *uuid7s(count), uuid7()]
     assert (len(made), made) == (count + 2, sorted(set(made)))
     assert {(each.version, each.variant) for each in map(uuid.UUID, made)} == {(7, uuid.RFC_4122)}

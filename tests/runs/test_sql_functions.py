@@ -29,7 +29,7 @@ def enqueue(**given):
     return control.handle(call("durable_enqueue", **{"name": "testapp.echo", **given}))
 
 
-def test_a_run_enqueued_by_sql_is_like_one_enqueued_here(drain):
+def test_a_run_enqueued_from_sql_matches_one_enqueued_from_python(drain):
     by_sql = enqueue(args='[1, "two"]', kwargs='{"three": 3.0}', priority=5, partition_key="p", limit_key="k")
     here = echo.using(priority=5, partition_key="p", limit_key="k").enqueue(1, "two", three=3.0)
     differ = {"id", "seq", "line", "group_line", "created_at", "updated_at", "input"}
@@ -53,7 +53,7 @@ def test_a_delay_a_timeout_and_attributes_are_kept(drain):
     assert run.status == Status.SUCCESS
 
 
-def test_the_same_id_is_the_same_run_and_another_function_is_refused():
+def test_a_repeated_id_returns_the_same_run_and_is_rejected_for_another_workflow():
     assert enqueue(id="one") == enqueue(id="one", args="[2]")
     assert WorkflowStatus.objects.count() == 1
     with pytest.raises(IntegrityError, match="already belongs"), transaction.atomic():
@@ -103,7 +103,7 @@ def test_a_deduplication_id_that_is_taken_is_refused(drain):
     ],
     ids=str,
 )
-def test_what_python_refuses_sql_refuses(given):
+def test_sql_rejects_the_same_input_as_python(given):
     with pytest.raises(Error), transaction.atomic():
         enqueue(**given)
     assert not WorkflowStatus.objects.exists()
@@ -144,7 +144,7 @@ def test_a_message_to_an_unknown_run_is_refused(given):
         ({"message": "1", "idempotency_key": " "}, "idempotency key must not be empty"),
     ],
 )
-def test_a_message_that_could_not_be_read_is_refused_where_it_is_sent(given, reason):
+def test_durable_send_rejects_an_unreadable_message(given, reason):
     run = echo.enqueue()
     with pytest.raises(Error, match=re.escape(reason)), transaction.atomic():
         call("durable_send", workflow_id=run.id, **given)
@@ -153,7 +153,7 @@ def test_a_message_that_could_not_be_read_is_refused_where_it_is_sent(given, rea
 @pytest.mark.parametrize(
     "message", ["[" * 500 + "]" * 500, '{"a$": "$", "b": ",\\"$\\":1"}', "[" + "[{}]," * 5000 + "0]"]
 )
-def test_a_message_that_can_be_read_is_taken(message):
+def test_durable_send_accepts_a_readable_message(message):
     assert call("durable_send", workflow_id=echo.enqueue().id, message=message) is True
 
 

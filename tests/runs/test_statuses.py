@@ -28,7 +28,7 @@ def columns_of(workflow_id):
 
 
 @pytest.mark.parametrize(("verb", "status"), PAIRS)
-def test_a_handle_does_what_the_table_allows_and_refuses_the_rest(verb, status):
+def test_handle_methods_accept_only_the_statuses_they_are_allowed_for(verb, status):
     run = one(status)
     before = columns_of(run.id)
     if status in sources(verb):
@@ -42,7 +42,7 @@ def test_a_handle_does_what_the_table_allows_and_refuses_the_rest(verb, status):
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_a_bulk_verb_changes_and_returns_only_the_runs_whose_status_allows_it(verb):
+def test_a_bulk_control_function_changes_and_returns_only_the_runs_whose_status_allows_it(verb):
     runs = {status: one(status) for status in Status}
     before = {status: columns_of(run.id) for status, run in runs.items()}
     changed = getattr(control, verb)([*(run.id for run in runs.values()), "nobody"])
@@ -54,7 +54,7 @@ def test_a_bulk_verb_changes_and_returns_only_the_runs_whose_status_allows_it(ve
 
 
 @pytest.mark.parametrize("verb", VERBS)
-def test_a_verb_changes_nothing_for_no_ids_or_unknown_ids_and_raises_for_a_single_one(verb):
+def test_control_functions_ignore_empty_or_unknown_id_lists_but_raise_for_one_unknown_id(verb):
     assert getattr(control, verb)([]) == []
     assert getattr(control, verb)(["nobody", "no one"]) == []
     with pytest.raises(WorkflowNotFound):
@@ -62,7 +62,7 @@ def test_a_verb_changes_nothing_for_no_ids_or_unknown_ids_and_raises_for_a_singl
 
 
 @pytest.mark.parametrize("status", sorted(ACTIVE | {PARKED}))
-def test_a_cancelled_run_holds_nothing_any_more_once_its_body_has_ended(status):
+def test_a_cancelled_run_releases_its_claim_and_deduplication_id_once_its_code_stops(status):
     run = one(status, deduplication_id="k", limit_key="stripe")
     control.handle(run.id).cancel(reason="not wanted")
     if status == Status.PENDING:
@@ -77,7 +77,7 @@ def test_a_cancelled_run_holds_nothing_any_more_once_its_body_has_ended(status):
 
 
 @pytest.mark.parametrize("status", [Status.CANCELLED, PARKED])
-def test_a_resumed_run_starts_anew_with_what_it_recorded(drain, status):
+def test_resuming_a_run_resets_its_counters_and_keeps_its_steps(drain, status):
     run = one(status, claims=102, attempt=3, error="{}", deadline="2020-01-01T00:00:00Z", seq=0)
     StepFactory.create(workflow=run, step=1)
     StepFactory.create(workflow=run, step=2, output=None, error="{}")
@@ -91,14 +91,14 @@ def test_a_resumed_run_starts_anew_with_what_it_recorded(drain, status):
     assert control.handle(run.id).status == Status.SUCCESS
 
 
-def test_a_run_in_line_can_be_moved_to_another_queue():
+def test_a_queued_run_can_be_moved_to_another_queue():
     run = one(Status.ENQUEUED)
     control.handle(run.id).resume(queue="other")
     row = columns_of(run.id)
     assert (row["queue"], row["status"], row["line"]) == ("other", Status.ENQUEUED, row["seq"])
 
 
-def test_a_retried_run_drops_the_failure_it_ended_with_and_only_that():
+def test_a_retry_drops_only_the_final_failed_step():
     run = one(Status.ERROR, attempt=1)
     StepFactory.create(workflow=run, step=1, output=None, error="{}")
     StepFactory.create(workflow=run, step=2)
@@ -108,14 +108,14 @@ def test_a_retried_run_drops_the_failure_it_ended_with_and_only_that():
     assert columns_of(run.id)["attempt"] == 0
 
 
-def test_runs_put_back_together_stand_in_the_order_they_were_named():
+def test_runs_resumed_together_are_queued_in_the_given_order():
     runs = [one(Status.CANCELLED) for _ in range(5)]
     named = [runs[n].id for n in (3, 0, 4, 1, 2)]
     assert sorted(control.resume(named)) == sorted(named)
     assert list(WorkflowStatus.objects.order_by("line").values_list("id", flat=True)) == named
 
 
-def test_the_verbs_reach_every_status_and_leave_every_active_one():
+def test_every_status_is_reachable_and_every_active_status_has_an_exit():
     """Every status but the first is reached by a verb, and every active one is left by one."""
     reached = {target for _, target in TRANSITIONS.values()}
     left = set().union(*(origins for origins, _ in TRANSITIONS.values()))
@@ -124,7 +124,7 @@ def test_the_verbs_reach_every_status_and_leave_every_active_one():
     assert left - ACTIVE <= FINAL
 
 
-def test_runs_stand_in_line_in_the_order_in_which_they_are_named():
+def test_an_id_given_twice_to_resume_is_queued_at_its_first_position():
     runs = [one(Status.CANCELLED).id for _ in range(4)]
     named = [runs[2], runs[0], runs[2], runs[3], runs[1]]
     control.resume(named)
@@ -132,7 +132,7 @@ def test_runs_stand_in_line_in_the_order_in_which_they_are_named():
     assert list(in_line) == [runs[2], runs[0], runs[3], runs[1]]
 
 
-def test_the_history_of_many_runs_is_cut_some_at_a_time(monkeypatch):
+def test_a_bulk_rewind_deletes_steps_in_batches(monkeypatch):
     monkeypatch.setattr(commands, "RUNS_PER_STATEMENT", 2)
     runs = [one(Status.ERROR).id for _ in range(5)]
     for run in runs:

@@ -111,14 +111,14 @@ def test_enqueue_many_and_children_are_ordered_by_their_own_keys(apply, applied)
     assert applied[2:] == ["sleeps", "b", "c", "d"]
 
 
-def test_a_recovered_run_keeps_its_turn():
+def test_a_recovered_ordered_run_stays_first_for_its_key():
     first, _ = ordered.enqueue(), ordered.enqueue()
     recover(owner(claim_only(first)))
     claim_only(first)
 
 
 @pytest.mark.parametrize("how", ["complete", "fail", "cancel", "park"])
-def test_every_end_lets_the_next_run_start(how):
+def test_the_next_ordered_run_starts_however_the_previous_one_ends(how):
     first, second, _ = (ordered.enqueue() for _ in range(3))
     end(claim_only(first), how)
     claim_only(second)
@@ -126,7 +126,7 @@ def test_every_end_lets_the_next_run_start(how):
 
 @pytest.mark.parametrize("is_deleted", [False, True])
 @pytest.mark.parametrize("stop", ["returns", "crashes"])
-def test_the_next_run_waits_for_the_body_of_a_cancelled_one(stop, is_deleted):
+def test_the_next_ordered_run_waits_until_the_code_of_a_cancelled_run_stops(stop, is_deleted):
     first, second = ordered.enqueue(), ordered.enqueue()
     running = claim_only(first)
     executor = owner(running)
@@ -141,7 +141,7 @@ def test_the_next_run_waits_for_the_body_of_a_cancelled_one(stop, is_deleted):
     claim_only(second)
 
 
-def test_a_run_that_is_resumed_while_its_body_executes_keeps_its_turn():
+def test_an_ordered_run_resumed_while_still_executing_stays_first_for_its_key():
     first, _ = ordered.enqueue(), ordered.enqueue()
     running = claim_only(first)
     first.cancel()
@@ -160,7 +160,7 @@ def test_a_run_that_is_resumed_while_its_body_executes_keeps_its_turn():
         ("fail", control.fork),
     ],
 )
-def test_a_restarted_run_goes_to_the_back(how, command):
+def test_a_restarted_ordered_run_goes_behind_the_others_of_its_key(how, command):
     first, second = ordered.enqueue(), ordered.enqueue()
     end(claim_only(first), how)
     (again,) = command(first)
@@ -168,7 +168,7 @@ def test_a_restarted_run_goes_to_the_back(how, command):
     claim_only(control.handle(again))
 
 
-def test_starting_a_held_run_early_neither_queues_it_nor_announces_it():
+def test_changing_delay_or_priority_does_not_let_an_ordered_run_skip_ahead():
     first, second = ordered.enqueue(), ordered.enqueue()
     control.set_priority(second, 100)
     control.set_delay(second, delay=0)
@@ -187,7 +187,7 @@ def test_starting_a_held_run_early_neither_queues_it_nor_announces_it():
     claim_only(second)
 
 
-def test_a_delayed_run_keeps_its_delay_and_its_place_and_is_named_as_the_cause():
+def test_a_delayed_ordered_run_blocks_later_runs_and_is_reported_as_the_cause():
     first, second, third = ordered.enqueue(), ordered.enqueue(), ordered.enqueue()
     control.set_delay(second, delay=timedelta(days=365))
     drain()
@@ -200,7 +200,7 @@ def test_a_delayed_run_keeps_its_delay_and_its_place_and_is_named_as_the_cause()
     assert drain() == 2
 
 
-def test_the_admin_links_to_the_run_ahead_and_keeps_the_order_when_it_runs_one_again(admin_client):
+def test_the_admin_links_to_the_blocking_run_and_run_again_preserves_the_order(admin_client):
     first, second = ordered.enqueue(), ordered.enqueue()
     claim_only(first)
     address = "/admin/durable/workflowstatus/"
@@ -213,7 +213,7 @@ def test_the_admin_links_to_the_run_ahead_and_keeps_the_order_when_it_runs_one_a
     assert Turn.objects.filter(state="waiting").count() == 2
 
 
-def test_held_runs_expire_and_reach_their_deadlines_but_their_timeouts_do_not_run(apply):
+def test_blocked_ordered_runs_can_expire_or_pass_deadlines_but_their_timeouts_do_not_start(apply):
     first = apply.enqueue(1, "waits")
     expires = apply.using(expires_in=10).enqueue(1, "a")
     late = apply.using(deadline=first.record.created_at + timedelta(seconds=10)).enqueue(1, "b")
@@ -227,7 +227,7 @@ def test_held_runs_expire_and_reach_their_deadlines_but_their_timeouts_do_not_ru
     assert last.status == Status.SUCCESS
 
 
-def test_held_runs_give_an_idle_worker_nothing_to_do():
+def test_blocked_ordered_runs_do_not_wake_an_idle_worker():
     first, _ = ordered.enqueue(), ordered.enqueue()
     claim_only(first)
     due = MaintenanceTimer("default").next_due()
@@ -235,12 +235,12 @@ def test_held_runs_give_an_idle_worker_nothing_to_do():
     assert due.promotion > timedelta(days=365).total_seconds()
 
 
-def test_assert_survives_does_not_take_a_held_run_for_a_timer(apply):
+def test_assert_survives_reports_a_blocked_ordered_run_as_unfinished(apply):
     with pytest.raises(AssertionError, match=re.escape(UNFINISHED)):
         assert_survives(lambda: [apply.enqueue(1, "waits"), apply.enqueue(1, "held")], check=lambda: True)
 
 
-def test_the_health_check_reports_a_turn_that_no_worker_passes_on(execute):
+def test_the_health_check_reports_an_ordered_run_that_no_worker_unblocks(execute):
     def find_overdue(age):
         execute("UPDATE durable_workflow_status SET updated_at = updated_at - %s", timedelta(hours=age))
         return [each.split("'")[1] for each in health.problems(timedelta(minutes=5)) if "been due" in each]
@@ -262,7 +262,7 @@ def test_a_new_run_may_reuse_the_id_of_a_deleted_one_under_another_key():
     assert {run.id for run in claim()} == {"same", second.id}
 
 
-def test_a_run_that_cleans_up_goes_first_once_the_ended_run_has_stopped(execute):
+def test_a_cleanup_run_starts_first_once_the_cancelled_run_has_stopped(execute):
     ordered.using(id="first").enqueue()
     ordered.using(id="second").enqueue()
     echo.using(id="plain").enqueue()
@@ -285,7 +285,7 @@ def test_a_run_that_cleans_up_goes_first_once_the_ended_run_has_stopped(execute)
 
 @pytest.mark.parametrize("keys", [1, 1000])
 @pytest.mark.usefixtures("new_tables")
-def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute):
+def test_unblocking_the_next_ordered_run_reads_few_rows_whatever_the_backlog(keys, apply, execute):
     execute("ANALYZE durable_turn")  # The statistics now say that the table is empty.
     runs = apply.enqueue_many([((number % keys, number), {}) for number in range(2000)])
     while pass_turns("default"):
@@ -309,7 +309,7 @@ def test_passing_a_turn_reads_few_rows_whatever_the_backlog(keys, apply, execute
 # Following
 
 
-def test_calls_merge_into_the_waiting_run_with_the_newest_arguments_and_options():
+def test_duplicate_enqueues_merge_into_the_waiting_run_with_the_newest_arguments():
     first = follow.enqueue(1)
     running = claim_only(first)
     second = follow.enqueue(2)
@@ -332,7 +332,7 @@ def test_a_later_call_does_not_postpone_the_waiting_run():
     assert drain() == 1
 
 
-def test_retries_and_recoveries_do_not_collide_with_the_waiting_run():
+def test_retries_and_recoveries_do_not_conflict_with_a_waiting_duplicate():
     first = follow.enqueue(1)
     running = claim_only(first)
     second = follow.enqueue(2)
@@ -347,7 +347,7 @@ def test_retries_and_recoveries_do_not_collide_with_the_waiting_run():
     assert get_arguments(first) == [1]
 
 
-def test_an_ordinary_run_with_the_id_is_merged_while_queued_and_followed_once_it_runs():
+def test_on_duplicate_follow_merges_into_a_queued_run_and_waits_behind_a_running_one():
     plain = echo.using(deduplication_id="d")
     queued = plain.enqueue(1)
     assert follow.enqueue(2) == queued
@@ -359,7 +359,7 @@ def test_an_ordinary_run_with_the_id_is_merged_while_queued_and_followed_once_it
     claim_only(follower)
 
 
-def test_the_id_stays_in_use_for_ordinary_enqueues_until_the_run_ends():
+def test_on_duplicate_follow_reserves_the_deduplication_id_until_the_run_ends():
     first = follow.enqueue()
     running = claim_only(first)
     with pytest.raises(Deduplicated, match=first.id):
@@ -376,7 +376,7 @@ def test_the_waiting_run_of_another_workflow_is_not_overwritten():
     assert get_arguments(first) == [1]
 
 
-def test_a_body_follows_once_and_its_cancellation_spares_the_shared_run():
+def test_a_merged_enqueue_is_not_repeated_on_replay_or_cancelled_with_its_caller():
     @workflow(name="test.caller")
     def caller():
         follow.using(delay=600).enqueue("body")
@@ -395,7 +395,7 @@ def test_a_body_follows_once_and_its_cancellation_spares_the_shared_run():
     assert shared.status == Status.SUCCESS
 
 
-def test_an_async_body_can_wait_for_the_run_that_it_follows():
+def test_an_async_workflow_can_await_a_run_enqueued_with_on_duplicate_follow():
     @workflow(name="test.async_caller")
     async def caller():
         first = await follow.aenqueue(1)
@@ -427,7 +427,7 @@ def test_a_run_started_again_in_the_admin_goes_to_the_back_and_changes_no_other_
 # Replacing
 
 
-def test_replace_cancels_the_other_runs_and_starts_when_the_body_has_stopped():
+def test_on_duplicate_replace_cancels_other_runs_and_waits_for_their_code_to_stop():
     first = replace.enqueue(1)
     running = claim_only(first)
     second, third = replace.enqueue(2), replace.enqueue(3)
@@ -439,7 +439,7 @@ def test_replace_cancels_the_other_runs_and_starts_when_the_body_has_stopped():
     claim_only(third)
 
 
-def test_replace_waits_for_the_body_of_an_ordinary_run():
+def test_on_duplicate_replace_waits_for_an_ordinary_run_to_stop():
     plain = echo.using(deduplication_id="d").enqueue()
     running = claim_only(plain)
     new = replace.enqueue()
@@ -457,7 +457,7 @@ def test_repeating_an_enqueue_with_an_id_replaces_nothing():
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
 @pytest.mark.parametrize("place", ["body", "step"])
-def test_a_run_that_enqueues_its_own_id_finishes_first(policy, place):
+def test_a_run_that_enqueues_its_own_deduplication_id_finishes_before_the_new_run(policy, place):
     ended = []
 
     def again():
@@ -495,7 +495,7 @@ def test_a_run_that_enqueues_its_own_id_finishes_first(policy, place):
         (follow.start, "enqueue"),
     ],
 )
-def test_options_that_cannot_work_are_rejected(call, message):
+def test_invalid_ordering_and_deduplication_options_are_rejected(call, message):
     with pytest.raises(InvalidOption, match=message):
         call()
     assert not WorkflowStatus.objects.exists()
@@ -521,7 +521,7 @@ def test_options_that_cannot_work_are_rejected(call, message):
         lambda child: wait_first(child.enqueue()),
     ],
 )
-def test_waiting_for_a_run_behind_oneself_is_an_error(own, child, wait, place):
+def test_waiting_for_a_run_ordered_behind_the_current_run_raises_an_error(own, child, wait, place):
     @workflow(name="test.blocks_itself")
     def parent():
         return step(name="waits")(lambda: wait(child))() if place == "step" else wait(child)
@@ -535,7 +535,7 @@ def test_waiting_for_a_run_behind_oneself_is_an_error(own, child, wait, place):
         run.result(timeout=0)
 
 
-def test_an_async_step_cannot_wait_for_a_run_behind_its_own():
+def test_an_async_step_cannot_wait_for_a_run_ordered_behind_its_own_run():
     @step
     async def waits():
         return await (await follow.aenqueue()).aresult()
@@ -550,7 +550,7 @@ def test_an_async_step_cannot_wait_for_a_run_behind_its_own():
         run.result(timeout=0)
 
 
-def test_the_error_of_such_a_wait_is_replayed_and_other_waits_work():
+def test_an_ordering_deadlock_error_is_replayed_and_does_not_affect_other_waits():
     @workflow(name="test.catches", limit_key="k", ordered=True)
     def parent():
         behind, other = ordered.enqueue(), ordered.using(limit_key="other").enqueue()
@@ -567,7 +567,7 @@ def test_the_error_of_such_a_wait_is_replayed_and_other_waits_work():
     assert run.result() == ("InvalidOption", True)
 
 
-def test_eager_mode_executes_each_run_when_its_turn_comes(apply, applied):
+def test_eager_mode_executes_ordered_runs_in_order(apply, applied):
     with eager():
         first = apply.enqueue(1, "waits")
         apply.enqueue(1, "second")
@@ -585,7 +585,7 @@ def test_eager_mode_executes_each_run_when_its_turn_comes(apply, applied):
         ("DELETE FROM durable_turn", "wrong_turn"),
     ],
 )
-def test_damaged_turns_break_an_invariant(damage, invariant, execute):
+def test_the_invariant_check_detects_corrupt_ordering_rows(damage, invariant, execute):
     ordered.enqueue_many([((), {})] * 2)
     execute(damage)
     assert invariant in [each.invariant for each in violations("default")]

@@ -55,7 +55,7 @@ def hours(since: datetime) -> list[datetime]:
     ]
 
 
-def test_a_run_is_named_after_its_schedule_and_knows_its_occurrence(report, drain):
+def test_a_scheduled_run_gets_its_schedule_name_and_scheduled_time(report, drain):
     schedules.set("nightly", report.using(queue="default"), cron=HOURLY, timezone="UTC", args=["ops"])
     Scheduler("default").run_once()
     assert ids() == []  # the first occurrence is still to come
@@ -72,7 +72,7 @@ def test_a_run_is_named_after_its_schedule_and_knows_its_occurrence(report, drai
     assert (row.last_fired_at, row.next_at) == (hour, hour + timedelta(hours=1))
 
 
-def test_a_project_without_time_zones_has_schedules_too(report, settings):
+def test_schedules_work_when_use_tz_is_false(report, settings):
     settings.USE_TZ, settings.TIME_ZONE = False, "Asia/Kolkata"
     schedules.set("nightly", report, cron="0 3 * * *")
     Scheduler("default").run_once()
@@ -83,7 +83,7 @@ def test_a_project_without_time_zones_has_schedules_too(report, settings):
     assert f"{schedules.next_times('nightly')[0]:%H:%M %Z}" == "03:00 IST"
 
 
-def test_an_occurrence_has_one_run_even_where_its_schedule_is_set_back(report):
+def test_an_occurrence_creates_only_one_run_even_if_it_becomes_due_again(report):
     schedules.set("nightly", report, cron=HOURLY)
     [*_, hour] = hours(ago(hours=0))
     for _ in range(2):
@@ -93,7 +93,7 @@ def test_an_occurrence_has_one_run_even_where_its_schedule_is_set_back(report):
 
 
 @pytest.mark.parametrize(("catch_up", "late"), [("none", 0), ("latest", 1), ("all", 6)])
-def test_missed_occurrences_are_made_up_for_as_the_schedule_says(report, catch_up, late):
+def test_missed_occurrences_follow_the_catch_up_option(report, catch_up, late):
     latest = ago(minutes=30).replace(second=0, microsecond=0)  # so that none is on time
     schedules.set("nightly", report, cron=f"{latest.minute} * * * *", timezone="UTC", catch_up=catch_up)
     missed = [latest - timedelta(hours=hours) for hours in range(5, -1, -1)]
@@ -105,7 +105,7 @@ def test_missed_occurrences_are_made_up_for_as_the_schedule_says(report, catch_u
     assert Schedule.objects.get().next_at > datetime.now(UTC)
 
 
-def test_set_keeps_the_options_and_arguments_that_are_not_given(report):
+def test_updating_a_schedule_keeps_the_options_and_arguments_that_are_not_given(report):
     schedules.set("nightly", report.using(priority=9), cron=HOURLY, args=["ops"])
     row = schedules.set("nightly", "shop.report", cron="30 * * * *")
     assert (row.options, row.input) == ({"priority": 9}, Schedule.objects.get().input)
@@ -149,7 +149,7 @@ def test_a_schedule_creates_the_queue_of_its_runs_if_it_is_missing(report, setti
     }
 
 
-def test_a_long_pause_is_not_made_up_for(report):
+def test_occurrences_missed_during_a_pause_are_not_caught_up(report):
     schedules.set("nightly", report, cron=HOURLY, catch_up="all")
     due_since("nightly", ago(days=3))
     assert schedules.pause("nightly")
@@ -162,7 +162,7 @@ def test_a_long_pause_is_not_made_up_for(report):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_setting_or_resuming_a_schedule_sends_a_notice(report, monkeypatch):
+def test_setting_or_resuming_a_schedule_notifies_workers(report, monkeypatch):
     monkeypatch.setitem(notifications._throttles, "default", notifications.Throttle(notifications.PER_SECOND))
     for change in (
         lambda: schedules.set("nightly", report, cron=HOURLY),
@@ -198,7 +198,7 @@ def test_a_schedule_that_cannot_run_is_skipped_until_it_is_edited_and_stops_no_o
     assert Schedule.objects.get(pk="bad").problem is None
 
 
-def test_a_schedule_whose_enqueue_raises_is_put_off_and_stops_no_other(report, monkeypatch, caplog):
+def test_a_schedule_whose_enqueue_raises_is_postponed_without_blocking_others(report, monkeypatch, caplog):
     @workflow(name="shop.other", schedulable=True)
     def other() -> None: ...
 
@@ -244,7 +244,7 @@ def test_a_time_that_python_could_not_read_is_refused_by_the_table(report):
         Schedule.objects.filter(pk="nightly").update(next_at=datetime(9999, 1, 1, tzinfo=UTC))
 
 
-def test_a_run_starts_up_to_its_jitter_later(report):
+def test_a_scheduled_run_is_delayed_by_at_most_its_jitter(report):
     random.seed(0)  # A very short delay would already be over.
     schedules.set("nightly", report, cron=HOURLY, jitter=timedelta(days=9))
     [*_, hour] = hours(ago(hours=0))
@@ -269,7 +269,7 @@ def test_run_now_names_the_unfinished_run_that_has_its_deduplication_id(report):
     assert schedules.run_now("nightly").status == "ENQUEUED"
 
 
-def test_declared_schedules_are_kept_in_step_with_the_code(report):
+def test_declared_schedules_are_synced_with_the_code(report):
     schedule(cron=HOURLY, name="one", args=["ops"])(report)
     schedule(every=timedelta(minutes=5), name="two")(report)
     assert sync("default") == 2
@@ -285,7 +285,7 @@ def test_declared_schedules_are_kept_in_step_with_the_code(report):
         schedules.set("one", cron=HOURLY)
 
 
-def test_a_schedule_that_the_code_dropped_stops_and_its_row_goes_with_the_next_migrate(report):
+def test_a_schedule_removed_from_the_code_stops_and_is_deleted_by_the_next_migrate(report):
     schedule(cron=HOURLY)(report)
     sync("default")
     due_since("shop.report", ago(hours=1))
@@ -296,7 +296,7 @@ def test_a_schedule_that_the_code_dropped_stops_and_its_row_goes_with_the_next_m
     assert not Schedule.objects.exists()
 
 
-def test_a_schedule_that_the_code_dropped_can_be_deleted_before_that(report):
+def test_a_declared_schedule_can_be_deleted_only_after_it_is_removed_from_the_code(report):
     schedule(cron=HOURLY)(report)
     sync("default")
     with pytest.raises(InvalidSchedule, match="@schedule"):
@@ -305,13 +305,13 @@ def test_a_schedule_that_the_code_dropped_can_be_deleted_before_that(report):
     assert schedules.delete("shop.report")
 
 
-def test_a_worker_may_leave_schedules_to_others(report):
+def test_a_worker_can_be_configured_not_to_fire_schedules(report):
     schedules.set("nightly", report, cron=HOURLY)
     assert MaintenanceTimer("default").next_due().schedule <= 0
     assert MaintenanceTimer("default", schedules=False).next_due().schedule is None
 
 
-def test_a_dry_run_knows_the_occurrence_too(report, drain):
+def test_a_scheduled_run_replays_without_a_mismatch(report, drain):
     schedules.set("nightly", report, cron=HOURLY)
     due_since("nightly", hours(ago(hours=0))[-1])
     Scheduler("default").run_once()

@@ -75,7 +75,7 @@ def test_a_schedule_catches_up_from_the_last_change_of_its_timing(report, change
     assert fire_after(2 * DAY) == runs
 
 
-def test_the_migrate_of_another_service_keeps_a_pause(report):
+def test_migrate_from_another_service_keeps_a_schedule_paused(report):
     schedule(every=DAY)(report)
     schedules.pause("shop.report")
     declared.clear()
@@ -102,7 +102,7 @@ def test_a_renamed_workflow_keeps_the_state_of_its_latest_schedule():
     assert paused() == {"first": True, "third": False}
 
 
-def test_a_pause_follows_a_renamed_schedule_but_no_other_of_its_workflow(report):
+def test_a_renamed_schedule_stays_paused_without_pausing_others_of_its_workflow(report):
     schedule(name="old", every=DAY, args=["ops"])(report)
     schedules.pause("old")
     declared.clear()
@@ -122,7 +122,7 @@ def test_a_backfill_runs_every_occurrence(report, option):
     assert len(control.list_workflows(schedule="daily", status="SUCCESS")) == 7
 
 
-def test_a_run_expires_only_after_its_jitter(report):
+def test_the_expiry_of_a_scheduled_run_starts_after_its_jitter(report):
     schedules.set("daily", report.using(expires_in=60), every=DAY, jitter=100 * DAY, catch_up="all")
     assert fire_after(5 * DAY) == 5
     for run in WorkflowStatus.objects.all():

@@ -48,7 +48,7 @@ def after(start: str, expression: str, zone: str, count: int) -> list[str]:
         ("2027-03-28T00:15", "*/15 2 * * *", "Europe/Berlin", ["03-28 01:00", "03-29 00:00"]),
     ],
 )
-def test_a_time_that_the_clock_leaves_out_comes_once_right_after_the_gap(start, expression, zone, expected):
+def test_a_time_skipped_by_dst_fires_once_right_after_the_gap(start, expression, zone, expected):
     assert after(start, expression, zone, 2) == expected
 
 
@@ -61,7 +61,7 @@ def test_a_time_that_the_clock_leaves_out_comes_once_right_after_the_gap(start, 
         ("2027-10-31T01:15", "30 2 * * *", ["11-01 01:30", "11-02 01:30"]),  # asked in the second such hour
     ],
 )
-def test_a_time_that_the_clock_shows_twice_comes_once(start, expression, expected):
+def test_a_time_repeated_by_dst_fires_once(start, expression, expected):
     assert after(start, expression, "Europe/Berlin", 2) == expected
 
 
@@ -73,7 +73,7 @@ def test_a_schedule_for_every_hour_follows_elapsed_time_when_clocks_change():
 
 @pytest.mark.parametrize("zone", ["America/Santiago", "America/Havana", "Europe/Berlin"])
 @pytest.mark.parametrize(("step", "hours"), [("*/24", "0"), ("*/2", "0-22/2")])
-def test_a_step_of_hours_names_times_of_day(zone, step, hours):
+def test_an_hour_step_is_equivalent_to_listing_the_hours(zone, step, hours):
     year = at("2026-01-01T00:00"), at("2027-01-01T00:00")
     stepped, listed = (list(between(Cron(f"0 {each} * * *", zone), *year)) for each in (step, hours))
     assert stepped == listed
@@ -95,7 +95,7 @@ EXPRESSIONS = (
 )
 
 
-def test_occurrences_match_a_check_of_every_minute():
+def test_occurrences_match_a_brute_force_search():
     chance = random.Random(7)
     for _ in range(size(15, thorough=60)):
         numbers = {"m": chance.randrange(60), "h": chance.randrange(4), "s": chance.choice([5, 7, 20, 30])}
@@ -151,7 +151,7 @@ def test_each_occurrence_is_later_than_the_one_before(expression, zone):
     assert len(year) >= 365
 
 
-def test_a_day_of_the_month_and_one_of_the_week_are_alternatives():
+def test_cron_matches_either_the_day_of_month_or_the_day_of_week():
     days = between(Cron("0 0 13 * 5"), at("2027-01-01T00:00"), at("2027-02-01T00:00"))
     assert [day.day for day in days] == [1, 8, 13, 15, 22, 29]
 
@@ -163,7 +163,7 @@ def test_a_day_of_the_month_and_one_of_the_week_are_alternatives():
         "0 */30 * * *", "@reboot", "* * * *", "", "0 9 * * mondays", "\uff10 9 * * *",
     ],
 )  # fmt: skip
-def test_an_expression_that_names_no_times_is_refused(expression):
+def test_a_cron_expression_without_occurrences_is_rejected(expression):
     with pytest.raises(InvalidOption, match="the cron expression"):
         Cron(expression)
 
@@ -188,14 +188,14 @@ def test_an_unknown_time_zone_is_refused(name):
         time_zone(name)
 
 
-def test_an_interval_counts_from_one_instant_for_all_workers():
+def test_intervals_are_aligned_to_a_fixed_origin():
     every = Every(timedelta(minutes=5))
     assert every.after(at("2027-01-01T00:00")) == at("2027-01-01T00:05")
     assert every.after(at("2027-01-01T00:04:59")) == at("2027-01-01T00:05")
 
 
 @pytest.mark.parametrize("length", [timedelta(0), timedelta(milliseconds=999), timedelta(days=40_000), 60])
-def test_an_interval_is_a_second_or_longer(length):
+def test_an_interval_must_be_at_least_one_second(length):
     with pytest.raises(InvalidOption, match="every must be a timedelta"):
         Every(length)
 
@@ -221,5 +221,5 @@ def test_the_latest_of_millions_of_occurrences_is_found():
         (Every(timedelta(minutes=90)), "Every 1 h 30 min"),
     ],
 )
-def test_a_schedule_says_in_words_when_it_runs(times, words):
+def test_a_schedule_has_a_human_readable_description(times, words):
     assert times.in_words() == words

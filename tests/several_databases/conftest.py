@@ -1,4 +1,4 @@
-"""A second database, which Django knows only while the tests of this folder run."""
+"""Configures a second database for the tests in this folder only."""
 
 from __future__ import annotations
 

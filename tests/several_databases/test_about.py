@@ -1,4 +1,4 @@
-"""A row's runs may be in another database than the row."""
+"""A model instance and its runs can be in different databases."""
 
 from __future__ import annotations
 
@@ -14,7 +14,9 @@ from tests.testapp.models import Customer, Order
 pytestmark = pytest.mark.django_db(databases=["default", "second"])
 
 
-def test_they_are_shown_and_are_cancelled_after_the_commit(admin_client, django_capture_on_commit_callbacks):
+def test_runs_in_another_database_are_shown_and_are_cancelled_when_the_delete_commits(
+    admin_client, django_capture_on_commit_callbacks
+):
     order = Order.objects.create(customer=Customer.objects.create())
     run = listener.using(about=order).enqueue()
     assert order.runs.using("second").get().id == run.id

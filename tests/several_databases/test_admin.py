@@ -71,7 +71,7 @@ def test_a_change_of_many_runs_is_carried_out_in_the_database_that_was_shown(adm
     assert (near.status, far.status) == ("DELAYED", "CANCELLED")
 
 
-def test_a_link_without_a_database_stays_in_that_of_its_page(admin_client):
+def test_a_link_without_a_database_uses_the_database_of_the_referring_page(admin_client):
     assert admin_client.get(RUNS).url == f"{RUNS}?database=default"
     linked = admin_client.get(f"{RUNS}?q=a", headers={"Referer": f"{RUNS}?database=second"})
     assert linked.url == f"{RUNS}?q=a&database=second"
@@ -82,7 +82,7 @@ def test_a_link_to_a_run_finds_its_database(admin_client):
     assert admin_client.get(f"{RUNS}{double.enqueue(1).id}/change/").url.endswith("?database=second")
 
 
-def test_an_unknown_database_is_not_found_and_a_visitor_has_to_log_in(admin_client, client):
+def test_an_unknown_database_returns_404_and_anonymous_users_must_log_in(admin_client, client):
     assert admin_client.get(f"{RUNS}?database=third").status_code == 404
     assert client.get(f"{RUNS}?database=third").url.startswith("/admin/login/")
 

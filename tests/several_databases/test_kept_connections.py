@@ -1,4 +1,4 @@
-"""A connection that died while a slot kept it fails no task, whichever database it belongs to."""
+"""A dead connection that a worker kept between tasks doesn't fail the next task, in any database."""
 
 from __future__ import annotations
 

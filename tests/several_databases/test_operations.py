@@ -127,7 +127,7 @@ def test_a_pause_follows_a_declared_schedule_to_another_database(settings):
     assert paused == [0, 1]
 
 
-def test_a_schedule_that_is_set_at_run_time_never_gets_a_second_row():
+def test_a_schedule_cannot_be_duplicated_in_a_second_database():
     @workflow(name="report", queue="bulk", schedulable=True)
     def report(): ...
 
@@ -143,7 +143,7 @@ def test_a_schedule_that_is_set_at_run_time_never_gets_a_second_row():
     assert schedules.delete("daily")
 
 
-def test_commands_list_one_database_and_find_ids_in_all():
+def test_commands_list_runs_from_one_database_but_look_up_ids_in_all():
     run_id = manage("durable_enqueue", "several.double", "number=1").strip()
     assert run_id not in manage("durable_runs", "list")
     assert run_id in manage("durable_runs", "list", "--database=second")
@@ -214,7 +214,7 @@ def test_the_system_check_reports_a_bad_configuration(settings, setting, value, 
 
 
 @committed
-def test_follow_ups_stay_in_the_database_of_their_run():
+def test_undos_and_handlers_stay_in_the_database_of_their_run():
     release = step(name="release", atomic=True)(lambda item: item)
     reserve = step(name="reserve", atomic=True, undo=release)(lambda item: None)
     handler = workflow(name="handler")(lambda run: run.arguments())

@@ -1,4 +1,4 @@
-"""A pool's timeout belongs to the database whose pool it is."""
+"""A connection pool timeout is attributed to that pool's database."""
 
 from __future__ import annotations
 
@@ -57,7 +57,7 @@ def test_a_timeout_of_another_databases_pool_does_not_repeat_a_step(unreachable)
     assert mails == ["sent"]
 
 
-def test_a_step_whose_thread_found_the_pool_empty_is_repeated_once_there_is_room(unreachable):
+def test_a_step_whose_thread_found_the_pool_empty_is_repeated_once_a_connection_is_free(unreachable):
     connections["default"].settings_dict["OPTIONS"]["pool"] = {"max_size": 10, "timeout": 2}
     pool = connections["default"].pool
     calls = []

@@ -46,7 +46,7 @@ def test_an_enqueue_rolls_back_with_a_transaction_of_its_database():
     assert enqueued() == []
 
 
-def test_a_handle_asks_no_other_database(django_assert_num_queries):
+def test_a_handle_queries_only_the_database_of_its_run(django_assert_num_queries):
     with django_assert_num_queries(0):
         run = listener.enqueue()
         durable.send(run, 1)
@@ -61,7 +61,7 @@ def test_with_one_database_an_id_needs_no_lookup(settings, django_assert_num_que
         assert control.handle(in_main.enqueue(1).id).status == "ENQUEUED"
 
 
-def test_a_run_is_found_by_its_id(rf):
+def test_a_run_is_found_by_id_in_any_database(rf):
     run_id = listener.enqueue().id
     assert control.why_waiting(run_id)
     durable.send(run_id, "tea")
@@ -91,7 +91,7 @@ def add(one, other):
     return one + other
 
 
-def test_the_result_of_a_task_is_found(settings, monkeypatch):
+def test_a_task_result_is_found_in_any_database(settings, monkeypatch):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
     monkeypatch.setitem(globals(), "add", task(queue_name="bulk")(add))
     result = add.enqueue(1, 2)
@@ -107,7 +107,7 @@ def test_the_duplicate_of_a_task_is_found_from_another_database(settings, monkey
         assert add.enqueue(1, 2).id == add.enqueue(1, 2).id
 
 
-def test_handles_of_one_id_in_two_databases_stay_apart():
+def test_handles_with_the_same_id_in_different_databases_are_distinct():
     far = double.using(id="same").enqueue(1)
     drain()
     near = in_main.using(id="same").enqueue(2)
@@ -123,7 +123,7 @@ def test_wait_first_compares_all_databases():
     assert durable.wait_first(near.id, far.id) == far
 
 
-def test_a_verb_for_runs_of_two_databases_skips_those_that_it_cannot_change():
+def test_a_control_function_for_runs_of_two_databases_skips_those_that_it_cannot_change():
     near, far = in_main.enqueue(1), double.enqueue(1)
     near.cancel()
     assert control.cancel([near.id, far.id]) == [far.id]
@@ -143,7 +143,7 @@ def test_no_database_gets_a_message_if_one_receiver_is_missing():
     assert not Message.objects.exists()
 
 
-def test_use_database_confines_lists_lookups_and_limits():
+def test_use_database_restricts_lists_lookups_and_limits_to_one_database():
     near, far = in_main.enqueue(1), double.enqueue(1)
     with control.use_database("second"):
         assert [run.pk for run in control.list_workflows()] == [far.id]
@@ -156,7 +156,7 @@ def test_use_database_confines_lists_lookups_and_limits():
         control.use_database("third")
 
 
-def test_queues_are_found_by_name():
+def test_control_functions_find_a_queue_in_any_database():
     double.enqueue(1)
     assert control.pause(["bulk", "mail"]) == 2
     assert Queue.objects.using("second").get().paused_at
@@ -177,7 +177,7 @@ def test_queues_are_found_by_name():
         (lambda other: control.use_database("default"), InsideWorkflow),
     ],
 )
-def test_a_body_that_uses_another_database_gets_an_error_that_suggests_a_step(call, error):
+def test_a_workflow_that_uses_another_database_gets_an_error_that_suggests_a_step(call, error):
     @workflow(name="reaches", queue="bulk")
     def reaches(other):
         call(other)
@@ -221,7 +221,7 @@ def test_unfinished_runs_are_replayed_in_all_databases_or_in_the_given_one():
     assert mismatched(database="second") == [[far.id]]
 
 
-def test_each_crash_starts_from_the_same_rows_in_all_databases():
+def test_assert_survives_resets_all_databases_before_each_crash():
     def start():
         return [double.using(delay=60).enqueue(1), in_main.enqueue(2)]
 

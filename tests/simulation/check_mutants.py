@@ -15,7 +15,7 @@ from tests.simulation.process import simulate
 
 @pytest.mark.timeout(1200)
 @pytest.mark.parametrize("mutant", MUTANTS)
-def test_the_simulation_finds_the_fault(mutant):
+def test_the_simulation_detects_each_injected_bug(mutant):
     features = [f"--feature={feature}" for feature in MUTANTS[mutant].features]
     done = simulate("0-1999", "--exitfirst", "--mutant", mutant, *features)
     found = re.search(r"seed (\d+) failed: (.*)", done.stdout)

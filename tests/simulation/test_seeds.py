@@ -7,7 +7,7 @@ import re
 from tests.simulation.process import simulate
 
 
-def test_seeds_pass_and_repeat_exactly():
+def test_simulation_seeds_pass_and_are_reproducible():
     done = simulate("0-13,4,3,2,1,0", "--verbose")
     assert done.returncode == 0, done.stdout + done.stderr
     traces = re.findall(r"seed \d+: (\w+)", done.stdout)

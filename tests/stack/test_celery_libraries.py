@@ -76,7 +76,7 @@ def test_celerys_command_and_django_health_check_see_a_worker_until_it_ends(shop
     until(lambda: not ping())
 
 
-def test_django_celery_results_stores_a_chord_and_is_reported(shop):
+def test_django_celery_results_works_with_chords_and_triggers_a_check_warning(shop):
     shop.write(
         "settings.py", 'INSTALLED_APPS += ["django_celery_results"]\nCELERY_RESULT_BACKEND = "django-db"'
     )
@@ -180,7 +180,7 @@ def test_celery_once_is_reported_and_works_if_tasks_are_sent_on_commit(shop):
     assert not list((shop.folder / "locks").iterdir())
 
 
-def test_django_cachalot_is_reported_until_it_leaves_the_tables_alone(shop):
+def test_django_cachalot_triggers_a_check_message_until_the_package_apps_are_excluded(shop):
     remedy = "['durable', 'durable_celery']"
     shop.write("settings.py", 'INSTALLED_APPS += ["cachalot"]')
     assert remedy in shop.manage("check")

@@ -153,7 +153,7 @@ report(describe(runs))
     assert run(shop, source) == {"outcomes": ["SUCCESS"], "public": ["public"]}
 
 
-def test_queued_runs_fail(shop):
+def test_queued_runs_of_a_deleted_tenant_fail(shop):
     source = """
 tenant = create_tenant("queued")
 with transaction.atomic():
@@ -167,7 +167,7 @@ report(describe(runs))
     assert run(shop, source) == FAILED
 
 
-def test_a_run_that_wakes_fails_and_so_does_an_undo_that_queries(shop):
+def test_a_waiting_run_and_its_undo_fail_after_their_tenant_is_deleted(shop):
     source = """
 tenant = create_tenant("asleep")
 with tenant:
@@ -182,7 +182,7 @@ report(describe([run, retrieve(undo.pk)]))
     assert run(shop, source) == FAILED
 
 
-def test_queries_that_wait_for_the_deletion_fail(shop):
+def test_runs_blocked_by_the_deletion_of_their_tenant_fail(shop):
     source = """
 def count_blocked():
     with connection.cursor() as cursor:

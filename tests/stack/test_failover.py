@@ -98,9 +98,7 @@ def statuses(server):
     return [status for (status,) in server.query("SELECT status FROM durable_workflow_status ORDER BY name")]
 
 
-def test_writes_that_a_promotion_loses_are_repeated_behind_a_pooler(
-    project, postgres, replica, start_pgbouncer
-):
+def test_writes_lost_in_a_failover_are_repeated_behind_a_pooler(project, postgres, replica, start_pgbouncer):
     pooler = start_pgbouncer(server_login_retry=1)
     enqueue(project, "transfer", "report")
     project.worker(DATABASE_URL=pooler.url())
@@ -122,7 +120,9 @@ def test_writes_that_a_promotion_loses_are_repeated_behind_a_pooler(
 
 
 @pytest.mark.parametrize("workflow", ["slow", "slow_in_process"])
-def test_a_slot_leaves_a_frozen_primary(project, postgres, replica, workflow):
+def test_a_run_stuck_on_a_frozen_primary_finishes_on_the_promoted_replica(
+    project, postgres, replica, workflow
+):
     project.write(
         "settings.py",
         f"""
@@ -160,7 +160,7 @@ def test_a_frozen_worker_loses_a_run_whose_row_it_has_locked(project, postgres):
     assert postgres.query("SELECT entry FROM ledger") == [(1,)]
 
 
-def test_only_the_run_that_crashes_its_worker_is_parked(project, postgres):
+def test_only_the_run_that_crashes_its_worker_is_quarantined(project, postgres):
     enqueue(project, "poison", "innocent", "innocent")
     workers = [project.worker()]
 

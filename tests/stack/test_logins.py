@@ -1,4 +1,4 @@
-"""A worker whose password or role is rejected makes way for others."""
+"""A worker whose password or role is rejected leaves its runs to other workers."""
 
 from __future__ import annotations
 
@@ -190,7 +190,7 @@ def test_a_worker_that_fetches_tokens_claims_again_once_it_gets_a_valid_one(shop
     until(lambda: shop.list_runs("SUCCESS") and not shop.fails_probe())
 
 
-def test_a_short_rejection_is_waited_out(shop, postgres, project):
+def test_a_run_survives_a_brief_login_rejection(shop, postgres, project):
     project.write("settings.py", "DURABLE['LEASE'] = 60")
     worker = shop.start_worker()
     postgres.query("ALTER ROLE shop NOLOGIN")

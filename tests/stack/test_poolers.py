@@ -88,7 +88,9 @@ SESSIONS = """
 
 @pytest.mark.parametrize("isolated", [False, "reuse"])
 @pytest.mark.parametrize("mode", ["transaction", "session"])
-def test_a_session_is_reset_to_its_set_up(postgres, project, start_pgbouncer, mode, isolated):
+def test_session_settings_are_reset_between_runs_behind_a_pooler(
+    postgres, project, start_pgbouncer, mode, isolated
+):
     project.write("app/workflows.py", SESSIONS)
     project.manage("migrate")
     postgres.set("timezone", "Asia/Kolkata")

@@ -65,7 +65,7 @@ def read_json_lines(text):
     return [json.loads(line) for line in text.splitlines() if line.startswith("{")]
 
 
-def test_what_steps_and_runs_report_arrives_once(project, events):
+def test_sentry_events_and_spans_from_steps_and_runs_arrive_once(project, events):
     project.write("settings.py", TELEMETRY)
     project.write(
         "app/workflows.py",
@@ -224,7 +224,7 @@ def test_a_script_with_its_own_settings_and_preload_list_can_use_isolated_steps(
     assert "from the script True" in script.output
 
 
-def test_steps_of_a_child_worker_read_no_input_use_pools_and_get_changed_code(project, postgres):
+def test_code_under_the_reloader_gets_no_stdin_can_use_process_pools_and_is_reloaded(project, postgres):
     project.write("prices.py", "PRICE = 1")
     project.write(
         "app/workflows.py",
@@ -253,7 +253,7 @@ def test_steps_of_a_child_worker_read_no_input_use_pools_and_get_changed_code(pr
     assert worker.stop() == 0
 
 
-def test_a_burst_fails_if_its_child_processes_cannot_start(project):
+def test_a_burst_worker_fails_if_its_child_processes_cannot_start(project):
     project.manage("migrate")
     with socket.create_server(("127.0.0.1", 0)) as taken:
         worker = project.worker("--burst", "--processes=2", f"--metrics-port={taken.getsockname()[1]}")

@@ -1,4 +1,4 @@
-"""A shop keeps its promises on a production stack, through failovers that lose commits.
+"""The guarantees hold on a production stack, even through failovers that lose commits.
 
 With THOROUGH=1 there are more orders and failovers, and a worker and the poolers are killed in between.
 """

@@ -30,7 +30,7 @@ WORKFLOWS = """
 """
 
 
-def test_a_step_that_has_written_to_its_run_is_not_repeated(project, postgres):
+def test_a_database_restart_does_not_repeat_a_step_that_has_written_to_its_run(project, postgres):
     project.write("app/workflows.py", WORKFLOWS)
     project.write("calls", "")
     project.manage("migrate")

@@ -19,7 +19,7 @@ def shop(postgres, project):
     return project
 
 
-def test_a_worker_reads_from_the_front_if_the_server_rejects_a_function_of_cursors(postgres, shop):
+def test_a_worker_claims_without_cursors_if_a_function_they_need_is_denied(postgres, shop):
     postgres.query("REVOKE EXECUTE ON FUNCTION pg_control_checkpoint() FROM PUBLIC", dbname="shop")
     postgres.query("SELECT durable_enqueue('app.nothing') FROM generate_series(1, 30)", dbname="shop")
     shop.write("settings.py", "DURABLE = {'CURSORS': 'always'}")
@@ -60,7 +60,7 @@ def test_a_migration_that_timed_out_while_building_an_index_can_be_repeated(post
     assert postgres.value("SELECT 'durable_failed'::regclass::oid") == index
 
 
-def test_a_worker_does_without_the_start_time_and_the_views_of_sessions(postgres, shop):
+def test_a_worker_runs_without_access_to_server_start_time_and_session_views(postgres, shop):
     postgres.query("REVOKE EXECUTE ON FUNCTION pg_postmaster_start_time() FROM PUBLIC", dbname="shop")
     postgres.query("REVOKE SELECT ON pg_stat_activity, pg_locks FROM PUBLIC", dbname="shop")
     postgres.query("UPDATE durable_queue SET concurrency = 5", dbname="shop")

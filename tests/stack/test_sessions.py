@@ -255,7 +255,7 @@ def test_jobs_that_change_nothing_share_one_connection(project, postgres):
 
 
 @pytest.mark.parametrize("receiver", ["", RECEIVER], ids=["plain", "receiver"])
-def test_the_worker_never_sets_what_another_client_left_on_a_shared_session(
+def test_a_worker_never_reapplies_settings_that_another_pooler_client_left_behind(
     project, postgres, start_pgbouncer, receiver
 ):
     project.write("app/models.py", receiver)

@@ -335,7 +335,7 @@ report([handle.result(timeout=120), control.replay(handle.id).divergence])
 
 
 @pytest.mark.parametrize("execute", ["worker", "drain"])
-def test_a_body_can_visit_other_tenants(shop, execute):
+def test_a_workflow_can_visit_other_tenants(shop, execute):
     source = f"""
 with schema_context("red"):
     runs = [sync_visit.enqueue("blue"), async_visits.enqueue(["blue", "public"])]
@@ -375,7 +375,7 @@ report([[run.result(timeout=0) for run in runs], counted.result(timeout=0)])
     assert entries == 1
 
 
-def test_a_run_keeps_its_schema_when_the_project_replaces_its_copy_of_the_hook(shop):
+def test_a_run_keeps_its_schema_after_a_switch_from_a_custom_to_the_built_in_tenant_hook(shop):
     source = """
 with schema_context("red"):
     report(sync_child.enqueue().id)

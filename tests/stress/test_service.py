@@ -69,7 +69,7 @@ def storm(service_thread: ServiceThread, seed: int) -> None:
 
 
 @pytest.mark.parametrize("seed", range(3))
-def test_a_storm_of_starts_and_stops_leaves_one_thread_or_none(seed):
+def test_concurrent_starts_and_stops_never_run_a_job_on_two_threads(seed):
     service = Counted()
     storm(ServiceThread("storm", service, using="default"), seed)
     assert not service.is_shared
@@ -100,7 +100,7 @@ def threads() -> Iterator[WorkerThreads]:
 
 
 @pytest.mark.parametrize("part", PARTS)
-def test_each_part_of_a_worker_survives_the_storm_and_works_after_it(threads, part):
+def test_each_worker_thread_still_works_after_concurrent_starts_and_stops(threads, part):
     service_thread = threads.service_threads[part]
     storm(service_thread, seed=1)
     service_thread.start()

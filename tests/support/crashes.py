@@ -1,4 +1,4 @@
-"""Crashes between the steps of a body, where `crash_at` cannot inject one."""
+"""Simulates crashes between the steps of a workflow, where `crash_at` cannot inject one."""
 
 from __future__ import annotations
 

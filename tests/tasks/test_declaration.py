@@ -58,7 +58,7 @@ def test_values_that_django_converts_are_still_converted(jobs):
     assert result.return_value == {"pair": [1, CART], "text": "abc"}
 
 
-def test_only_calls_that_are_not_json_are_kept_from_older_workers(jobs):
+def test_only_tasks_with_non_json_arguments_require_an_upgraded_worker(jobs):
     plain, typed = (retrieve(jobs.echo.enqueue(value).id).record for value in ((1, 2), CART))
     assert (plain.headers.get("min_format"), typed.headers["min_format"]) == (None, 4)
 
@@ -114,20 +114,20 @@ def test_runs_have_the_name_of_their_task(jobs):
 
 
 @pytest.mark.parametrize("name", ["old.module.greet", "tests.tasks.typed_jobs.greet"])
-def test_a_task_executes_the_runs_of_its_former_names(jobs, name):
+def test_a_task_executes_runs_enqueued_under_its_aliases(jobs, name):
     run = enqueue_by_name(name, "Ada")
     drain()
     assert run.result() == "Hello, Ada"
 
 
-def test_a_name_belongs_to_one_task_or_workflow(jobs):
+def test_a_name_already_used_by_a_task_cannot_be_declared_again(jobs):
     with pytest.raises(DuplicateDeclaration, match=r"mail\.greet"):
         jobs.task(aliases=["mail.greet"])(finish)
     with pytest.raises(DuplicateDeclaration, match=r"old\.module\.greet"):
         workflow(name="old.module.greet")(finish)
 
 
-def test_a_direct_call_gets_a_context(jobs):
+def test_a_directly_called_task_gets_a_task_context(jobs):
     count = jobs.count
     assert [count.call(), count.call(5), count.call(step=5), async_to_sync(count.acall)(5)] == [2, 6, 6, 6]
     assert not WorkflowStatus.objects.exists()
@@ -189,7 +189,7 @@ def test_delays_grow_from_interval_to_max_interval(jobs):
 
 @pytest.mark.parametrize("in_step", [False, True])
 @pytest.mark.parametrize(("after", "delay"), [(timedelta(hours=2), 7200), (None, 100)])
-def test_retry_uses_an_attempt_regardless_of_retry_on(jobs, after, delay, in_step):
+def test_raising_retry_uses_an_attempt_and_ignores_the_retry_on_option(jobs, after, delay, in_step):
     result = finish(jobs.ask_for_a_retry.enqueue(after, in_step))
     assert 0.85 * delay < get_delay(result) <= delay
     shift(delay)
@@ -212,7 +212,7 @@ def test_a_backoff_function_that_raises_ends_the_retries(jobs):
     assert "ZeroDivisionError" in error.traceback
 
 
-def test_an_interval_has_to_fit_the_max_interval_of_the_settings(jobs, settings):
+def test_a_retry_interval_cannot_exceed_the_max_interval_in_settings(jobs, settings):
     settings.TASKS = {"default": {**settings.TASKS["default"], "OPTIONS": {"max_interval": 60}}}
     with pytest.raises(contract.InvalidTask, match="longer than max_interval"):
         jobs.task(interval=120)(finish)

@@ -1,4 +1,4 @@
-"""A unique task can follow or replace its duplicate."""
+"""A unique task can run after its duplicate or replace it, depending on `on_duplicate`."""
 
 from __future__ import annotations
 
@@ -23,7 +23,7 @@ def jobs(settings):
     return jobs
 
 
-def test_a_task_that_follows_returns_the_waiting_result_with_the_newest_arguments(jobs):
+def test_on_duplicate_follow_returns_the_waiting_task_with_the_newest_arguments(jobs):
     bill = jobs.bill.using(on_duplicate="follow")
     running = claim_only(bill.enqueue(7))
     second, third = bill.enqueue(7), bill.enqueue(7, region="us")
@@ -33,7 +33,7 @@ def test_a_task_that_follows_returns_the_waiting_result_with_the_newest_argument
     claim_only(second)
 
 
-def test_equal_calls_take_turns_however_they_are_written(jobs):
+def test_on_duplicate_follow_treats_positional_and_keyword_arguments_as_equal(jobs):
     bill = jobs.bill.using(unique=True, on_duplicate="follow")
     claim_only(bill.enqueue(7))
     assert bill.enqueue(7, region="eu").id == bill.enqueue(7, "eu").id
@@ -41,7 +41,7 @@ def test_equal_calls_take_turns_however_they_are_written(jobs):
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_a_plain_unique_call_is_a_duplicate_of_a_running_one_that_takes_turns(jobs, policy):
+def test_a_unique_task_is_deduplicated_against_one_enqueued_with_follow_or_replace(jobs, policy):
     bill = jobs.bill.using(unique=True)
     running = claim_only(bill.using(on_duplicate=policy).enqueue(7))
     assert bill.enqueue(7, region="eu").id == running.id
@@ -53,7 +53,7 @@ def test_a_plain_unique_call_is_a_duplicate_of_a_running_one_that_takes_turns(jo
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_each_attempt_of_a_task_is_followed_by_a_run_but_its_wake_up_is_not(jobs, policy):
+def test_a_follow_or_replace_enqueue_is_repeated_on_task_retry_but_not_on_wake_up(jobs, policy):
     jobs.edit_and_reindex.enqueue(policy)
     for _ in range(3):
         drain()

@@ -36,7 +36,7 @@ def jobs(settings):
         (["aab", "baaa"], "aaab"),
     ],
 )
-def test_each_job_of_any_attempt_runs_once(jobs, caplog, how, attempts, expected):
+def test_jobs_enqueued_across_the_attempts_of_a_task_each_run_once(jobs, caplog, how, attempts, expected):
     task = jobs.hand_out_async if how == "aenqueue" else jobs.hand_out
     result = task.enqueue(attempts, how)
     drain()
@@ -47,7 +47,7 @@ def test_each_job_of_any_attempt_runs_once(jobs, caplog, how, attempts, expected
 
 
 @pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "by_id"])
-def test_checkpoints_without_fingerprints_are_compared_by_their_runs(jobs, how):
+def test_a_retried_task_recognizes_earlier_enqueues_recorded_without_fingerprints(jobs, how):
     jobs.hand_out.enqueue(["abc", "cde"], how)
     with pytest.raises(EndlessDrain):
         drain(most=0)  # stops after the first attempt
@@ -56,7 +56,7 @@ def test_checkpoints_without_fingerprints_are_compared_by_their_runs(jobs, how):
     assert sorted(done) == list("abcde")
 
 
-def test_a_refused_enqueue_does_not_swallow_the_job_that_takes_its_place(jobs):
+def test_a_retried_task_can_enqueue_a_new_job_where_an_enqueue_was_rejected_before(jobs):
     deliver.using(id="taken").enqueue("first")
     jobs.hand_out.enqueue([["taken"], ["free"]], "unless_taken")
     drain()
@@ -73,7 +73,7 @@ def test_a_task_that_wakes_keeps_the_job_that_it_enqueued_before_the_wait(jobs, 
     assert "other arguments" in caplog.text
 
 
-def test_a_manual_retry_of_a_task_that_has_waited_enqueues_its_new_job(jobs):
+def test_a_manually_retried_task_can_enqueue_a_new_job_even_if_it_was_suspended_before(jobs):
     result = jobs.hand_out_once.enqueue(waits=True)
     drain()
     shift(61)
@@ -105,7 +105,7 @@ def test_a_task_of_an_earlier_release_that_wakes_keeps_its_job(jobs, what):
     assert (result.status, done) == ("SUCCESSFUL", [0])
 
 
-def test_a_retry_keeps_the_job_whose_result_is_recorded(jobs):
+def test_a_retried_task_does_not_enqueue_again_a_job_whose_result_it_recorded(jobs):
     result = jobs.wait_then_fail.enqueue()
     drain()
     result.refresh()
@@ -139,7 +139,7 @@ def test_an_enqueue_inside_atomic_is_part_of_the_transaction(jobs, name, how):
     assert "committed" in run.input
 
 
-def test_unique_calls_match_however_they_are_written(jobs):
+def test_unique_tasks_match_however_their_arguments_are_passed(jobs):
     first = jobs.bill.enqueue(7)
     same = [jobs.bill.enqueue(account=7), jobs.bill.enqueue(7, 1), jobs.bill.enqueue(times=1, account=7)]
     others = [jobs.bill.enqueue(8), jobs.bill.enqueue(7, 2), jobs.bill.enqueue(7, True)]

@@ -22,7 +22,7 @@ def overbook(settings):
     return undone.overbook
 
 
-def test_a_worker_undoes_and_handles_a_failed_task(overbook, transactional_db):
+def test_a_worker_runs_the_undo_and_failure_handler_of_a_failed_task(overbook, transactional_db):
     run = Handle(overbook.enqueue("3A").id)
     call_command("run_queues", "--burst", verbosity=0)
     undo, handler = run.follow_ups()
@@ -30,7 +30,7 @@ def test_a_worker_undoes_and_handles_a_failed_task(overbook, transactional_db):
     assert handler.result_now == {"seat": "3A", "row": 1}
 
 
-def test_a_scheduled_task_that_is_cancelled_before_it_starts_is_handled(overbook, db):
+def test_a_scheduled_task_cancelled_before_it_starts_runs_its_failure_handler(overbook, db):
     schedules.set("hourly", overbook, cron="0 * * * *", args=["3A"])
     run = schedules.run_now("hourly")
     run.cancel()
@@ -38,6 +38,6 @@ def test_a_scheduled_task_that_is_cancelled_before_it_starts_is_handled(overbook
     assert run.follow_ups()[0].result() == {"seat": "3A", "row": 1}
 
 
-def test_a_handler_must_be_a_workflow(overbook):
+def test_a_failure_handler_must_be_a_workflow(overbook):
     with pytest.raises(contract.InvalidTask, match="on_failure"):
         overbook.using(on_failure=overbook)

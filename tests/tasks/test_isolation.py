@@ -63,7 +63,7 @@ def test_a_countdown_is_rejected_with_advice(jobs, delay):
         jobs.get_pid.using(run_after=delay)
 
 
-def test_an_isolated_task_has_no_deadline_and_is_kept_from_older_workers(jobs, configure):
+def test_an_isolated_task_has_no_run_timeout_and_requires_an_upgraded_worker(jobs, configure):
     configure(isolated=True, timeout=300, soft_timeout=270, max_memory=500)
     tasks = jobs.get_pid, jobs.get_pid.using(timeout=60), jobs.get_pid.using(isolated=False, timeout=30)
     runs = [WorkflowStatus.objects.get(pk=each.enqueue().id) for each in tasks]
@@ -72,7 +72,9 @@ def test_an_isolated_task_has_no_deadline_and_is_kept_from_older_workers(jobs, c
 
 
 @pytest.mark.parametrize(("defaults", "status"), [({"isolated": True}, "SUCCESSFUL"), ({}, "FAILED")])
-def test_a_task_that_opts_out_of_isolation_leaves_its_timeout_behind(jobs, configure, defaults, status):
+def test_a_task_that_opts_out_of_isolation_does_not_inherit_the_isolation_timeout(
+    jobs, configure, defaults, status
+):
     configure(timeout=300, **defaults)
     result = jobs.call_steps.using(isolated=False).enqueue()
     drain()
@@ -82,7 +84,7 @@ def test_a_task_that_opts_out_of_isolation_leaves_its_timeout_behind(jobs, confi
     assert result.status == status
 
 
-def test_a_schedule_keeps_an_isolated_task_from_older_workers_and_cannot_change_its_limits(jobs):
+def test_a_scheduled_isolated_task_requires_an_upgraded_worker_and_keeps_its_limits(jobs):
     schedules.set("hourly", jobs.describe, cron="0 * * * *")
     assert schedules.run_now("hourly").record.headers["min_format"] == 3
     with pytest.raises(InvalidOption, match="decorator"):
@@ -97,7 +99,7 @@ def test_drain_runs_an_isolated_task_in_the_transaction_of_the_test(jobs):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_tests_start_no_process_for_the_default_of_the_project(jobs, configure):
+def test_drain_runs_tasks_in_process_even_if_isolation_is_the_project_default(jobs, configure):
     configure(isolated=True)
     result = jobs.get_pid.enqueue()
     drain()
@@ -128,7 +130,7 @@ def reach_soft_timeout():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_mocked_soft_timeout_of_a_step_reaches_the_body_as_it_does_in_a_worker():
+def test_a_mocked_soft_timeout_of_a_step_reaches_the_workflow_as_it_does_in_a_worker():
     @workflow
     def body():
         try:

@@ -39,12 +39,12 @@ def test_an_enqueue_is_one_statement(jobs, django_assert_num_queries):
         jobs.add.enqueue(2)
 
 
-def test_keys_are_filled_from_the_arguments(jobs):
+def test_key_templates_are_filled_from_the_task_arguments(jobs):
     run = WorkflowStatus.objects.get(pk=jobs.bill.enqueue(7).id)
     assert (run.limit_key, run.partition_key) == ("account:7", "eu")
 
 
-def test_a_unique_task_is_in_line_once_and_can_come_again_when_it_is_done(jobs):
+def test_a_unique_task_is_deduplicated_until_it_finishes(jobs):
     first = jobs.bill.enqueue(7)
     assert jobs.bill.enqueue(7, region="us").id == first.id
     assert jobs.bill.enqueue(8).id != first.id
@@ -87,7 +87,7 @@ def test_a_function_decides_when_a_failed_task_is_retried_and_when_retries_end(j
     assert jobs.calls == [("LookupError", 1), ("LookupError", 2), ("LookupError", 3)]
 
 
-def test_an_option_that_the_backend_of_the_settings_lacks_is_reported_with_its_class(settings):
+def test_an_option_that_the_backend_does_not_support_raises_an_error_naming_the_backend(settings):
     settings.TASKS = {"default": {"BACKEND": f"{contract.ImmediateBackend.__module__}.ImmediateBackend"}}
     from django_durable.tasks import task
 
@@ -95,7 +95,7 @@ def test_an_option_that_the_backend_of_the_settings_lacks_is_reported_with_its_c
         task(max_attempts=3)(test_an_enqueue_is_one_statement)
 
 
-def test_the_options_of_the_backend_are_the_defaults_of_tasks(jobs, settings):
+def test_backend_options_are_the_defaults_for_tasks(jobs, settings):
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": {"max_attempts": 4, "timeout": 60}}}
     plain = WorkflowStatus.objects.get(pk=jobs.add.enqueue(1).id)
     own = WorkflowStatus.objects.get(pk=jobs.succeed_at.enqueue(1).id)
@@ -158,7 +158,7 @@ def test_a_task_that_has_not_started_in_time_expires(jobs):
 
 
 @pytest.mark.parametrize("name", ["DurableBackend", "ImmediateBackend", "DummyBackend"])
-def test_a_queue_of_the_durable_setting_needs_no_second_declaration(jobs, settings, name):
+def test_a_queue_in_the_durable_setting_need_not_be_listed_in_the_tasks_setting(jobs, settings, name):
     settings.TASKS = {"default": {"BACKEND": f"django_durable.tasks.{name}"}}
     settings.DURABLE = {"QUEUES": {"mail": {"concurrency": 5}}}
     assert jobs.add.using(queue_name="mail").enqueue(1).task.queue_name == "mail"
@@ -176,7 +176,7 @@ def test_the_methods_of_a_task_can_be_patched_but_its_options_cannot(jobs):
         jobs.add.timeout = 5
 
 
-def test_the_habits_of_other_queues_get_a_hint(jobs):
+def test_celery_style_calls_raise_errors_with_a_hint(jobs):
     with pytest.raises(TypeError, match=r"add\.call\(\)"):
         jobs.add(1)
     with pytest.raises(AttributeError, match=r"enqueue\(\)"):

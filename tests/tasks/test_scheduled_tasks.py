@@ -24,7 +24,7 @@ def jobs(settings):
     return jobs
 
 
-def test_a_scheduled_run_is_a_result_of_the_task_and_has_its_options(jobs):
+def test_a_scheduled_task_has_a_task_result_and_keeps_its_options(jobs):
     task = jobs.add.using(priority=7)
     schedule(every=timedelta(hours=1), args=[1], kwargs={"other": 2})(task)
     assert list(declared) == ["tests.testapp.jobs.add"]
@@ -51,7 +51,7 @@ def test_a_schedule_of_a_schedulable_task_can_be_set_at_run_time(jobs):
     assert by_name.options["priority"] == 0
 
 
-def test_other_tasks_and_other_arguments_are_refused(jobs):
+def test_scheduling_rejects_unschedulable_tasks_and_wrong_arguments(jobs):
     with pytest.raises(InvalidSchedule, match=r"not schedulable.* schedulable=True"):
         schedules.set("sum", jobs.add, cron="@daily", args=[1])
     with pytest.raises(TypeError, match="cannot be called with these arguments"):

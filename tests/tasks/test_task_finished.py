@@ -47,7 +47,7 @@ CANCELLED = ("FAILED", "FAILED", WorkflowCancelled)
 
 
 @pytest.mark.parametrize("name", ["end", "end_async"])
-def test_a_success_is_stored_before_the_signal(jobs, heard, name):
+def test_a_successful_result_is_stored_before_the_signal_is_sent(jobs, heard, name):
     getattr(jobs, name).enqueue("return")
     drain()
     assert heard == [SUCCESS]

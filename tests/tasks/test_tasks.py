@@ -29,7 +29,7 @@ def jobs() -> Any:
     return jobs
 
 
-def test_a_task_runs_as_a_workflow_under_its_path(jobs):
+def test_a_task_runs_as_a_workflow_named_after_its_dotted_path(jobs):
     result = jobs.add.enqueue(1, other=2)
     drain()
     result.refresh()

@@ -1,4 +1,4 @@
-"""A task with follow-ups. Import this only once TASKS is set."""
+"""A task with an undo and a failure handler. Import this only once TASKS is set."""
 
 from __future__ import annotations
 

@@ -51,7 +51,7 @@ def browser(monkeypatch):
         connections.close_all()  # those of the event loop, which ends here
 
 
-def test_a_page_follows_a_run_to_its_end(browser, live_server):
+def test_the_progress_page_updates_until_the_run_ends(browser, live_server):
     @workflow(name="browsed.load")
     def load():
         set_event("progress", 0.4)

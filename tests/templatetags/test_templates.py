@@ -29,7 +29,7 @@ def render(text, **given):
 @pytest.mark.parametrize(
     "call", ["result", "cancel", "resume", "retry", "rewind", "fork", "delete", "acancel", "afork"]
 )
-def test_a_template_does_nothing_to_a_run(call):
+def test_a_template_cannot_modify_a_run(call):
     run = double.enqueue(2)
     assert render("{{ run." + call + " }}", run=run) == ""
     assert control.counts() == {"ENQUEUED": 1}

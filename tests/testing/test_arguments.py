@@ -31,7 +31,9 @@ CALLS = [
 
 @pytest.mark.parametrize(("args", "kwargs"), CALLS)
 @pytest.mark.parametrize(("enqueued_args", "enqueued_kwargs"), CALLS)
-def test_an_argument_is_the_same_however_it_is_given(pack, args, kwargs, enqueued_args, enqueued_kwargs):
+def test_assert_enqueued_treats_positional_and_keyword_arguments_as_equal(
+    pack, args, kwargs, enqueued_args, enqueued_kwargs
+):
     run = pack.enqueue(*enqueued_args, **enqueued_kwargs)
     assert assert_enqueued(pack, *args, **kwargs).id == run.id
     assert assert_enqueued("testing.pack", *args, **kwargs).id == run.id
@@ -53,7 +55,7 @@ def test_assert_enqueued_fails_for_different_arguments(pack, args, kwargs):
         assert_enqueued(pack, *args, **kwargs)
 
 
-def test_arguments_of_code_that_is_not_here_are_compared_as_they_are():
+def test_assert_enqueued_fails_normally_for_an_unregistered_workflow():
     WorkflowStatus.objects.all().delete()
     with pytest.raises(AssertionError, match="none"):
         assert_enqueued("testing.elsewhere", 1)

@@ -50,7 +50,7 @@ def test_callbacks_are_called_after_their_step_unless_it_is_rolled_back():
 
 
 @pytest.mark.parametrize("atomic", [False, True])
-def test_a_callback_enqueues_once_and_is_no_call_of_the_body(atomic):
+def test_an_enqueue_in_a_commit_callback_runs_once_and_does_not_affect_replay(atomic):
     @step(atomic=atomic)
     def save():
         transaction.on_commit(lambda: echo.using(id="later", on_conflict="reject").enqueue(1))
@@ -82,7 +82,7 @@ def test_a_callback_outside_steps_has_the_context_of_its_run():
     assert languages == ["de"]
 
 
-def test_a_callback_of_a_sync_step_in_an_async_body_is_called():
+def test_a_callback_of_a_sync_step_in_an_async_workflow_is_called():
     seen = []
 
     @step

@@ -47,7 +47,7 @@ def looks():
     return workflow(name="contexts.looks")(as_it_is)
 
 
-def test_context_that_a_body_activates_reaches_neither_the_next_run_nor_the_test(activates, looks):
+def test_context_that_a_workflow_activates_reaches_neither_the_next_run_nor_the_test(activates, looks):
     before = as_it_is()
     first, second = activates.enqueue(), looks.enqueue()
     drain()

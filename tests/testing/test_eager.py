@@ -56,12 +56,12 @@ def test_every_kind_of_enqueue_executes_the_run(durable_eager, enqueue):
     assert enqueue().result_now == 1
 
 
-def test_run_now_executes_the_run(durable_eager):
+def test_schedule_run_now_executes_the_run_in_eager_mode(durable_eager):
     schedule(every=60, name="often", args=[1])(echo)
     assert schedules.run_now("often").result_now == 1
 
 
-def test_a_task_returns_its_final_result(settings, durable_eager):
+def test_an_eagerly_enqueued_task_returns_its_final_result(settings, durable_eager):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.testapp.jobs import add
 
@@ -130,7 +130,7 @@ def test_a_job_that_always_enqueues_itself_is_reported(durable_eager, monkeypatc
         forever.enqueue()
 
 
-def test_errors_are_raised_only_on_request(fails):
+def test_eager_mode_raises_errors_only_on_request(fails):
     with eager():
         run = fails.enqueue("quiet")
         assert run.status == "ERROR"
@@ -146,7 +146,7 @@ def test_a_job_runs_inside_the_transaction_of_its_caller():
     assert not WorkflowStatus.objects.exists()
 
 
-def test_the_settings_turn_it_on_and_a_block_turns_it_off(settings, fails):
+def test_the_eager_context_manager_overrides_the_settings(settings, fails):
     settings.DURABLE = {"EAGER": True, "EAGER_RAISE_ERRORS": True}
     with pytest.raises(KeyError):
         fails.enqueue("loud")
@@ -158,14 +158,14 @@ def test_the_settings_turn_it_on_and_a_block_turns_it_off(settings, fails):
     assert echo.enqueue(1).status == "ENQUEUED"
 
 
-def test_the_deployment_checks_warn_about_the_setting(settings):
+def test_the_deployment_checks_warn_about_eager_mode(settings):
     settings.DURABLE = {"EAGER": True, "RETENTION": {"SUCCESS": 60}}
     assert [each.id for each in run_checks(tags=["durable"], include_deployment_checks=True)] == [
         "durable.W008"
     ]
 
 
-def test_the_decorator_needs_parentheses():
+def test_the_eager_decorator_requires_parentheses():
     with pytest.raises(InvalidOption, match=r"@eager\(\)"):
         eager(lambda: None)
 
@@ -177,7 +177,7 @@ class DecoratedTests(TestCase):
         assert await run.aresult_now() == 1
 
     @eager(False)
-    def test_a_method_overrides_its_class(self):
+    def test_eager_on_a_method_overrides_eager_on_its_class(self):
         assert echo.enqueue(1).status == "ENQUEUED"
 
 
@@ -234,9 +234,9 @@ def test_the_error_of_a_step_is_raised_while_its_run_waits_to_retry_it(is_eager,
 @pytest.mark.parametrize(
     "kind", ["TestCase", pytest.param("other", marks=pytest.mark.django_db(transaction=True))]
 )
-class TestAStepThatWaitsForAnotherRun:
+class TestStepWaitingForAnotherRun:
     @pytest.mark.parametrize("is_eager", [False, True])
-    def test_it_gets_the_result(self, kind, is_eager):
+    def test_a_step_gets_the_result_of_a_run_that_it_enqueues(self, kind, is_eager):
         @step
         def ask(value):
             return echo.using(delay=3600 if is_eager else None).enqueue(value).result(timeout=10)
@@ -258,13 +258,13 @@ class TestAStepThatWaitsForAnotherRun:
             drain(raise_errors=True)
         assert [run.result() for run in runs] == [[1, 2], 3]
 
-    def test_that_run_may_have_been_claimed_together_with_it(self, kind):
+    def test_a_step_can_wait_for_a_run_claimed_in_the_same_batch(self, kind):
         ask = step(name="ask")(lambda: retrieve("sibling").result(timeout=10))
         run = workflow(name="outer")(lambda: ask()).enqueue()
         echo.using(id="sibling").enqueue(1)
         assert (drain(raise_errors=True), run.result()) == (2, 1)
 
-    def test_it_fails_in_a_transaction_as_it_does_in_a_worker(self, kind):
+    def test_an_atomic_step_that_waits_for_a_run_raises_wait_in_transaction(self, kind):
         ask = step(name="ask", atomic=True)(lambda: echo.enqueue(1).result(timeout=10))
         workflow(name="outer")(lambda: ask()).enqueue()
         with pytest.raises(WaitInTransaction):

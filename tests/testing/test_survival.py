@@ -58,7 +58,7 @@ def failure(start, check=lambda: True):
     return str(failed.value)
 
 
-def test_each_crash_is_recovered_from_the_same_rows_and_checked():
+def test_each_crash_point_starts_from_the_same_data_and_runs_the_check():
     Ledger.objects.create(step="before")
     recoveries = []
 
@@ -93,7 +93,7 @@ def test_a_repeated_step_that_breaks_a_constraint_is_caught():
     assert "IntegrityError" in message
 
 
-def test_a_failure_names_the_child_and_the_occurrence_and_keeps_the_error_of_the_check():
+def test_a_failed_check_reports_the_child_workflow_crash_point_and_original_error():
     child = workflow(name="child")(lambda place: insert(place))
 
     def check():
@@ -103,7 +103,7 @@ def test_a_failure_names_the_child_and_the_occurrence_and_keeps_the_error_of_the
     assert all(part in message for part in ("'insert' of 'child'", "occurrence 2", "booked twice"))
 
 
-def test_a_failure_of_pytest_names_the_crash():
+def test_pytest_fail_in_the_check_reports_the_crash_point():
     flow = declare(lambda: insert("a"))
     with pytest.raises(pytest.fail.Exception, match="after step 'insert'"):
         assert_survives(flow.enqueue, check=lambda: booked() == ["a"] or pytest.fail("twice"))
@@ -117,7 +117,7 @@ def test_a_failure_of_pytest_names_the_crash():
         (lambda: upsert("b") if booked() else [book("a"), sleep(60)], "Without a crash: run"),
     ],
 )
-def test_a_body_that_chooses_its_steps_by_outside_state_is_caught_without_a_check(body, told):
+def test_a_workflow_that_chooses_its_steps_by_outside_state_is_caught_without_a_check(body, told):
     assert told in failure(declare(body).enqueue)
 
 
@@ -130,7 +130,7 @@ def test_a_crash_that_makes_a_run_fail_is_caught_without_a_check():
     assert "flow is ERROR. ValueError: already paid" in failure(declare(lambda: pay()).enqueue)
 
 
-def test_a_run_that_is_meant_to_fail_survives():
+def test_assert_survives_passes_for_a_run_that_is_expected_to_fail():
     def body():
         book("a")
         raise Fail("declined")
@@ -163,7 +163,7 @@ def reserve(place):
     Ledger.objects.create(step=place)
 
 
-def test_an_undo_and_a_failure_handler_are_crashed_too():
+def test_crashes_are_also_injected_into_undos_and_failure_handlers():
     def body():
         reserve("a")
         raise Fail("declined")
@@ -173,7 +173,7 @@ def test_an_undo_and_a_failure_handler_are_crashed_too():
     assert [sum(name in point for point in points) for name in ("'release'", "'close'")] == [2, 3]
 
 
-def test_sleeps_delays_retries_and_restarts_are_skipped():
+def test_assert_survives_fast_forwards_sleeps_delays_retries_and_restarts():
     attempts = []
 
     @step(name="flaky", max_attempts=2)
@@ -197,20 +197,20 @@ def test_sleeps_delays_retries_and_restarts_are_skipped():
     assert len(assert_survives(start, check=lambda run: run.result() is None)) == 5
 
 
-def test_runs_that_a_rate_holds_back_are_executed():
+def test_assert_survives_executes_rate_limited_runs():
     Queue.objects.set("slow", rate_limit=1, rate_period=timedelta(hours=1))
     slow = echo.using(queue="slow")
     assert_survives(lambda: [slow.enqueue(1), slow.enqueue(2)], check=lambda runs: runs[1].result() == 2)
 
 
-def test_steps_that_a_rate_holds_back_are_executed():
+def test_assert_survives_executes_rate_limited_steps():
     Limit.objects.set("slow", max_starts=1, window=timedelta(hours=1))
     limited = step(name="limited", limit_key="slow")(lambda place: upsert(place))
     flow = declare(lambda: [limited("a"), limited("b")])
     assert len(assert_survives(flow.enqueue, check=lambda: booked() == ["a", "b"])) == 9
 
 
-def test_start_may_drain_shift_and_send():
+def test_the_start_function_can_call_drain_shift_and_send():
     flow = declare(lambda: [book("a"), recv("go", timeout=600)])
 
     def start():
@@ -223,7 +223,7 @@ def test_start_may_drain_shift_and_send():
     assert len(assert_survives(start, check=lambda run: run.result() == [1, "now"])) == 3
 
 
-def test_a_run_that_waits_forever_is_reported_unless_it_was_there_before():
+def test_a_run_that_waits_forever_is_reported_unless_it_predates_the_assertion():
     flow = declare(lambda: recv("packed"))
     assert "topic 'packed'" in failure(flow.enqueue)
     flow.enqueue()
@@ -231,13 +231,13 @@ def test_a_run_that_waits_forever_is_reported_unless_it_was_there_before():
     assert_survives(lambda: echo.enqueue(1), check=lambda run: run.result() == 1)
 
 
-def test_outside_state_that_is_not_reset_is_reported():
+def test_assert_survives_reports_state_that_leaks_between_trials():
     trials = count()
     flow = declare(lambda is_first: is_first and upsert("a"))
     assert "not reached" in failure(lambda: flow.enqueue(next(trials) == 0))
 
 
-def test_wrong_use_is_reported():
+def test_assert_survives_rejects_an_invalid_start_function():
     assert "no run was executed" in failure(lambda: None)
     with pytest.raises(InvalidOption, match="start must be a function"):
         assert_survives(echo.enqueue(1), check=lambda: True)
@@ -274,7 +274,7 @@ class BranchTests:
 
         return await aassert_survives(flow.aenqueue, check=check)
 
-    async def test_branches_survive(self):
+    async def test_assert_survives_passes_for_idempotent_async_branches(self):
         assert len(await self.survive(aupsert)) == 7
         assert not await Ledger.objects.aexists()
 

@@ -52,7 +52,7 @@ class DrainTests(TestCase):
         assert drain() == 4
         assert run.result() == 3
 
-    def test_a_drain_inside_a_transaction_of_the_test_is_refused_in_words(self):
+    def test_drain_inside_an_atomic_block_raises_a_clear_error(self):
         run = echo.enqueue(1)
         with pytest.raises(InsideTransaction, match=r"drain\(\)"), transaction.atomic():
             drain()
@@ -104,7 +104,7 @@ class DrainTests(TestCase):
         with pytest.raises(WorkflowCancelled):
             run.result()
 
-    def test_a_frozen_clock_makes_every_wait_leave_the_worker(self):
+    def test_a_frozen_clock_suspends_a_run_even_for_a_short_sleep(self):
         @workflow(name="naps")
         def naps():
             sleep(0.5)
@@ -118,7 +118,7 @@ class DrainTests(TestCase):
             drain()
         assert run.result() == "rested"
 
-    def test_what_committed_callbacks_enqueue_is_drained(self):
+    def test_drain_executes_runs_enqueued_by_commit_callbacks(self):
         with self.captureOnCommitCallbacks(execute=True):
             transaction.on_commit(lambda: echo.using(id="later").enqueue(1))
         drain()
@@ -167,7 +167,7 @@ class FaultTests(TestCase):
         with pytest.raises(StepRetriesExhausted):
             run.result()
 
-    def test_a_long_retry_delay_leaves_the_worker_and_keeps_count(self):
+    def test_a_long_retry_delay_suspends_the_run_and_keeps_the_attempt_count(self):
         @step(max_attempts=3, interval=600, max_interval=3600)
         def works():
             return "done"
@@ -186,7 +186,7 @@ class FaultTests(TestCase):
         assert run.result() == "done"
         assert run.record.steps.get(step=1).attempts == 3
 
-    def test_the_longest_wait_of_a_debounce_passes_as_time_does(self):
+    def test_shift_advances_the_max_wait_of_a_debounced_run(self):
         debounced = echo.debounce("key", 60, max_wait=100)
         run = debounced.enqueue(1)
         shift(50)
@@ -195,21 +195,21 @@ class FaultTests(TestCase):
         shift(51)
         assert (drain(), run.result()) == (1, 2)
 
-    def test_a_crash_before_a_step_runs_it_once(self):
+    def test_a_step_runs_once_if_the_crash_comes_before_it(self):
         with crash_at("book") as hits:
             run = two_steps.enqueue()
             drain()
         assert (run.result(), hits.count) == (["first", 1], 1)
         assert Ledger.objects.filter(run_id=run.id).count() == 1
 
-    def test_a_crash_after_an_atomic_step_takes_its_rows_back(self):
+    def test_a_crash_after_an_atomic_step_rolls_back_its_writes(self):
         with crash_at(book, when="after", times=3) as hits:
             run = two_steps.enqueue()
             drain()
         assert (run.status, hits.count) == (Status.SUCCESS, 3)
         assert Ledger.objects.filter(run_id=run.id).count() == 1
 
-    def test_a_crash_after_a_plain_step_runs_it_again(self):
+    def test_a_non_atomic_step_runs_again_if_the_crash_comes_after_it(self):
         ran = []
 
         @step
@@ -231,7 +231,7 @@ class FaultTests(TestCase):
             with pytest.raises(AssertionError, match=r"'bok'\. Steps that ran: .*'book'"), fault:
                 drain()
 
-    def test_a_fault_does_not_hide_what_the_block_raises(self):
+    def test_fault_injection_does_not_hide_an_exception_from_the_block(self):
         with pytest.raises(KeyError), fail_step("book", ValueError("told")):
             raise KeyError
 
@@ -264,7 +264,7 @@ class FaultTests(TestCase):
 
 
 class AssertionTests(TestCase):
-    def test_what_was_enqueued_is_reported_with_its_arguments(self):
+    def test_the_enqueue_assertions_match_runs_by_their_arguments(self):
         assert_not_enqueued(echo)
         run = echo.enqueue(1, key="value")
         assert assert_enqueued(echo, 1, key="value").id == run.id
@@ -291,7 +291,7 @@ def test_the_plugin_provides_drain_and_clock_fixtures(durable_drain, durable_clo
     assert run.result() == 5
 
 
-def test_a_queue_that_nobody_made_is_refused_with_those_that_are_there(db):
+def test_drain_rejects_an_unknown_queue_and_lists_the_existing_ones(db):
     with pytest.raises(InvalidOption, match=r"'reprots'.*: 'default'"):
         drain("reprots")
     with pytest.raises(InvalidOption, match=r"named \['default'\]"):
@@ -308,8 +308,8 @@ def test_declared_queues_are_made_where_they_are_missing(db, settings):
     assert (fast.concurrency, fast.code_owned) == (1, True)
 
 
-class TestAWorkerInATest(TestCase):
-    def test_a_burst_sees_nothing_of_the_test_and_leaves_its_transaction_alone(self):
+class TestWorkerInsideTestTransaction(TestCase):
+    def test_run_queues_in_a_test_transaction_executes_nothing_and_suggests_drain(self):
         run = echo.enqueue(1)
         before = set(threading.enumerate())
         with suppress(SystemExit):

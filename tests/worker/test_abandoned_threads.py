@@ -1,4 +1,4 @@
-"""A run's code has stopped only when the calls that it gave to threads have returned."""
+"""A run counts as stopped only after the calls that it started in threads have returned."""
 
 # ruff: noqa: F811
 

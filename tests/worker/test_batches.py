@@ -95,7 +95,7 @@ def test_a_batch_whose_commit_gets_no_response_takes_effect_once(worker, is_comm
     assert amounts() == [1] * 6
 
 
-def test_the_forgotten_attempts_of_a_batch_do_not_count_as_a_lost_commit(worker):
+def test_retried_batches_are_not_mistaken_for_a_lost_commit(worker):
     calls, executions = [], []
 
     @step(atomic=True, max_attempts=2, interval=0)
@@ -114,7 +114,7 @@ def test_the_forgotten_attempts_of_a_batch_do_not_count_as_a_lost_commit(worker)
     assert (amounts(), len(executions)) == ([1] * 6, 1)
 
 
-def test_a_queued_run_gets_the_slot_after_a_turn(worker, monkeypatch):
+def test_in_batches_yields_its_slot_to_a_queued_run(worker, monkeypatch):
     monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
     monkeypatch.setattr(batches, "BREAK", 3600)
     others = []

@@ -73,7 +73,7 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
         assert cursor.rowcount == 1
 
 
-def test_runs_that_end_during_a_batch_leave_their_slots_to_its_claim():
+def test_slots_freed_during_a_batch_write_are_available_to_its_claim():
     Queue.objects.set("default", fair=True)
     ready(12)
     worker = Worker()
@@ -122,7 +122,7 @@ def test_a_run_whose_outcome_was_rolled_back_with_a_claim_still_counts_toward_th
 
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
 @pytest.mark.parametrize("slots", [1, 2, 3])
-def test_a_claim_fills_the_slots_that_woken_runs_leave_with_queued_runs(limits, slots):
+def test_a_claim_takes_woken_runs_first_and_fills_the_remaining_slots_with_queued_runs(limits, slots):
     Queue.objects.set("default", **limits)
     woken = WorkflowFactory.create_batch(2, status=Status.WAITING, wake_at=Now() - timedelta(seconds=1))
     ready(3)

@@ -85,15 +85,15 @@ def test_the_parents_heartbeat_file_is_as_old_as_the_oldest_file_of_its_children
     assert file.stat().st_mtime == 1_000
 
 
-def test_each_child_has_an_id_of_its_own():
+def test_each_child_process_has_its_own_id():
     assert "--worker-id=here-2" in build_child_arguments(parse("--worker-id=here"), 2)
 
 
-def test_each_child_has_a_core_of_its_own():
+def test_each_child_process_gets_its_own_cpu_core():
     assert "--core=3" in build_child_arguments(parse("--core=1"), 3)
 
 
-def test_a_process_that_is_kept_on_a_core_starts_its_threads_there():
+def test_threads_inherit_the_cpu_core_that_their_process_is_pinned_to():
     code = (
         "import threading; from django_durable.worker.options import get_cores, pin_to_core; "
         "own = get_cores(); pin_to_core(len(own) + 1); seen = []; "
@@ -104,7 +104,7 @@ def test_a_process_that_is_kept_on_a_core_starts_its_threads_there():
     assert done.stdout == "True\n", done.stderr
 
 
-def test_a_system_that_keeps_no_process_on_a_core_says_so(monkeypatch, capsys):
+def test_the_core_option_is_rejected_without_cpu_pinning_support(monkeypatch, capsys):
     monkeypatch.delattr("os.sched_getaffinity")
     with pytest.raises(SystemExit):
         parse("--core=0")
@@ -119,12 +119,12 @@ def test_a_child_process_gets_only_default_options_if_none_were_given():
     "arguments", [["--queue=a", "--exclude=a"], ["--queue=a", "--exclude=b", "--exclude=a"]]
 )
 @pytest.mark.parametrize("processes", ["--processes=1", "--processes=2"])
-def test_a_worker_of_no_queue_is_refused(arguments, processes):
+def test_excluding_every_selected_queue_is_rejected(arguments, processes):
     with pytest.raises(CommandError, match=r"--exclude .*: a"):
         call_command("run_queues", "--skip-checks", processes, *arguments)
 
 
-def test_a_worker_of_some_of_the_queues_or_of_all_others_is_not_refused():
+def test_excluding_only_some_queues_is_accepted():
     assert build_options(parse("--queue=a", "--queue=b", "--exclude=a")).queues == ("a", "b")
     assert build_options(parse("--exclude=a")).exclude == ("a",)
 
@@ -246,14 +246,14 @@ def test_each_outcome_is_logged_in_one_line(lines, outcome, level, words):
         (lambda: call_step("charge", limit_key="stripe"), "limit key 'stripe' in step charge"),
     ],
 )
-def test_the_line_of_a_suspended_step_says_what_it_waits_for(lines, does, awaited):
+def test_the_log_line_of_a_suspended_step_says_what_it_waits_for(lines, does, awaited):
     Limit.objects.hold("stripe", until=600)
     stream = lines()
     run_in(Status.WAITING, does=does)
     assert f"suspended: waiting for {awaited} until " in stream.getvalue()
 
 
-def test_a_line_of_json_carries_its_facts(lines):
+def test_a_json_log_line_has_structured_fields(lines):
     stream = lines(style="json")
     report(ended(Completed("1")))
     line = json.loads(stream.getvalue())
@@ -379,7 +379,7 @@ def test_the_command_reports_a_missing_psycopg_3_in_one_line():
 
 @pytest.mark.parametrize("option", ["--queue", "--exclude"])
 @pytest.mark.parametrize("name", ["", " ", "a\nb", "x" * 256])
-def test_a_name_that_no_queue_can_have_is_refused(capsys, option, name):
+def test_an_invalid_queue_name_is_rejected(capsys, option, name):
     parser = ArgumentParser()
     add_arguments(parser)
     with pytest.raises(SystemExit):
@@ -387,7 +387,7 @@ def test_a_name_that_no_queue_can_have_is_refused(capsys, option, name):
     assert f"argument {option}: queue name" in capsys.readouterr().err
 
 
-def test_a_system_that_cannot_measure_memory_refuses_a_limit(monkeypatch, capsys):
+def test_a_memory_limit_is_rejected_if_memory_cannot_be_measured(monkeypatch, capsys):
     monkeypatch.setitem(sys.modules, "resource", None)
     with pytest.raises(SystemExit):
         parse("--max-memory=100")

@@ -1,4 +1,4 @@
-"""The writes of a run wait for the disk, because a crash of one server process would lose them unnoticed."""
+"""A run's writes commit synchronously, because a server crash could otherwise lose them unnoticed."""
 
 from __future__ import annotations
 
@@ -39,7 +39,7 @@ def write_in_every_way():
     set_event("stage", 1)
 
 
-def test_writes_wait_for_the_disk_although_the_session_does_not():
+def test_run_writes_commit_synchronously_even_if_the_session_disables_it():
     write_in_every_way.enqueue()
     with connection.cursor() as cursor:
         cursor.execute(f"{RECORD_COMMITS} SET synchronous_commit = off")

@@ -98,7 +98,7 @@ def connect(monkeypatch):
 
 
 @pytest.mark.parametrize(("code", "message"), [*LASTING.items(), ("28000", HBA)])
-def test_a_permanent_refusal_is_reported_in_one_line(refusers, connect, code, message):
+def test_a_permanent_connection_error_is_reported_in_one_line(refusers, connect, code, message):
     refusers.append(Refuser(code, message))
     told = connect(HOST="127.0.0.1", PORT=refusers[0].port)
     assert message in told
@@ -107,17 +107,17 @@ def test_a_permanent_refusal_is_reported_in_one_line(refusers, connect, code, me
 
 
 @pytest.mark.parametrize(("code", "message"), PASSING.items())
-def test_a_temporary_refusal_is_not_treated_as_permanent(refusers, connect, code, message):
+def test_a_temporary_connection_error_is_not_treated_as_permanent(refusers, connect, code, message):
     refusers.append(Refuser(code, message))
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port) is None
 
 
-def test_a_refusal_in_another_language_is_not_treated_as_permanent(refusers, connect):
+def test_a_localized_connection_error_is_not_treated_as_permanent(refusers, connect):
     refusers.append(Refuser("3D000", "Datenbank »shop« existiert nicht"))
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port) is None
 
 
-def test_a_refusal_is_permanent_only_if_all_hosts_refuse_permanently(refusers, connect):
+def test_a_connection_error_is_permanent_only_if_it_is_permanent_for_all_hosts(refusers, connect):
     refusers += [Refuser("28P01", LASTING["28P01"]), Refuser("57P03", PASSING["57P03"])]
     here, there = (str(refuser.port) for refuser in refusers)
     hosts = "127.0.0.1,127.0.0.1"
@@ -141,7 +141,7 @@ def test_invalid_connection_settings_are_reported_as_permanent(connect, settings
     assert connect(HOST="127.0.0.1", **settings)
 
 
-def test_a_permanent_refusal_is_also_reported_with_a_connection_pool(refusers, connect):
+def test_a_permanent_connection_error_is_also_reported_with_a_connection_pool(refusers, connect):
     refusers.append(Refuser("3D000", LASTING["3D000"]))
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port, OPTIONS={"pool": True})
 

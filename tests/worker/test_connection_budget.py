@@ -34,7 +34,7 @@ def test_enough_connections_leave_the_options_unchanged_and_log_nothing(caplog):
     assert caplog.records == []
 
 
-def test_a_pool_that_is_too_small_is_named_with_what_is_missing(pool, caplog):
+def test_a_pool_that_is_too_small_logs_how_many_connections_are_missing(pool, caplog):
     pool({"max_size": MIN_CONNECTIONS_TO_LISTEN})
     assert fit_to_connections(OPTIONS) == OPTIONS
     (record,) = caplog.records

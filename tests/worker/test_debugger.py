@@ -104,7 +104,7 @@ class Terminal:
         os.close(self.device)
 
 
-def test_a_workflow_and_its_steps_get_a_prompt_under_the_reloader(project):
+def test_breakpoints_in_workflows_and_steps_work_under_the_reloader(project):
     with closing(Terminal(project)) as terminal:
         for answer in (b"1001", b"2001", b"3001"):
             terminal.enter(b"p total + 1")

@@ -87,7 +87,7 @@ def worker(monkeypatch) -> Iterator[Worker]:
     worker.close()
 
 
-def test_runs_share_a_semaphore_of_their_module(worker):
+def test_async_runs_can_share_a_module_level_semaphore(worker):
     only_one = asyncio.Semaphore(1)
     inside = []
 
@@ -104,7 +104,7 @@ def test_runs_share_a_semaphore_of_their_module(worker):
     assert len(set(threads)) == 1
 
 
-def test_more_runs_take_no_more_connections(worker):
+def test_many_async_runs_share_a_few_connections(worker):
     @step
     async def ask():
         return await sync_to_async(server_process)()
@@ -124,7 +124,7 @@ def server_process():
         return cursor.fetchone()[0]
 
 
-def test_a_context_variable_that_a_body_sets_stays_with_its_run(worker):
+def test_a_context_variable_that_a_workflow_sets_stays_with_its_run(worker):
     @step
     async def name():
         return tenant.get()
@@ -169,7 +169,7 @@ def test_session_settings_of_one_call_do_not_reach_the_next_call(worker):
     assert "changed" not in worker.run(changes.enqueue())[0]
 
 
-def test_a_body_that_is_stopped_ends_in_its_finally_and_records_nothing_more(worker):
+def test_a_cancelled_async_workflow_cannot_run_steps_in_its_finally_block(worker):
     entered, seen = threading.Event(), []
 
     @step
@@ -197,7 +197,7 @@ def test_a_body_that_is_stopped_ends_in_its_finally_and_records_nothing_more(wor
     assert (handle.status, worker.slots.active.totals["superseded"]) == (Status.CANCELLED, 1)
 
 
-def test_a_run_that_is_still_running_when_the_worker_ends_is_not_settled(worker):
+def test_an_async_run_interrupted_by_shutdown_gets_no_outcome(worker):
     entered, ended = threading.Event(), []
 
     @workflow
@@ -315,7 +315,7 @@ def test_a_call_that_blocks_the_loop_is_reported_once_with_its_run_and_line(work
     assert "let_go.wait(LONGEST)" in record.getMessage()
 
 
-def test_async_steps_of_a_blocking_body_run_on_the_same_loop(worker):
+def test_async_steps_of_a_blocking_workflow_run_on_the_same_loop(worker):
     @step
     async def where():
         await sync_to_async(server_process)()
@@ -331,7 +331,7 @@ def test_async_steps_of_a_blocking_body_run_on_the_same_loop(worker):
     assert handle.result() == [worker.loop.thread_id] * 2
 
 
-def test_a_sync_body_is_stopped_when_its_run_is_lost_during_an_async_step(worker):
+def test_a_sync_workflow_is_stopped_when_its_run_is_lost_during_an_async_step(worker):
     entered, seen = threading.Event(), []
 
     @step
@@ -355,7 +355,7 @@ def test_a_sync_body_is_stopped_when_its_run_is_lost_during_an_async_step(worker
     assert seen == ["cancelled"]
 
 
-def test_two_calls_of_one_socket_reader_are_not_taken_for_one_that_blocks(worker, caplog):
+def test_two_calls_of_a_socket_callback_are_not_reported_as_a_blocked_loop(worker, caplog):
     ours, theirs = socket.socketpair()
     inside, leave = threading.Semaphore(0), threading.Semaphore(0)
 
@@ -377,7 +377,7 @@ def test_two_calls_of_one_socket_reader_are_not_taken_for_one_that_blocks(worker
 
 
 @pytest.mark.parametrize("kind", ["task of an async body", "async_to_sync in a sync body"])
-def test_a_cancel_reaches_a_step_that_the_body_does_not_await_itself(worker, kind):
+def test_a_cancel_reaches_a_step_that_the_workflow_does_not_await_itself(worker, kind):
     entered, left = threading.Event(), threading.Event()
 
     @step

@@ -38,7 +38,7 @@ def query(statement):
 
 
 @pytest.mark.parametrize("call", [lambda: set_event("a", 1), lambda: echo.enqueue(1)], ids=["event", "child"])
-def test_a_connection_that_a_step_lost_in_silence_does_not_fail_the_next_call(worker, call):
+def test_a_connection_error_swallowed_by_a_step_does_not_fail_the_next_call(worker, call):
     @step
     def best_effort():
         with suppress(DatabaseError):
@@ -106,7 +106,7 @@ def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings,
     assert [run.result(timeout=30) for run in runs] == ["alone"] * 3
 
 
-def test_the_other_suspects_are_back_in_the_queue_before_one_starts(worker, settings):
+def test_other_runs_suspected_of_crashing_are_requeued_before_one_starts(worker, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
 
     @workflow(name="test.suspect")
@@ -152,7 +152,7 @@ def test_no_other_queue_is_claimed_from_while_a_run_is_on_its_last_attempt(worke
     assert not released  # A crash between the claim and the release would have counted against both runs.
 
 
-def test_a_stall_of_the_process_is_not_taken_for_a_database_that_does_not_answer(monkeypatch):
+def test_a_stall_of_the_process_is_not_mistaken_for_a_database_that_does_not_answer(monkeypatch):
     class Waits(Service):
         def tick(self):
             query("SELECT pg_advisory_xact_lock(7)")

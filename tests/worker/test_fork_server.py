@@ -153,7 +153,7 @@ def test_children_start_through_the_projects_own_command(project, enqueue, comma
     assert project.start(*command.split()).says("sent with --outbox=own").stop() == 0
 
 
-def test_children_of_call_command_do_not_repeat_the_script(project, enqueue):
+def test_child_processes_of_call_command_do_not_rerun_the_calling_script(project, enqueue):
     project.write("script.py", "import django; django.setup(); print('the script runs')")
     project.write("script.py", CALL_COMMAND.format("processes=2"))
     enqueue()
@@ -260,7 +260,7 @@ def test_handlers_that_are_subclassed_or_changed_in_a_process_get_each_line_once
     assert (project.folder / "replaced.log").read_text().split() == ["late", "lost"]
 
 
-def test_a_filter_that_each_process_adds_when_it_starts_runs_where_the_code_does(project, enqueue):
+def test_a_log_filter_added_on_process_start_sees_the_thread_state_of_the_job(project, enqueue):
     project.write(
         "app/workflows.py",
         """

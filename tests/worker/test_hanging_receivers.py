@@ -42,7 +42,7 @@ def may_return(transactional_db, settings, monkeypatch):
     until(lambda: "durable-poller" not in {thread.name for thread in threading.enumerate()})
 
 
-def test_the_worker_logs_the_stack_and_exits(may_return, caplog):
+def test_a_worker_with_a_hanging_receiver_logs_the_stack_and_exits(may_return, caplog):
     echo.enqueue(1)
     stuck = worker.Worker(parse_keywords({}), StopRequests(), has_own_process=True)
     with ThreadPoolExecutor(1) as thread:
@@ -51,7 +51,7 @@ def test_the_worker_logs_the_stack_and_exits(may_return, caplog):
     assert not Executor.objects.alive().exists()
 
 
-def test_a_worker_in_a_web_server_counts_as_dead_until_the_call_returns(may_return, caplog):
+def test_a_background_worker_counts_as_dead_until_a_hanging_receiver_returns(may_return, caplog):
     background = BackgroundWorker()
     echo.enqueue(1)
     background.start()

@@ -57,7 +57,7 @@ def enqueue_and_wait(value):
         connections.close_all()
 
 
-def test_an_asgi_server_starts_and_stops_it_and_requests_go_to_the_application():
+def test_asgi_lifespan_starts_and_stops_the_worker_and_requests_reach_the_application():
     Queue.objects.get_or_create(name="default")
     seen = []
 
@@ -83,11 +83,11 @@ def test_an_asgi_server_starts_and_stops_it_and_requests_go_to_the_application()
 
 
 @pytest.mark.parametrize("options", [{"queue": "mail"}, {"queues": "mail"}, {"queues": ["mail", "mail"]}])
-def test_a_queue_can_be_named_as_in_the_command(options):
+def test_a_background_worker_accepts_the_queue_options_of_the_command(options):
     assert BackgroundWorker(**options).options.queues == ("mail",)
 
 
-def test_switches_have_the_names_of_the_command_and_their_opposites():
+def test_a_background_worker_accepts_positive_and_negated_command_flags():
     options = BackgroundWorker(no_listen=True, no_maintenance=False, schedules=False, exclude="mail").options
     assert (options.listens, options.maintains, options.schedules) == (False, True, False)
     assert options.exclude == ("mail",)
@@ -108,7 +108,7 @@ def test_invalid_options_keep_the_application_from_loading(options, error, word)
         with_worker(None, **options)
 
 
-def test_it_does_not_freeze_the_objects_of_the_web_server():
+def test_a_background_worker_does_not_freeze_the_garbage_collector():
     frozen, worker = gc.get_freeze_count(), BackgroundWorker(slots=1)
     worker.start()
     worker.stop()

@@ -34,7 +34,7 @@ def lease_left() -> timedelta:
     return left
 
 
-def test_the_first_heartbeat_registers_the_executor_with_a_full_lease(heartbeat):
+def test_the_first_heartbeat_registers_the_worker_with_a_full_lease(heartbeat):
     changes = []
     heartbeat.on_change = lambda: changes.append(heartbeat.executor)
     assert heartbeat.executor is None
@@ -44,7 +44,7 @@ def test_the_first_heartbeat_registers_the_executor_with_a_full_lease(heartbeat)
     assert timedelta(seconds=2990) < lease_left() <= timedelta(seconds=3000)
 
 
-def test_the_executor_row_holds_the_hostname_version_and_queues(db):
+def test_the_worker_row_stores_the_hostname_version_and_queues(db):
     Heartbeat(registration(name="here", app_version="v1", queues=("a", "b"))).tick()
     row = Executor.objects.get()
     assert (row.hostname, row.app_version, row.queues) == ("here", "v1", ["a", "b"])
@@ -58,7 +58,7 @@ def test_a_version_is_registered_once_and_is_not_promoted_again(db):
     assert AppVersion.objects.get().promoted_at == first.promoted_at
 
 
-def test_each_start_registers_a_new_executor(db):
+def test_each_start_registers_a_new_worker_row(db):
     one, other = Heartbeat(registration()), Heartbeat(registration())
     one.tick()
     other.tick()
@@ -89,7 +89,7 @@ def test_a_lapsed_lease_allows_no_claims_and_each_lapse_is_logged_once(caplog):
     assert events == ["registered", "lease_lapsed", "lease_renewed", "lease_lapsed", "lease_renewed"]
 
 
-def test_a_lapsed_lease_is_renewed_if_nobody_recovered_its_executor(heartbeat):
+def test_an_expired_lease_is_renewed_if_the_worker_was_not_yet_recovered(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
     Executor.objects.update(lease_expires_at=Now() - timedelta(seconds=60))
@@ -98,7 +98,7 @@ def test_a_lapsed_lease_is_renewed_if_nobody_recovered_its_executor(heartbeat):
     assert lease_left() > timedelta(seconds=2990)
 
 
-def test_a_worker_whose_row_was_deleted_registers_a_new_executor_and_reports_it_once(heartbeat, caplog):
+def test_a_worker_whose_row_was_deleted_registers_again_and_reports_it_once(heartbeat, caplog):
     heard = []
 
     def hear(sender: object, **facts: object) -> None:
@@ -134,7 +134,7 @@ def told_when_lost(heartbeat, caplog):
 
 
 @pytest.mark.django_db(transaction=True)
-class TestWhyItWasLost:
+class TestLeaseLossReason:
     def test_a_lease_lost_in_an_outage_is_blamed_on_the_database(self, heartbeat, caplog):
         heartbeat.tick()
         miss_a_renewal(heartbeat)
@@ -142,27 +142,27 @@ class TestWhyItWasLost:
         assert "database was unavailable" in told
         assert "starved" not in told
 
-    def test_an_outage_that_the_lease_survived_is_not_blamed(self, heartbeat, caplog):
+    def test_an_earlier_outage_is_not_blamed_for_a_lost_lease(self, heartbeat, caplog):
         heartbeat.tick()
         miss_a_renewal(heartbeat)
         heartbeat.tick()
         assert "starved" in told_when_lost(heartbeat, caplog)
 
-    def test_a_connection_found_dead_after_the_lease_ended_is_not_blamed(self, caplog):
+    def test_a_connection_error_after_the_lease_expired_is_not_blamed_for_its_loss(self, caplog):
         heartbeat = Heartbeat(registration(lease=1e-9))
         heartbeat.tick()
         miss_a_renewal(heartbeat)
         assert "starved" in told_when_lost(heartbeat, caplog)
 
 
-def test_finish_deletes_the_row_of_an_executor_without_runs(heartbeat):
+def test_shutdown_deletes_the_row_of_a_worker_without_runs(heartbeat):
     heartbeat.tick()
     heartbeat.finish()
     assert heartbeat.executor is None
     assert not Executor.objects.exists()
 
 
-def test_runs_that_are_left_at_finish_can_be_recovered_at_once(heartbeat):
+def test_runs_left_at_shutdown_can_be_recovered_immediately(heartbeat):
     echo.enqueue(1)
     heartbeat.tick()
     executor = heartbeat.executor
@@ -173,12 +173,12 @@ def test_runs_that_are_left_at_finish_can_be_recovered_at_once(heartbeat):
     assert WorkflowStatus.objects.get().executor_id is None
 
 
-def test_finish_does_nothing_before_the_first_heartbeat(heartbeat):
+def test_shutdown_before_the_first_heartbeat_does_nothing(heartbeat):
     heartbeat.finish()
     assert not Executor.objects.exists()
 
 
-def test_the_file_is_touched_when_the_lease_is_renewed_and_only_then(tmp_path):
+def test_the_heartbeat_file_is_touched_on_each_lease_renewal(tmp_path):
     file = tmp_path / "beat"
     heartbeat = Heartbeat(registration(), file)
     assert not file.exists()
@@ -189,7 +189,7 @@ def test_the_file_is_touched_when_the_lease_is_renewed_and_only_then(tmp_path):
     assert file.exists()
 
 
-def test_a_file_that_cannot_be_written_stops_no_heartbeat(tmp_path):
+def test_an_unwritable_heartbeat_file_does_not_stop_the_heartbeat(tmp_path):
     heartbeat = Heartbeat(registration(), tmp_path / "no such folder" / "beat")
     heartbeat.tick()
     assert heartbeat.executor is not None

@@ -74,7 +74,7 @@ def test_a_loop_that_is_left_running_serves_later_runs_and_does_not_affect_the_e
     assert [record.workflow_id for record in list_records(caplog, "loop_left")] == [runs[0].id]
 
 
-def test_the_threads_of_to_thread_keep_a_loop_that_is_left_running(start_worker, request):
+def test_an_event_loop_left_running_in_to_thread_is_kept_for_later_calls(start_worker, request):
     loop, started = asyncio.new_event_loop(), set()
     request.addfinalizer(loop.close)
 
@@ -168,7 +168,7 @@ def test_a_run_that_a_blocked_loop_does_not_start_is_released(start_worker, monk
 
 
 @pytest.mark.slow
-def test_a_worker_in_a_web_server_outlives_its_limits(start_worker, caplog):
+def test_a_background_worker_recycles_at_max_tasks_and_ignores_max_memory(start_worker, caplog):
     caplog.set_level("INFO", "django_durable")
     runs = [echo.enqueue(number) for number in range(5)]
     start_worker(max_tasks=2, max_memory=1)

@@ -64,12 +64,12 @@ def cut_listeners() -> int:
         return int(cursor.fetchone()[0])
 
 
-def test_an_enqueue_is_heard_when_it_commits(ear):
+def test_the_listener_is_notified_when_an_enqueue_commits(ear):
     echo.enqueue(1)
     assert ear.hears()
 
 
-def test_an_enqueue_that_is_rolled_back_is_not_heard(ear):
+def test_the_listener_is_not_notified_of_a_rolled_back_enqueue(ear):
     from django.db import transaction
 
     with transaction.atomic():
@@ -101,7 +101,7 @@ def test_a_connect_is_followed_by_one_more_poll():
     listener.finish()
 
 
-def test_a_probe_of_another_worker_is_no_notification(ear):
+def test_the_listener_ignores_the_probe_notification_of_another_worker(ear):
     other = Ear()
     other.service_thread.start()
     assert other.hears()

@@ -88,7 +88,7 @@ NEXT_WRITES = {
 
 
 @pytest.mark.parametrize("write", NEXT_WRITES.values(), ids=NEXT_WRITES)
-def test_nothing_is_written_on_top_of_a_lost_step(write):
+def test_a_run_replays_instead_of_writing_after_a_failover_loses_its_last_step(write):
     calls = []
 
     @workflow(name="test.transfer")
@@ -108,7 +108,7 @@ def test_nothing_is_written_on_top_of_a_lost_step(write):
     assert WorkflowStatus.objects.filter(parent_id=run.id).count() <= 1
 
 
-def test_an_async_body_repeats_the_lost_steps_of_its_branches():
+def test_an_async_workflow_repeats_the_lost_steps_of_its_branches():
     first_is_lost, begun = threading.Event(), []
 
     @step
@@ -130,7 +130,7 @@ def test_an_async_body_repeats_the_lost_steps_of_its_branches():
     assert len(begun) == 2
 
 
-def test_a_record_that_an_older_snapshot_cannot_see_is_not_taken_for_lost():
+def test_a_checkpoint_invisible_to_an_older_snapshot_is_not_treated_as_lost():
     has_snapshot, is_recorded, begun = threading.Event(), threading.Event(), []
 
     @step(atomic=True)
@@ -175,7 +175,7 @@ def test_a_run_whose_outcome_was_lost_runs_again_while_others_of_its_claim_are_r
     assert long.result(timeout=30)
 
 
-def test_a_cancelled_run_gives_up_its_slot_in_a_limit_again_if_that_commit_was_lost():
+def test_the_slot_of_a_cancelled_run_is_freed_again_if_a_failover_loses_that_commit():
     Queue.objects.set("default", concurrency=1)
     rows = []
 

@@ -25,7 +25,7 @@ def cut_own_connection() -> None:
         cursor.execute("SELECT pg_terminate_backend(pg_backend_pid())")
 
 
-def test_an_atomic_step_whose_commit_was_not_answered_is_not_done_twice(drain):
+def test_an_atomic_step_whose_commit_response_was_lost_is_not_done_twice(drain):
     tries = []
 
     @step(atomic=True)
@@ -48,7 +48,7 @@ def test_an_atomic_step_whose_commit_was_not_answered_is_not_done_twice(drain):
     assert run.status == Status.SUCCESS
 
 
-def test_an_atomic_step_whose_commit_was_not_answered_does_not_fail_on_its_own_row(drain):
+def test_an_atomic_step_whose_commit_response_was_lost_does_not_fail_on_its_own_row(drain):
     @step(atomic=True)
     def book() -> int:
         transaction.on_commit(cut_own_connection)
@@ -84,7 +84,7 @@ def test_an_atomic_step_that_lost_its_connection_before_the_commit_runs_again(dr
     assert Ledger.objects.filter(run_id=run.id).count() == 1
 
 
-def test_a_connection_lost_inside_an_atomic_block_is_an_outage_though_another_is_open_by_then(db):
+def test_a_connection_lost_in_an_atomic_block_is_an_outage_even_after_reconnecting(db):
     with pytest.raises(OperationalError) as lost, transaction.atomic():
         cut_own_connection()
     assert connection.is_usable()
@@ -151,7 +151,7 @@ class SlowCommit:
         raise AssertionError(f"nobody waited for {what}")
 
 
-def test_a_commit_that_is_still_under_way_when_its_client_tries_again_is_not_doubled(db):
+def test_a_commit_that_is_still_in_progress_when_its_client_tries_again_is_not_doubled(db):
     @workflow(name="test.tell")
     def tell(other: str) -> str:
         send(other, "once")
@@ -166,7 +166,7 @@ def test_a_commit_that_is_still_under_way_when_its_client_tries_again_is_not_dou
     assert Message.objects.filter(workflow_id=receiver.id).count() == 1
 
 
-def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(db):
+def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_in_progress(db):
     tries = []
 
     @step(atomic=True)
@@ -185,7 +185,7 @@ def test_an_atomic_step_is_not_called_again_while_its_commit_is_still_under_way(
     assert len(tries) == 1
 
 
-def test_a_cancel_whose_commit_was_not_answered_still_returns_the_cancelled_run(db):
+def test_a_cancel_whose_commit_response_was_lost_still_returns_the_cancelled_run(db):
     @workflow(name="test.stop")
     def stop(other: str) -> list[str]:
         return control.cancel([other])

@@ -56,7 +56,7 @@ def test_the_timer_polls_again_at_once_after_it_queued_a_run(db):
     assert maintenance_timer.tick() == REREAD_INTERVAL
 
 
-def test_the_timer_requeues_woken_runs_that_hold_no_place(db):
+def test_the_timer_requeues_woken_runs_that_gave_up_their_slot(db):
     QueueFactory.create(name="light", waiting_holds_slot=False)
     past = TransactionNow() - timedelta(seconds=1)
     waiting = {"status": Status.WAITING, "queue": "light", "claim_seq": None}
@@ -81,7 +81,7 @@ def answer_notification(maintenance_timer: MaintenanceTimer, clock: StillClock) 
     return waited
 
 
-def test_the_timer_answers_notifications_less_often_while_nothing_is_due(db, clock):
+def test_the_timer_backs_off_on_notifications_while_nothing_is_due(db, clock):
     maintenance_timer = MaintenanceTimer("default")
     waits = [answer_notification(maintenance_timer, clock) for _ in range(8)]
     assert waits[0] == 0 < waits[1] <= SOON
@@ -91,7 +91,7 @@ def test_the_timer_answers_notifications_less_often_while_nothing_is_due(db, clo
     assert answer_notification(maintenance_timer, clock) == 0
 
 
-def test_the_timer_answers_at_once_after_a_quiet_period(db, clock):
+def test_the_timer_reacts_to_a_notification_immediately_after_a_quiet_period(db, clock):
     maintenance_timer = MaintenanceTimer("default")
     for _ in range(8):
         answer_notification(maintenance_timer, clock)

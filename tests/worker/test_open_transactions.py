@@ -113,7 +113,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS.values(), ids=CALLS)
-def test_runs_that_wait_for_a_lock_leave_their_slots(start_worker, call):
+def test_runs_that_wait_for_a_lock_free_their_slots(start_worker, call):
     @workflow(name="open.caller")
     def caller():
         call()
@@ -130,7 +130,7 @@ def test_runs_that_wait_for_a_lock_leave_their_slots(start_worker, call):
     assert Message.objects.count() == 1 + (MANY if call in (CALLS["send"], send_in_step) else 0)
 
 
-def test_async_runs_that_wait_for_a_lock_leave_their_slots_and_threads(start_worker):
+def test_async_runs_that_wait_for_a_lock_free_their_slots_and_threads(start_worker):
     @workflow(name="open.async_sender")
     async def sender():
         await asend("ledger", 1)
@@ -148,7 +148,7 @@ def test_async_runs_that_wait_for_a_lock_leave_their_slots_and_threads(start_wor
     assert [run.result(timeout=20) for run in runs] == [None] * 10
 
 
-def test_runs_with_an_uncommitted_message_leave_their_slots(start_worker):
+def test_runs_with_an_uncommitted_message_free_their_slots(start_worker):
     runs = [ledger.enqueue() for _ in range(MANY)]
     with left_open(send_many, runs, "hello"):
         start_worker()
@@ -156,7 +156,7 @@ def test_runs_with_an_uncommitted_message_leave_their_slots(start_worker):
     assert [run.result(timeout=20) for run in runs] == ["hello"] * MANY
 
 
-def test_outcomes_that_would_wake_locked_runs_take_no_slots(start_worker):
+def test_finished_children_of_locked_parents_do_not_occupy_slots(start_worker):
     parents = [parent.enqueue(f"child {number}") for number in range(MANY)]
     drain()
     send_many([f"child {number}" for number in range(MANY)], "done")
@@ -166,7 +166,7 @@ def test_outcomes_that_would_wake_locked_runs_take_no_slots(start_worker):
     assert [run.result(timeout=20) for run in parents] == ["done"] * MANY
 
 
-def test_runs_that_return_from_a_lock_do_not_exceed_the_slots(start_worker):
+def test_runs_that_resume_after_a_lock_wait_do_not_exceed_the_slot_count(start_worker):
     working, seen = set(), []
 
     @step
@@ -197,7 +197,7 @@ def test_runs_that_return_from_a_lock_do_not_exceed_the_slots(start_worker):
     assert max(seen) <= SLOTS
 
 
-def test_the_log_names_the_transaction_once(start_worker, caplog, monkeypatch):
+def test_a_blocking_transaction_is_logged_once(start_worker, caplog, monkeypatch):
     monkeypatch.setattr(locks, "_reports", {})
     ledger.using(id="ledger").enqueue()
     drain()
@@ -286,7 +286,7 @@ def test_two_transactions_can_enqueue_the_same_run_and_then_change_it(age):
 
 
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 5}])
-def test_a_held_run_waits_for_its_caller_but_one_with_an_open_message_does_not(limits):
+def test_an_uncommitted_duplicate_enqueue_delays_a_run_but_an_uncommitted_message_does_not(limits):
     Queue.objects.set("default", **limits)
     held, other = echo.using(id="held").enqueue(1), echo.using(id="other").enqueue(2)
     with left_open(echo.using(id="held").enqueue, 1), left_open(send, other, "hello"):

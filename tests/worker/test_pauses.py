@@ -66,7 +66,7 @@ def test_many_runs_that_became_due_during_a_pause_wake_after_it(worker):
 
 
 @pytest.mark.parametrize("kind", ["retries", "sleeps", "async retries", "async sleeps"])
-def test_a_run_stops_at_a_wait_that_is_too_short_to_suspend_it(worker, kind):
+def test_pausing_a_workflow_suspends_its_run_even_at_a_short_wait(worker, kind):
     calls = []
     is_repaired = False
 
@@ -112,7 +112,7 @@ def test_priorities_and_limits_apply_behind_a_paused_backlog():
 
 
 @pytest.mark.parametrize("backlog", [10, BACKLOG])
-def test_claims_start_behind_a_paused_backlog_only_if_it_is_long(backlog, monkeypatch):
+def test_claims_use_a_cursor_to_skip_a_paused_backlog_only_if_it_is_long(backlog, monkeypatch):
     workflow(name="shop.sync")(lambda: None).enqueue_many([((), {})] * backlog)
     control.pause_workflows("shop.sync")
     Limit.objects.set("unrelated", concurrency=1)

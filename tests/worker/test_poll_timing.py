@@ -75,7 +75,7 @@ def test_an_idle_worker_polls_all_its_queues_together_once_per_interval(clock):
 
 
 @pytest.mark.parametrize("size", [1, 16])
-def test_each_worker_answers_a_run_of_a_trickle_with_one_claim(clock, size):
+def test_an_occasional_enqueue_causes_one_claim_per_worker_and_no_polls(clock, size):
     fleet = Fleet(clock, size)
     fleet.pick_up(1.0)
     fleet.polls = fleet.claims = 0
@@ -109,7 +109,7 @@ def test_notifications_about_the_work_of_others_cause_few_queries_and_a_short_de
     assert fleet.pick_up(1.0) == 0.0
 
 
-def test_a_single_notification_in_vain_hardly_delays_the_next_run(clock):
+def test_one_spurious_notification_barely_delays_the_next_run(clock):
     fleet = Fleet(clock)
     for _ in range(10):
         fleet.run_for(1.0)

@@ -149,7 +149,7 @@ def ready(count: int, queue: str = "default", **options: object) -> None:
     echo.using(queue=queue, **options).enqueue_many([((number,), {}) for number in range(count)])
 
 
-def test_it_claims_for_the_free_slots_and_no_more():
+def test_the_poller_claims_only_as_many_runs_as_there_are_free_slots():
     ready(5)
     watch = Watch(slots=3)
     assert watch.tick() == math.inf
@@ -192,7 +192,7 @@ def test_a_notification_for_an_unknown_queue_has_the_queues_reread_within_a_seco
     assert wanted == [clock.now + 1]
 
 
-def test_without_a_lease_it_claims_nothing():
+def test_the_poller_claims_nothing_without_a_lease():
     ready(1)
     watch = Watch(slots=1)
     watch.lease.executor = None
@@ -200,7 +200,7 @@ def test_without_a_lease_it_claims_nothing():
     assert watch.taken == []
 
 
-def test_the_poller_claims_for_the_new_executor_after_the_executor_changes():
+def test_the_poller_claims_under_the_new_id_after_the_worker_registers_again():
     ready(2)
     watch = Watch(slots=1)
     watch.tick()
@@ -211,7 +211,7 @@ def test_the_poller_claims_for_the_new_executor_after_the_executor_changes():
     assert Executor.objects.get(runs__status=Status.PENDING) == second
 
 
-def test_once_it_is_closed_it_claims_nothing():
+def test_a_closed_poller_claims_nothing():
     ready(1)
     watch = Watch(slots=1)
     watch.poller.close()
@@ -219,7 +219,7 @@ def test_once_it_is_closed_it_claims_nothing():
     assert watch.taken == []
 
 
-def test_runs_that_closed_slots_refuse_are_released():
+def test_runs_claimed_after_the_pool_closes_are_released():
     ready(2)
     watch = Watch(slots=2)
     given_back: list[Run] = []
@@ -229,7 +229,7 @@ def test_runs_that_closed_slots_refuse_are_released():
     assert len(given_back) == 2
 
 
-def test_runs_that_are_being_released_are_not_mistaken_for_strays(caplog, clock):
+def test_runs_being_released_are_not_reported_as_orphaned(caplog, clock):
     ready(1)
     watch = Watch(slots=1)
     watch.pool.close()
@@ -261,7 +261,7 @@ def test_the_poller_polls_less_often_while_it_listens_for_notifications():
     assert LISTENING_INTERVAL * 0.95 <= watch.tick() <= LISTENING_INTERVAL * 1.05
 
 
-def test_a_queue_has_an_interval_of_its_own():
+def test_a_queue_can_have_its_own_poll_interval():
     QueueFactory.create(name="slow", polling_interval=100.0)
     watch = Watch(slots=1, interval=10.0)
     assert 9.5 <= watch.tick() <= 10.5
@@ -271,7 +271,7 @@ def test_a_queue_has_an_interval_of_its_own():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock):
+def test_a_notification_for_a_queue_triggers_one_claim(clock):
     QueueFactory.create(name="other")
     ready(1, "other")
     watch = Watch(slots=3, listens=True)
@@ -286,7 +286,7 @@ def test_a_notification_that_names_a_queue_is_answered_with_one_claim(clock):
     assert watch.taken == ["other", "other"]
 
 
-def test_a_notification_that_arrives_while_the_slots_are_full_is_answered_when_one_is_free():
+def test_a_notification_received_while_slots_are_full_is_handled_when_one_frees_up():
     QueueFactory.create(name="other")
     ready(1)
     watch = Watch(slots=1, listens=True)
@@ -315,7 +315,7 @@ def test_the_poller_polls_again_soon_after_it_finds_work():
     assert 0 <= watch.tick() <= SOON
 
 
-def test_work_in_several_queues_is_taken_in_turn():
+def test_the_poller_alternates_between_queues():
     names = [QueueFactory.create().name for _ in range(3)]
     for name in names:
         ready(5, name)
@@ -339,7 +339,7 @@ def test_no_queue_is_starved_by_another():
     assert order.count("trickle") == 2
 
 
-def test_a_paused_queue_is_not_asked_for(django_assert_num_queries):
+def test_a_paused_queue_is_not_polled(django_assert_num_queries):
     ready(1)
     Queue.objects.pause()
     watch = Watch(slots=1)
@@ -360,7 +360,7 @@ def test_only_the_named_queues_are_served():
     assert watch.taken == ["a"]
 
 
-def test_a_named_queue_without_a_row_is_reported_once_and_served_when_it_comes(caplog):
+def test_a_missing_queue_is_reported_once_and_served_when_it_is_created(caplog):
     with caplog.at_level(logging.WARNING, "django_durable"):
         watch = Watch(slots=1, only=("later",))
         watch.served_queues.tick()
@@ -381,7 +381,7 @@ def test_a_queue_whose_poll_interval_is_not_below_the_lease_is_reported_once(cap
     assert [(record.event, record.queue) for record in caplog.records] == [("seldom", "slow")]
 
 
-def test_a_queue_that_is_gone_is_forgotten_and_one_that_is_back_is_served():
+def test_a_deleted_queue_is_dropped_and_served_again_when_recreated():
     watch = Watch(slots=1)
     row = Queue.objects.get()
     Queue.objects.all().delete()
@@ -394,7 +394,7 @@ def test_a_queue_that_is_gone_is_forgotten_and_one_that_is_back_is_served():
     assert watch.taken == ["default"]
 
 
-def test_a_change_of_the_queues_wakes_it():
+def test_a_new_queue_wakes_the_poller():
     watch = Watch(slots=1)
     watch.served_queues.on_change = watch.poller.wake
     watch.served_queues.tick()
@@ -404,7 +404,7 @@ def test_a_change_of_the_queues_wakes_it():
     assert watch.wakes == 1
 
 
-def test_a_run_that_ends_in_this_worker_frees_its_place_for_the_next_claim_at_once():
+def test_a_finished_run_immediately_frees_capacity_for_the_next_claim():
     Queue.objects.update(concurrency=1)
     ready(2)
     watch = Watch(slots=5)
@@ -465,7 +465,7 @@ def test_a_run_that_suspends_here_wakes_on_time_despite_a_long_poll_interval(mon
 
 
 @pytest.mark.parametrize("code", ["55P03", "40001"])
-def test_a_claim_that_meets_a_lock_or_a_conflict_is_tried_again_soon(code, caplog, clock):
+def test_a_claim_that_meets_a_lock_or_a_conflict_is_retried_soon(code, caplog, clock):
     ready(1)
     watch = Watch(slots=1, interval=100.0)
     with fault(code, times=1, condition=CLAIMS):
@@ -477,7 +477,7 @@ def test_a_claim_that_meets_a_lock_or_a_conflict_is_tried_again_soon(code, caplo
 
 
 @pytest.mark.parametrize("code", ["40P01", "22012", "P0001"])
-def test_a_claim_error_other_than_a_conflict_is_logged_once_and_the_queue_is_tried_again(code, caplog):
+def test_a_claim_error_other_than_a_conflict_is_logged_once_and_the_queue_is_retried(code, caplog):
     ready(1)
     watch = Watch(slots=1)
     with fault(code, times=2, condition=CLAIMS), caplog.at_level(logging.INFO, "django_durable"):
@@ -491,7 +491,7 @@ def test_a_claim_error_other_than_a_conflict_is_logged_once_and_the_queue_is_tri
     ]
 
 
-def test_a_queue_whose_runs_a_receiver_refuses_stops_no_other(caplog):
+def test_a_queue_whose_runs_a_receiver_rejects_does_not_block_other_queues(caplog):
     for name in ("bad", "good"):
         QueueFactory.create(name=name)
         ready(2, name)
@@ -523,7 +523,7 @@ def test_a_full_poll_records_whether_it_found_work():
     assert watch.poller.last_full_poll == (number, False)
 
 
-def test_a_full_poll_does_not_count_before_the_queues_are_read():
+def test_a_full_poll_is_not_recorded_before_the_queue_list_is_loaded():
     watch = Watch(slots=2)
     watch.served_queues.is_read = False
     watch.poller.poll_all()
@@ -531,7 +531,7 @@ def test_a_full_poll_does_not_count_before_the_queues_are_read():
     assert watch.poller.last_full_poll.number == 0
 
 
-def test_the_poller_claims_nothing_until_it_may_begin():
+def test_the_poller_claims_nothing_until_the_worker_is_ready():
     ready(1)
     watch = Watch(slots=1)
     watch.poller.may_begin = lambda: False

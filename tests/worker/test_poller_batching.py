@@ -68,7 +68,7 @@ def test_after_the_wait_one_query_writes_the_outcome_and_claims_the_next_run(ful
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == SLOTS
 
 
-def test_enough_outcomes_end_the_wait_early(full):
+def test_a_batch_is_written_early_once_it_has_enough_outcomes(full):
     full.end(1)
     full.tick()
     full.wakes = 0
@@ -76,7 +76,7 @@ def test_enough_outcomes_end_the_wait_early(full):
     assert full.wakes == 1
 
 
-def test_a_checkpoint_ends_the_wait_early(full):
+def test_a_checkpoint_causes_the_batch_to_be_written_early(full):
     full.end(1)
     full.tick()
     full.wakes = 0
@@ -99,7 +99,7 @@ def test_the_worker_claims_more_runs_than_it_has_slots_when_runs_are_quick(full,
     assert len(full.taken) > SLOTS
 
 
-def test_a_fair_queue_is_claimed_ahead_until_it_gets_a_limit(monkeypatch, clock, settings):
+def test_runs_are_prefetched_from_a_fair_queue_until_it_gets_a_limit(monkeypatch, clock, settings):
     settings.DURABLE = {"CURSORS": "never"}
     Queue.objects.set("default", fair=True)
     full = Full()
@@ -119,7 +119,7 @@ def test_a_fair_queue_is_claimed_ahead_until_it_gets_a_limit(monkeypatch, clock,
 
 
 @pytest.mark.parametrize("sender", [WorkflowStatus, None])
-def test_a_receiver_does_not_keep_the_worker_from_claiming_ahead(full, monkeypatch, clock, sender):
+def test_a_receiver_does_not_keep_the_worker_from_prefetching(full, monkeypatch, clock, sender):
     def receiver(**_):
         pass
 
@@ -141,7 +141,7 @@ def given_back(full, monkeypatch, clock):
     return given_back
 
 
-def test_runs_that_were_claimed_ahead_are_released_if_no_run_ends(full, given_back, clock):
+def test_runs_that_were_prefetched_are_released_if_no_run_ends(full, given_back, clock):
     unstarted = full.pool.owned[SLOTS:]
     assert 0 < full.tick() < 2 * STALLED
     assert not given_back
@@ -162,14 +162,14 @@ def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, g
     assert (given_back, full.pool.unstarted) == ([], 1)
 
 
-def test_runs_that_were_claimed_ahead_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
+def test_runs_that_were_prefetched_are_released_if_runs_end_slowly(full, given_back, clock, monkeypatch):
     monkeypatch.setattr("django_durable.worker.pool.slots.STALLED", 30.0)
     clock.now += 2 * MAX_WAIT_FOR_SLOT
     full.tick()
     assert given_back
 
 
-def test_another_queue_gets_its_turn_while_runs_are_claimed_ahead(full, given_back):
+def test_another_queue_gets_its_turn_while_runs_are_prefetched(full, given_back):
     Queue.objects.set("other")
     ready(1, "other")
     full.poller.served_queues.tick()

@@ -70,7 +70,7 @@ def test_the_poller_waits_no_longer_than_its_interval_for_a_rate_window(kind):
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_short_window_is_used_whenever_it_opens(kind):
+def test_the_poller_claims_each_time_a_short_rate_limit_window_reopens(kind):
     allow(kind, 2, 0.05)
     line(8)
     watch = Watch(slots=8, interval=100.0)
@@ -118,7 +118,7 @@ def test_the_reason_why_a_queue_is_held_back_is_logged_when_it_changes(caplog):
     assert told == ["the limits of the queue", ""]
 
 
-def test_the_end_of_a_run_lets_the_queues_go_on_that_wait_for_its_key():
+def test_a_finished_run_unblocks_other_queues_that_share_its_limit_key():
     Limit.objects.set("k", max_running=1)
     for queue in ("first", "second"):
         QueueFactory(name=queue)
@@ -131,7 +131,7 @@ def test_the_end_of_a_run_lets_the_queues_go_on_that_wait_for_its_key():
     assert {run.queue, *watch.taken} == {"first", "second"}
 
 
-def test_a_queue_that_waits_for_something_else_is_left_alone():
+def test_a_finished_run_does_not_trigger_a_poll_of_a_queue_blocked_by_another_key():
     Limit.objects.set("k", max_starts=1, per=3600)
     QueueFactory(name="other")
     ready(2, queue="other", limit_key="k")

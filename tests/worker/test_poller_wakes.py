@@ -105,7 +105,7 @@ def test_woken_runs_are_claimed_before_a_backlog_of_queued_runs(monkeypatch):
     assert [run.id for run in watch.pool.owned] == [woken.id]
 
 
-def test_a_woken_run_that_a_peer_suspended_is_found_within_an_interval_despite_a_backlog():
+def test_a_woken_run_that_another_worker_suspended_is_found_within_an_interval_despite_a_backlog():
     ready(20)
     watch = Watch(slots=1, interval=0.02)
     watch.tick()

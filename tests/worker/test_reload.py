@@ -52,7 +52,7 @@ def run(tmp_path, code):
     return log.read_text()
 
 
-def test_a_change_drains_the_worker_and_starts_the_next(tmp_path):
+def test_a_code_change_stops_the_worker_gracefully_and_starts_a_new_one(tmp_path):
     assert run(tmp_path, code=0) == "xx"
 
 

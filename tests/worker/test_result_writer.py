@@ -84,7 +84,7 @@ def test_all_waiting_outcomes_are_written_in_one_statement(desk, django_assert_n
     assert {held for _, held in desk.told} == {True}
 
 
-def test_a_busy_worker_collects_outcomes_while_bodies_wait_for_their_checkpoints(desk, monkeypatch):
+def test_a_busy_worker_collects_outcomes_while_workflows_wait_for_their_checkpoints(desk, monkeypatch):
     monkeypatch.setattr("django_durable.worker.services.writer.OUTCOME_INTERVAL", LONGEST)
     stepping, ended = claimed(2)
     desk.writer.write()
@@ -97,7 +97,7 @@ def test_a_busy_worker_collects_outcomes_while_bodies_wait_for_their_checkpoints
     assert desk.told == [(ended.id, True)]
 
 
-def test_a_caller_goes_on_when_its_row_is_committed_and_not_before(desk):
+def test_a_checkpoint_call_returns_only_after_its_row_is_committed(desk):
     (run,) = claimed(1)
     waiting = desk.checkpoint(run)
     assert not waiting.done()
@@ -116,7 +116,7 @@ def test_an_outcome_is_never_written_before_the_checkpoints_of_its_run(desk):
     assert statuses() == {run.id: Status.SUCCESS}
 
 
-def test_each_checkpoint_of_a_batch_is_checked_against_its_own_fence(desk):
+def test_each_checkpoint_in_a_batch_is_checked_against_its_own_claim_token(desk):
     mine, lost = claimed(2)
     WorkflowStatus.objects.filter(pk=lost.id).update(claim_token=ExecutorFactory.create().id)
     waiting = {run.id: desk.checkpoint(run) for run in (mine, lost)}
@@ -146,7 +146,7 @@ def test_only_the_current_of_two_executions_of_a_run_in_one_batch_is_written(des
     assert WorkflowStatus.objects.get().output == '"new"'
 
 
-def test_the_outcome_of_a_superseded_execution_is_answered_at_once_and_changes_nothing(desk):
+def test_the_outcome_of_a_superseded_execution_is_rejected_immediately(desk):
     (run,) = claimed(1)
     desk.end(run, NoLongerOwned())
     assert desk.told == [(run.id, False)]
@@ -154,7 +154,7 @@ def test_the_outcome_of_a_superseded_execution_is_answered_at_once_and_changes_n
     assert statuses() == {run.id: Status.PENDING}
 
 
-def test_a_row_that_cannot_be_stored_is_its_callers_failure_and_nobody_elses(desk):
+def test_a_checkpoint_that_cannot_be_stored_fails_only_its_own_caller(desk):
     good, bad = claimed(2)
     waiting = desk.checkpoint(good), desk.checkpoint(bad, output="a\x00b")
     desk.writer.tick()
@@ -183,7 +183,7 @@ def test_a_run_is_deferred_if_its_outcome_cannot_be_stored_in_any_form(desk):
 
 
 @pytest.mark.parametrize("sqlstate", ["40001", "40P01"])
-def test_a_conflict_is_tried_again_at_once(desk, sqlstate):
+def test_a_write_conflict_is_retried_immediately(desk, sqlstate):
     (run,) = claimed(1)
     desk.end(run)
     with fault(sqlstate, times=2, condition=ENDS):
@@ -192,7 +192,7 @@ def test_a_conflict_is_tried_again_at_once(desk, sqlstate):
 
 
 @pytest.mark.parametrize("sqlstate", ["57P01", "53300", "53100", "25006", "58030", "55P03"])
-def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails(service_thread, sqlstate):
+def test_the_writer_waits_out_a_database_that_temporarily_rejects_writes(service_thread, sqlstate):
     runs = claimed(3)
     ended = threading.Event()
     with fault(sqlstate, times=4, condition=ENDS):
@@ -203,7 +203,7 @@ def test_a_database_that_stores_nothing_just_now_is_waited_for_and_nothing_fails
     assert set(statuses().values()) == {Status.SUCCESS}
 
 
-def test_checkpoints_that_wait_during_a_lost_connection_are_written_after_it_returns(service_thread):
+def test_pending_checkpoints_are_written_after_reconnecting(service_thread):
     runs = claimed(40)
     with ThreadPoolExecutor(40) as slots:
 
@@ -239,7 +239,7 @@ def test_a_finished_writer_refuses_checkpoints_and_outcomes_as_superseded(desk):
     assert desk.told == [(run.id, False)]
 
 
-def test_a_deferral_does_not_hold_up_the_rest(desk):
+def test_a_deferred_run_does_not_block_other_outcomes_in_its_batch(desk):
     later, done = claimed(2)
     desk.end(later, Deferred(60.0, failures=1))
     desk.end(done)

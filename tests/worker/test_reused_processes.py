@@ -152,7 +152,7 @@ def test_a_fork_does_not_share_the_connection_of_an_earlier_call(call):
     assert call("get_backend") == backend
 
 
-def test_a_handler_for_alarms_outlasts_its_call_but_one_for_stop_signals_does_not(call):
+def test_an_alarm_handler_persists_between_calls_but_stop_signal_handlers_are_reset(call):
     call("install_handlers")
     call("get_pid", soft_timeout=LONGEST)
     assert call("receive_signals") == ["alarm"]
@@ -221,12 +221,12 @@ def test_a_call_that_waits_for_a_lock_frees_its_slot(job, tmp_path):
     assert len(read_marks(tmp_path / "marks")) == 1
 
 
-def test_drain_calls_the_step_in_place(drain):
+def test_drain_runs_the_step_in_the_test_process(drain):
     run = workflow(name="job")(lambda: execute("get_pid")).enqueue()
     drain()
     assert run.result() == os.getpid()
 
 
-def test_a_misspelled_mode_is_refused():
+def test_a_misspelled_isolation_mode_is_rejected():
     with pytest.raises(InvalidOption, match="reuse"):
         execute.using(isolated="reused")

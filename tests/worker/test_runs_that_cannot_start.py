@@ -12,7 +12,7 @@ DAMAGED = ["", "[]", "null", "{", '{"args": 1}', '{"args": [], "kwargs": []}', '
 
 
 @pytest.mark.parametrize("text", DAMAGED)
-def test_one_run_with_damaged_arguments_ends_and_those_claimed_with_it_run(drain, text):
+def test_a_run_with_corrupt_arguments_fails_without_affecting_others_in_its_claim(drain, text):
     runs = [echo.enqueue(number) for number in range(10)]
     WorkflowStatus.objects.filter(pk=runs[6].id).update(input=text)
     WorkflowStatus.objects.filter(pk=runs[2].id).update(name="gone.app")
@@ -24,7 +24,7 @@ def test_one_run_with_damaged_arguments_ends_and_those_claimed_with_it_run(drain
     assert (runs[2].record.status, runs[2].record.claims) == (Status.DELAYED, 0)
 
 
-def test_arguments_that_do_not_fit_end_one_run_of_a_batch(drain):
+def test_a_run_with_mismatched_arguments_fails_without_affecting_others_in_its_claim(drain):
     runs = [echo.enqueue(number) for number in range(10)]
     WorkflowStatus.objects.filter(pk=runs[4].id).update(input='[[1, 2, 3, 4, 5], {"no": 1}]')
     drain()

@@ -101,7 +101,7 @@ def test_each_run_gets_a_clean_session_on_the_same_connection(in_slot):
         assert in_slot(look) == clean, how
 
 
-def test_each_run_gets_what_receivers_set_up(in_slot, request):
+def test_each_run_gets_the_session_state_set_by_connection_created_receivers(in_slot, request):
     def set_up(connection, **_):
         with connection.cursor() as cursor:
             cursor.execute("SELECT configure(%s, %s)", ["app.tenant", "100%"])
@@ -142,7 +142,7 @@ def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
         ("SET SESSION AUTHORIZATION pg_monitor; SET search_path = acme", False),
     ],
 )
-def test_the_package_works_under_another_role_or_path_and_leaves_them_in_place(in_slot, change, atomic):
+def test_the_package_works_under_a_changed_role_or_search_path_and_preserves_them(in_slot, change, atomic):
     def use_package():
         ask(change)
         look = partial(ask, "SELECT current_user::text, session_user::text, current_setting('search_path')")
@@ -242,7 +242,7 @@ def test_receivers_see_the_context_of_a_run_that_wakes_up(as_tenant, in_slot, is
         assert run.result(timeout=60) == [f"{name}, public"] * 2
 
 
-def test_runs_share_a_connection_whose_receiver_ignores_an_error(in_slot, add_receiver):
+def test_a_connection_is_reused_even_if_its_setup_receiver_catches_a_database_error(in_slot, add_receiver):
     def tune(connection, **_):
         with suppress(DatabaseError):
             ask("SET setting_of_a_newer_server = 1")

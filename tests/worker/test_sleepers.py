@@ -1,4 +1,4 @@
-"""Runs fall asleep and wake in batches, and each gets its own history back."""
+"""Runs are suspended and woken in batches, and each one gets its own history."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ def sent(monkeypatch):
 
 
 @pytest.mark.parametrize("body", [sleeps, asleeps])
-def test_only_runs_with_a_long_or_large_history_read_it_themselves(body, sent):
+def test_histories_are_loaded_in_one_query_unless_they_are_long_or_large(body, sent):
     each = [[], [1], list(range(FEW_STEPS - 1)), list(range(FEW_STEPS + 3)), ["x" * SMALL]]
     runs = due(body, each)
     burst()
@@ -76,7 +76,7 @@ def test_only_runs_with_a_long_or_large_history_read_it_themselves(body, sent):
     assert (sent["select_steps_of_runs"], sent["select_steps"]) == (1, 2)
 
 
-def test_queued_runs_follow_the_last_of_many_that_woke():
+def test_a_queued_run_is_executed_along_with_many_woken_runs():
     each = [[number] for number in range(45)]
     runs = [*due(sleeps, each), echo.enqueue("queued")]
     burst()
@@ -91,7 +91,7 @@ def test_queued_runs_follow_the_last_of_many_that_woke():
         (lambda: Queue.objects.set("default", concurrency=5), 0),
     ],
 )
-def test_woken_runs_are_claimed_ahead_only_where_no_limit_keeps_their_place(limit, taken):
+def test_woken_runs_are_prefetched_only_if_there_are_no_concurrency_limits(limit, taken):
     due(sleeps, [[1]])
     claimer = Claimer(uuid4(), "default")
     claimer.queues_with_work(["default"])
@@ -100,7 +100,7 @@ def test_woken_runs_are_claimed_ahead_only_where_no_limit_keeps_their_place(limi
     assert len(claimer.claim("default", 0, ahead=5, batch=[("select_time", {})]).runs) == taken
 
 
-def test_runs_go_on_if_their_histories_cannot_be_read_together(monkeypatch, caplog):
+def test_runs_continue_if_their_histories_cannot_be_read_together(monkeypatch, caplog):
     def fail(ids, using):
         raise OperationalError("gone")
 

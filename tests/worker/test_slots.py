@@ -109,7 +109,7 @@ slots = pytest.mark.parametrize("house", [2], indirect=True, ids=["2 slots"])
 
 
 @slots
-def test_slots_are_taken_before_a_body_begins_and_free_when_it_ends(house):
+def test_slots_are_taken_before_a_workflow_begins_and_free_when_it_ends(house):
     gate = Gate()
     flow = declare(gate)
     flow.enqueue_many([((), {})] * 2)
@@ -156,7 +156,7 @@ def test_each_outcome_is_counted_under_its_label(house):
 
 
 @pytest.mark.parametrize("body", [snooze, leave, interrupt, own, lambda: 1 / 0, lambda: object()])
-def test_a_slot_is_freed_for_the_next_run_however_its_body_ends(house, body):
+def test_a_slot_is_freed_for_the_next_run_however_its_workflow_ends(house, body):
     _, second = house.run(body, lambda: "fine")
     assert second == Status.SUCCESS
     assert house.pool.active.in_queue("default") == 0
@@ -164,7 +164,7 @@ def test_a_slot_is_freed_for_the_next_run_however_its_body_ends(house, body):
     assert len([thread for thread in threading.enumerate() if thread.name.startswith("durable-slot")]) == 1
 
 
-def test_the_poller_is_notified_when_a_body_ends_and_when_its_outcome_is_written(house):
+def test_the_poller_is_notified_when_a_workflow_ends_and_when_its_outcome_is_written(house):
     told = []
     house.pool.on_slot_free = lambda: told.append(house.pool.free_slots)
     house.run(lambda: None, leave)
@@ -172,7 +172,7 @@ def test_the_poller_is_notified_when_a_body_ends_and_when_its_outcome_is_written
     assert told == [1] * 4
 
 
-def test_threads_start_when_they_are_needed_and_no_more_than_slots():
+def test_threads_are_started_on_demand_up_to_the_number_of_slots():
     house = House(4)
     try:
         before = set(threading.enumerate())
@@ -280,7 +280,7 @@ LEAVINGS = {
 
 
 @pytest.mark.parametrize("what", LEAVINGS)
-def test_the_next_run_finds_nothing_of_what_the_last_one_left(house, what):
+def test_state_left_by_a_run_does_not_leak_into_the_next_run(house, what):
     """B142"""
     leaves, looks, wanted = LEAVINGS[what]
     seen = []
@@ -290,7 +290,7 @@ def test_the_next_run_finds_nothing_of_what_the_last_one_left(house, what):
     assert not Ledger.objects.exists()
 
 
-def test_a_connection_that_was_left_as_it_was_is_kept(house, settings):
+def test_an_unmodified_connection_is_reused_by_later_runs(house, settings):
     """Only so far as CONN_MAX_AGE keeps it."""
     seen = []
     settings_dict = connection.settings_dict
@@ -363,7 +363,7 @@ def test_only_the_slot_that_ran_last_keeps_its_connection_and_takes_the_next_run
         until(lambda: ask(alive) == 0)
 
 
-def test_a_connection_that_the_server_ended_while_it_was_kept_fails_no_run(house):
+def test_a_kept_connection_that_the_server_closed_does_not_fail_the_next_run(house):
     """B120"""
     cut = "SELECT count(pg_terminate_backend(pid, 30000)) FROM pg_stat_activity"
     for _ in range(3):
@@ -372,7 +372,7 @@ def test_a_connection_that_the_server_ended_while_it_was_kept_fails_no_run(house
 
 
 @pytest.mark.filterwarnings("ignore:.*fork.*:DeprecationWarning")
-def test_a_body_that_forks_and_returns_twice_ends_once(house):
+def test_a_workflow_that_calls_os_fork_records_only_the_parents_result(house):
     def fork() -> bool:
         return os.fork() != 0
 
@@ -429,7 +429,7 @@ def test_outcomes_that_cannot_be_written_hold_back_further_claims():
     assert pool.join(time.monotonic() + LONGEST)
 
 
-class TestNoThreadLeft:
+class TestThreadExhaustion:
     @pytest.fixture
     def house(self, monkeypatch):
         """The system starts no thread from the second one on."""

@@ -56,7 +56,7 @@ class TestStopRequests:
         assert requests.wakeup.wait(SECONDS)
         assert not requests.wants_force
 
-    def test_sigquit_requests_only_the_stacks(self, requests):
+    def test_sigquit_requests_a_stack_dump_but_no_stop(self, requests):
         os.kill(os.getpid(), signal.SIGQUIT)
         assert requests.wakeup.wait(SECONDS)
         assert (requests.wants_stacks, requests.wants_stop) == (True, False)
@@ -77,7 +77,7 @@ class TestStopRequests:
         thread.join(SECONDS)
         assert signal.getsignal(signal.SIGTERM) == former
 
-    def test_an_ignored_hangup_stays_ignored(self):
+    def test_an_ignored_sighup_stays_ignored(self):
         former = signal.signal(signal.SIGHUP, signal.SIG_IGN)
         requests = StopRequests()
         requests.install()

@@ -31,7 +31,7 @@ def watch() -> Watch:
     return watch
 
 
-def test_a_cancelled_run_whose_body_keeps_running_is_logged_once(watch, clock, caplog):
+def test_a_cancelled_run_whose_code_keeps_running_is_logged_once(watch, clock, caplog):
     check = CheckOwnership(watch.pool, "default")
     check.tick()
     lost = watch.pool.owned[0]
@@ -85,7 +85,7 @@ def test_a_worker_that_has_not_registered_yet_reports_no_queue_as_unserved(caplo
     assert not caplog.records
 
 
-def test_a_queue_with_work_that_no_worker_serves_is_named_until_one_does(caplog):
+def test_a_queue_with_work_but_no_worker_is_reported_until_a_worker_serves_it(caplog):
     for name in ("served", "unserved", "empty", "paused"):
         QueueFactory.create(name=name)
     for name in ("served", "unserved", "paused"):

@@ -34,7 +34,7 @@ def asleep(receipt: Receipt, count: int) -> None:
         pass
 
 
-def test_a_thread_sleeps_until_the_answer(threads):
+def test_waiting_for_a_checkpoint_blocks_until_it_is_written(threads):
     receipt = in_flight()
     waits = threads.submit(receipt.wait)
     asleep(receipt, 1)
@@ -43,13 +43,13 @@ def test_a_thread_sleeps_until_the_answer(threads):
     waits.result(PATIENCE)
 
 
-def test_an_answer_that_came_before_is_not_waited_for(threads):
+def test_waiting_for_a_written_checkpoint_returns_immediately(threads):
     receipt = in_flight()
     receipt.finish(True)
     threads.submit(receipt.wait).result(PATIENCE)
 
 
-def test_all_threads_that_wait_for_one_receipt_are_woken(threads):
+def test_all_threads_waiting_for_the_same_checkpoint_are_woken(threads):
     receipt = in_flight()
     waits = [threads.submit(receipt.wait) for _ in range(8)]
     asleep(receipt, 8)
@@ -69,19 +69,19 @@ def test_a_refused_checkpoint_raises_in_the_thread_that_waits(threads):
 
 
 class TestWakeup:
-    def test_a_set_before_the_wait_ends_only_the_next_wait(self):
+    def test_a_wakeup_set_in_advance_ends_only_the_next_wait(self):
         wakeup = Wakeup()
         wakeup.set()
         wakeup.set()
         assert wakeup.wait(PATIENCE)
         assert not wakeup.wait(0)
 
-    def test_a_set_from_another_thread_ends_a_wait(self):
+    def test_a_wakeup_from_another_thread_ends_a_wait(self):
         wakeup = Wakeup()
         threading.Timer(0.01, wakeup.set).start()
         assert wakeup.wait()
 
-    def test_a_set_from_a_signal_handler_ends_a_wait(self):
+    def test_a_wakeup_from_a_signal_handler_ends_a_wait(self):
         wakeup = Wakeup()
         former = signal.signal(signal.SIGUSR1, lambda *_: wakeup.set())
         try:

@@ -1,4 +1,4 @@
-"""Reads of timers, wake-ups and turns skip dead rows, and still find every run."""
+"""Queries for timers, wake-ups and ordered runs skip dead rows, and still find every run."""
 
 from __future__ import annotations
 
@@ -73,7 +73,7 @@ def was_handled(run_id):
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_run_that_appears_behind_the_cursor_is_found_by_the_next_full_pass(work, clock, kind):
+def test_a_run_that_appears_behind_the_cursor_is_found_by_the_next_full_scan(work, clock, kind):
     echo.enqueue_many([((), {})] * 3)
     work()
     run = create_due(kind, is_old=True)
@@ -85,7 +85,7 @@ def test_a_run_that_appears_behind_the_cursor_is_found_by_the_next_full_pass(wor
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_run_that_was_locked_needs_no_full_pass(work, kind):
+def test_a_run_that_was_locked_needs_no_full_scan(work, kind):
     run = create_due(kind, is_old=True)
     with held("SELECT FROM durable_workflow_status FOR UPDATE"):
         work(), work()
@@ -94,7 +94,7 @@ def test_a_run_that_was_locked_needs_no_full_pass(work, kind):
     assert was_handled(run)
 
 
-def test_a_run_that_woke_during_a_pause_needs_no_full_pass(work):
+def test_a_run_that_woke_during_a_pause_needs_no_full_scan(work):
     control.pause("default")
     run = create_due("wake-up", is_old=True)
     work(), work()
@@ -104,7 +104,7 @@ def test_a_run_that_woke_during_a_pause_needs_no_full_pass(work):
     assert was_handled(run)
 
 
-def test_a_server_that_hides_its_horizon_still_gets_its_timers(work, settings, monkeypatch):
+def test_timers_work_if_the_vacuum_lag_cannot_be_read(work, settings, monkeypatch):
     settings.DURABLE = {}
     in_sql("select_vacuum_lag", "pg_replication_slots", "missing")(monkeypatch)
     run = create_due("delay")
@@ -152,7 +152,7 @@ def test_recovery_finds_orphans_without_reading_the_ended_runs_of_live_workers(m
     assert max(reads)[0] < 100, max(reads)
 
 
-def test_a_new_schedule_is_found_at_once_and_a_late_one_by_the_full_pass(work, clock):
+def test_a_new_schedule_is_found_immediately_and_a_backdated_one_by_the_full_scan(work, clock):
     job = workflow(name="job", schedulable=True)(lambda: None)
     work()
     for name in ("new", "late"):

@@ -1,4 +1,4 @@
-"""Receivers of `transition` take part in the transaction that writes an outcome, and hold up no other one."""
+"""Receivers of `transition` run in the transaction of an outcome, and don't block other outcomes."""
 
 from __future__ import annotations
 
@@ -59,7 +59,7 @@ def test_a_receiver_is_called_for_each_outcome_inside_its_transaction(desk, list
     assert {held for _, held in desk.told} == {True}
 
 
-def test_a_receiver_that_raises_holds_up_its_own_outcome_alone(desk, listen, caplog):
+def test_a_receiver_that_raises_blocks_only_the_outcome_it_was_called_for(desk, listen, caplog):
     runs = claimed(5)
     refused: str | None = runs[2].id
 
@@ -85,7 +85,7 @@ def test_a_receiver_that_raises_holds_up_its_own_outcome_alone(desk, listen, cap
     assert Ledger.objects.count() == 5
 
 
-def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_outcome(desk, listen):
+def test_a_receiver_that_swallows_a_database_error_undoes_the_outcome(desk, listen):
     swallows = True
 
     def swallow(run, **_):
@@ -104,7 +104,7 @@ def test_a_receiver_that_swallows_an_error_of_the_database_undoes_the_outcome(de
     assert (statuses(), desk.told) == ({run.id: Status.SUCCESS}, [(run.id, True)])
 
 
-def test_an_outcome_that_cannot_be_stored_is_refused_among_others_that_are_reported(desk, listen):
+def test_an_unstorable_outcome_fails_only_its_run_and_the_signal_is_sent_for_all_runs(desk, listen):
     told = []
     runs = claimed(3)
 
@@ -121,7 +121,7 @@ def test_an_outcome_that_cannot_be_stored_is_refused_among_others_that_are_repor
     assert set(told) == {run.id for run in runs}
 
 
-def test_a_parent_is_woken_by_an_outcome_that_was_announced(drain, listen):
+def test_a_child_wakes_its_parent_when_a_transition_receiver_is_connected(drain, listen):
     told = []
 
     def note(run, verb, **_):
@@ -145,7 +145,7 @@ def test_a_parent_is_woken_by_an_outcome_that_was_announced(drain, listen):
     assert told == ["obeys", "parent"]
 
 
-def test_a_superseded_outcome_is_not_announced(desk, listen):
+def test_a_superseded_outcome_sends_no_signal(desk, listen):
     told = []
 
     def note(run, **_):

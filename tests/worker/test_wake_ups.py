@@ -86,7 +86,7 @@ def repeat(done, action=lambda number: None):
 
 
 @pytest.mark.parametrize("options", [{}, {"delay": MOMENT}], ids=["at once", "delayed"])
-def test_an_enqueued_run_starts(done, job, options):
+def test_an_enqueued_run_starts_without_polling(done, job, options):
     repeat(done, lambda _: job.using(**options).enqueue())
 
 
@@ -106,7 +106,7 @@ def test_a_run_starts_when_the_one_before_it_has_ended(done, job, options):
         *(("light", wait) for wait in ("sleep", "child")),
     ],
 )
-def test_a_run_continues_after_a_wait_and_as_new(done, queue, wait):
+def test_a_run_resumes_after_each_kind_of_wait_and_after_continue_as_new(done, queue, wait):
     child = workflow(name="child")(lambda: set_event("ready", True))
     failures = [ValueError(), None] * ROUNDS
 
@@ -145,7 +145,7 @@ def test_a_run_starts_although_its_notification_was_dropped(done, job):
     repeat(done, lambda _: job.enqueue())
 
 
-def test_a_snoozed_run_starts_again(done):
+def test_a_snoozed_run_starts_again_without_polling(done):
     @workflow
     def snoozer():
         done.put(True)
@@ -161,13 +161,13 @@ def test_a_message_wakes_its_receiver(done):
     repeat(done, lambda number: send(runs[number], True))
 
 
-def test_a_resumed_run_starts(done, job):
+def test_a_resumed_run_starts_without_polling(done, job):
     runs = job.using(delay=NEVER).enqueue_many([((), {})] * ROUNDS)
     control.cancel(runs)
     repeat(done, lambda number: control.resume(runs[number]))
 
 
-def test_a_failure_handler_starts(done):
+def test_a_failure_handler_starts_without_polling(done):
     failing = workflow(name="failing", on_failure=workflow(name="handler")(lambda run: done.put(True)))(
         lambda: 1 / 0
     )
@@ -197,7 +197,7 @@ def test_a_run_proceeds_when_a_rate_allows_it(done, job, scope):
     repeat(done)
 
 
-def test_a_run_proceeds_if_its_rate_allows_it_while_the_worker_asks_when(done, job, monkeypatch):
+def test_a_run_starts_if_the_rate_window_reopens_during_the_query_for_its_next_start(done, job, monkeypatch):
     def fetch_over_slow_network(name, *args, fetch=statements.fetch, **kwargs):
         if name == "select_next_start_time":
             time.sleep(0.2)
@@ -209,7 +209,7 @@ def test_a_run_proceeds_if_its_rate_allows_it_while_the_worker_asks_when(done, j
         done.get(timeout=LONGEST)
 
 
-def test_a_schedule_starts_its_run(done, job):
+def test_a_scheduled_run_starts_without_polling(done, job):
     schedules.set("yearly", job, cron="0 0 1 1 *")
     repeat(done, lambda _: Schedule.objects.update(next_at=Now() + timedelta(seconds=MOMENT)))
 
@@ -221,7 +221,7 @@ def test_queues_that_share_a_limit_key_both_drain(done, job):
     repeat(done)
 
 
-def test_an_async_run_continues_after_its_waits_and_as_new(done):
+def test_an_async_run_resumes_after_its_waits_and_after_continue_as_new(done):
     @workflow
     async def child():
         await asleep(MOMENT)

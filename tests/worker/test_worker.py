@@ -41,7 +41,7 @@ def burst(*arguments: str) -> None:
     call_command("run_queues", "--burst", "--slots=3", *arguments)
 
 
-def test_a_burst_does_all_that_is_ready_and_leaves_nothing_behind():
+def test_a_burst_worker_executes_all_ready_runs_and_cleans_up_after_itself():
     handles = two_steps.enqueue_many([((), {})] * 10)
     before = set(threading.enumerate())
     handlers = signal.getsignal(signal.SIGTERM), signal.getsignal(signal.SIGINT)
@@ -52,13 +52,13 @@ def test_a_burst_does_all_that_is_ready_and_leaves_nothing_behind():
     assert not Executor.objects.exists()
 
 
-def test_a_burst_ends_when_there_are_no_runs():
+def test_a_burst_worker_ends_when_there_are_no_runs():
     burst()
     assert not Executor.objects.exists()
 
 
 @pytest.mark.slow
-def test_a_burst_finishes_its_pruning(settings):
+def test_a_burst_worker_finishes_its_pruning(settings):
     settings.DURABLE = {"RETENTION": {"SUCCESS": 3600}}
     long_ago = datetime(2020, 1, 1, tzinfo=UTC)
     WorkflowStatus.objects.bulk_create(WorkflowFactory.build_batch(8000, completed_at=long_ago))
@@ -66,7 +66,7 @@ def test_a_burst_finishes_its_pruning(settings):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_burst_ends_although_its_pruning_fails(monkeypatch, caplog):
+def test_a_burst_worker_ends_although_its_pruning_fails(monkeypatch, caplog):
     def fail(pruner):
         raise RuntimeError("cannot prune")
 
@@ -75,7 +75,7 @@ def test_a_burst_ends_although_its_pruning_fails(monkeypatch, caplog):
     assert "cannot prune" in caplog.text
 
 
-def test_a_burst_executes_the_runs_that_its_runs_enqueue():
+def test_a_burst_worker_executes_the_runs_that_its_runs_enqueue():
     made = []
 
     @workflow(name="test.burst.grow")
@@ -89,7 +89,7 @@ def test_a_burst_executes_the_runs_that_its_runs_enqueue():
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 6
 
 
-def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
+def test_a_burst_worker_polls_again_after_a_run_started_and_ended_between_two_checks():
     supervisor = Worker(WorkerOptions(using="default", burst=True, maintains=False), StopRequests())
     poller, active = supervisor.threads.poller, supervisor.threads.slots.active
     echo.enqueue(1)
@@ -106,7 +106,7 @@ def test_a_burst_polls_again_after_a_run_started_and_ended_between_two_checks():
     assert supervisor.should_exit()
 
 
-def test_a_burst_waits_for_no_limit_that_others_fill():
+def test_a_burst_worker_exits_if_other_workers_have_filled_the_limit():
     Queue.objects.update(concurrency=1)
     WorkflowFactory.create(status=Status.PENDING, executor=ExecutorFactory.create())
     waiting = echo.enqueue(1)
@@ -114,14 +114,14 @@ def test_a_burst_waits_for_no_limit_that_others_fill():
     assert waiting.status == Status.ENQUEUED
 
 
-def test_a_burst_does_everything_where_its_own_runs_fill_the_limit():
+def test_a_burst_worker_finishes_all_runs_if_its_own_runs_fill_the_limit():
     Queue.objects.update(concurrency=1)
     echo.enqueue_many([((number,), {}) for number in range(5)])
     burst()
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.SUCCESS}
 
 
-def test_a_limit_has_room_again_once_the_body_of_a_cancelled_run_has_ended():
+def test_limit_capacity_is_freed_once_the_code_of_a_cancelled_run_stops():
     Queue.objects.update(concurrency=1)
     began, ends, next_began = threading.Event(), threading.Event(), threading.Event()
     seen = []
@@ -150,7 +150,7 @@ def test_a_limit_has_room_again_once_the_body_of_a_cancelled_run_has_ended():
     assert (seen, first.status, second.status) == ([False], Status.CANCELLED, Status.SUCCESS)
 
 
-def test_a_burst_executes_overdue_runs_and_the_runs_of_lost_workers():
+def test_a_burst_worker_executes_overdue_runs_and_the_runs_of_lost_workers():
     lost = ExecutorFactory.create(lost=True)
     orphan = echo.enqueue(1)
 
@@ -223,7 +223,7 @@ def test_a_run_that_outlasts_the_shutdown_timeout_is_released():
     assert run.status == Status.ENQUEUED
 
 
-def test_runs_claimed_ahead_in_a_fair_queue_take_turns_and_are_released_at_shutdown(monkeypatch):
+def test_runs_prefetched_in_a_fair_queue_take_turns_and_are_released_at_shutdown(monkeypatch):
     # However slow the machine is, the worker finds its runs quick, and releases none for being stalled.
     monkeypatch.setattr(Throughput, "record", lambda self, ended, now: setattr(self, "per_second", 100))
     monkeypatch.setattr(slots, "STALLED", 10 * LONGEST)
@@ -326,7 +326,7 @@ def test_a_poll_interval_that_is_not_below_the_lease_is_reported(caplog):
     assert events(caplog) == []
 
 
-def test_a_deadline_that_counts_from_the_start_is_kept_to_the_second():
+def test_a_run_timeout_is_enforced_without_waiting_for_the_next_poll():
     let_go, times = threading.Event(), []
 
     @workflow(name="test.supervisor.timed", timeout=1)
@@ -349,7 +349,7 @@ def test_a_deadline_that_counts_from_the_start_is_kept_to_the_second():
         thread.join(LONGEST)
 
 
-def test_a_deadline_is_kept_while_the_worker_drains():
+def test_a_deadline_is_enforced_during_a_graceful_shutdown():
     entered, let_go = threading.Event(), threading.Event()
 
     @workflow(name="test.supervisor.late", timeout=1)

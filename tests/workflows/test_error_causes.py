@@ -133,7 +133,7 @@ def _without_pauses(monkeypatch):
         "atomic batch",
     ],
 )
-def test_an_error_is_judged_by_its_cause(place, settings, monkeypatch, tmp_path):
+def test_a_wrapped_error_is_classified_by_its_cause(place, settings, monkeypatch, tmp_path):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     declared, seen = declare(place, monkeypatch), {}
     cases = [(cause, wrapper) for cause in CAUSES for wrapper in WRAPPERS]
@@ -153,7 +153,7 @@ def test_an_error_is_judged_by_its_cause(place, settings, monkeypatch, tmp_path)
     assert seen == {case: get_expected_status(place, *case) for case in cases}
 
 
-def test_a_recorded_outage_does_not_excuse_the_step_that_handles_it():
+def test_a_step_failing_while_a_recorded_outage_is_handled_is_an_ordinary_failure():
     calls = []
 
     @step

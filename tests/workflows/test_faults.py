@@ -96,7 +96,7 @@ class TestInfrastructure:
         assert (run.status, len(calls)) == (Status.SUCCESS, 2)
 
     @pytest.mark.parametrize("kind", KINDS)
-    def test_code_that_exhausts_the_server_gets_a_few_tries_and_then_its_attempts(self, kind):
+    def test_code_that_exhausts_database_resources_fails_after_limited_extra_retries(self, kind):
         calls = []
 
         def work():
@@ -108,7 +108,7 @@ class TestInfrastructure:
         assert run.status == Status.ERROR
         assert retry.MAX_LOSSES < len(calls) <= 2 * retry.MAX_LOSSES
 
-    def test_those_tries_are_counted_across_suspensions(self):
+    def test_retries_for_database_resource_errors_are_counted_across_suspensions(self):
         calls = []
 
         @step(limit_key="reports")
@@ -138,7 +138,7 @@ class TestInfrastructure:
         assert (run.status, len(calls)) == (Status.CANCELLED, 1)
 
     @pytest.mark.parametrize("kind", ["workflow", "step", "between batches"])
-    def test_code_is_not_repeated_while_the_worker_cannot_write_either(self, kind):
+    def test_a_job_is_not_repeated_until_the_database_accepts_writes_again(self, kind):
         calls = []
 
         def work():
@@ -152,7 +152,7 @@ class TestInfrastructure:
             drain()
         assert (run.status, len(calls)) == (Status.SUCCESS, 2)
 
-    def test_an_atomic_step_waits_until_there_is_room_for_its_record(self):
+    def test_an_atomic_step_waits_until_the_database_can_store_its_checkpoint(self):
         run = enqueue_as("atomic step", list)
         with fault("53100", times=retry.MAX_LOSSES + 2, verb="INSERT", table="durable_step_output"):
             drain()
@@ -173,7 +173,7 @@ class TestInfrastructure:
 
     @pytest.mark.parametrize("kind", ["workflow", "step"])
     @pytest.mark.parametrize("ending", ["dies", "exits", "is wrapped"])
-    def test_a_program_that_is_terminated_with_the_worker_uses_no_attempt(self, kind, ending):
+    def test_a_subprocess_terminated_along_with_the_worker_uses_no_attempt(self, kind, ending):
         worker, started = BackgroundWorker(slots=1, poll_interval=0.05), threading.Event()
 
         def work():
@@ -201,7 +201,7 @@ class TestInfrastructure:
         assert run.status == Status.SUCCESS
 
 
-def test_a_program_that_is_terminated_alone_is_an_ordinary_error():
+def test_a_subprocess_terminated_on_its_own_is_an_ordinary_error():
     run = enqueue_as("step", lambda: subprocess.run("kill -TERM $$", shell=True, check=True))
     drain()
     assert run.status == Status.ERROR
@@ -285,7 +285,7 @@ class TestDeploy:
         assert not {"refund", "swallowed", "inspect"} & set(shop.log)
 
     @pytest.mark.parametrize("mistake", ["added step", "caught", "exception"])
-    def test_a_history_that_does_not_match(self, shop, mistake):
+    def test_a_run_with_undos_waits_for_a_fix_after_a_history_mismatch(self, shop, mistake):
         @workflow
         def sell():
             if shop.release.is_bad and mistake == "exception":
@@ -303,7 +303,7 @@ class TestDeploy:
         self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
 
     @pytest.mark.parametrize("where", ["before the tasks", "in a task", "after the tasks"])
-    def test_an_exception_in_a_body_with_tasks(self, shop, where):
+    def test_an_async_run_with_undos_waits_for_a_fix_if_new_code_raises_during_replay(self, shop, where):
         def check(place):
             if shop.release.is_bad and place == where:
                 raise KeyError("typo")
@@ -359,7 +359,7 @@ class TestDeploy:
         with pytest.raises(UnexpectedStep):
             run.result()
 
-    def test_a_run_without_undos_fails_with_a_run_whose_arguments_cannot_be_read(self):
+    def test_a_run_without_undos_fails_if_an_awaited_run_has_unreadable_arguments(self):
         other = workflow(name="faults.other")(lambda value: value).enqueue(1)
         WorkflowStatus.objects.update(input='{"args": [{"$": "unknown", "v": 1}]}')
         run = workflow(name="faults.waits")(lambda: other.result()).enqueue()
@@ -381,7 +381,7 @@ class TestDeploy:
         drain()
         assert shop.log == ["charge", "refund"]
 
-    def test_a_recorded_error_whose_class_was_moved(self, shop, monkeypatch):
+    def test_a_run_with_undos_waits_for_a_fix_if_a_recorded_error_class_has_moved(self, shop, monkeypatch):
         expected = Declined
 
         @step
@@ -402,7 +402,7 @@ class TestDeploy:
         monkeypatch.setattr(expected, "__module__", "shop.errors")
         self.assert_waits_for_the_fix(run, shop, monkeypatch.undo)
 
-    def test_arguments_that_no_longer_fit(self, shop):
+    def test_a_run_with_undos_waits_for_a_fix_if_its_arguments_no_longer_match(self, shop):
         @workflow
         def sell(order):
             shop.charge()
@@ -416,7 +416,7 @@ class TestDeploy:
         stored.update(input='{"args": [1, 2]}')
         self.assert_waits_for_the_fix(run, shop, lambda: stored.update(input=fitting))
 
-    def test_a_mismatch_in_a_child(self, shop):
+    def test_a_run_with_undos_waits_for_a_fix_after_a_mismatch_in_its_child(self, shop):
         @workflow
         def sell():
             shop.charge()
@@ -428,7 +428,7 @@ class TestDeploy:
         shop.release.is_bad = True
         self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
 
-    def test_an_awaited_run_that_has_failed_on_a_mismatch(self, shop):
+    def test_a_run_with_undos_waits_for_a_fix_if_an_awaited_run_failed_on_a_mismatch(self, shop):
         other = shop.ship.enqueue()
 
         @workflow
@@ -452,7 +452,9 @@ class TestDeploy:
 
     @pytest.mark.parametrize("is_async", [False, True])
     @pytest.mark.parametrize("lacking", ["serializer", "storage", "type"])
-    def test_a_message_that_cannot_be_read(self, shop, settings, monkeypatch, lacking, is_async):
+    def test_a_run_with_undos_waits_for_a_fix_if_a_message_cannot_be_decoded(
+        self, shop, settings, monkeypatch, lacking, is_async
+    ):
         def sell():
             shop.charge()
             try:
@@ -500,7 +502,9 @@ class TestDeploy:
         assert not StepOutput.objects.exclude(error=None).exists()
 
     @pytest.mark.parametrize("reader", ["body", "serializer"])
-    def test_a_deleted_row_is_an_ordinary_error(self, shop, settings, monkeypatch, reader):
+    def test_a_deleted_row_fails_the_run_instead_of_waiting_for_a_fix(
+        self, shop, settings, monkeypatch, reader
+    ):
         def loads(text):
             if "customer" in text:
                 Group.objects.get()
@@ -526,7 +530,7 @@ class TestDeploy:
         drain()
         assert (run.status, shop.log) == (Status.ERROR, ["charge", "refund"])
 
-    def test_a_message_that_no_code_could_read_is_an_ordinary_error(self):
+    def test_a_malformed_message_raises_an_error_that_the_workflow_can_catch(self):
         @workflow
         def listen():
             try:

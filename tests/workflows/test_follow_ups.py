@@ -94,7 +94,7 @@ def prune():
 # The handler
 
 
-def test_a_failed_run_is_undone_in_reverse_order_and_then_handled(shop):
+def test_a_failed_run_is_undone_in_reverse_order_before_its_failure_handler_runs(shop):
     run = shop.buy.enqueue(7)
     drain()
     assert shop.log == [*BOUGHT, *UNDONE, "close ERROR"]
@@ -103,14 +103,14 @@ def test_a_failed_run_is_undone_in_reverse_order_and_then_handled(shop):
     assert all(control.replay(each.id).fits for each in (run, undo, handler))
 
 
-def test_nothing_follows_a_success(shop):
+def test_a_successful_run_triggers_no_undo_or_failure_handler(shop):
     run = shop.buy.enqueue(7, "succeed")
     drain()
     assert (shop.log, run.follow_ups()) == (BOUGHT, [])
 
 
 @pytest.mark.parametrize("options", [{}, {"timeout": 60}], ids=["cancel", "timeout"])
-def test_a_run_that_is_ended_from_outside_is_undone_and_handled(shop, options):
+def test_a_run_stopped_from_outside_triggers_its_undo_and_failure_handler(shop, options):
     run = shop.buy.using(**options).enqueue(7, "wait")
     drain()
     shift(61) if options else run.cancel()
@@ -125,7 +125,7 @@ def test_a_run_that_expires_has_nothing_to_undo(shop):
     assert shop.log == ["close CANCELLED"]
 
 
-def test_the_handler_is_enqueued_in_the_transaction_of_the_end(shop):
+def test_the_failure_handler_is_enqueued_in_the_transaction_that_ends_the_run(shop):
     run = shop.fails.enqueue()
     with transaction.atomic():
         run.cancel()
@@ -134,7 +134,7 @@ def test_the_handler_is_enqueued_in_the_transaction_of_the_end(shop):
     assert WorkflowStatus.objects.count() == 1
 
 
-def test_nothing_follows_an_attempt_that_is_retried_and_each_effect_is_undone_once(shop):
+def test_the_undo_and_handler_run_once_and_only_after_the_last_attempt(shop):
     with fail_step(shop.charge, OSError, times=2):
         shop.buy.using(max_attempts=2).enqueue(7)
         drain()
@@ -144,7 +144,7 @@ def test_nothing_follows_an_attempt_that_is_retried_and_each_effect_is_undone_on
     assert shop.log == ["reserve 7", *UNDONE, "close ERROR"]
 
 
-def test_each_bad_end_has_its_own_handler(shop):
+def test_each_failure_or_cancel_of_a_run_starts_its_own_handler(shop):
     run = shop.fails.enqueue()
     drain()
     run.retry()
@@ -153,7 +153,7 @@ def test_each_bad_end_has_its_own_handler(shop):
     assert (shop.log, len(run.follow_ups())) == (["close ERROR", "close CANCELLED"], 2)
 
 
-def test_a_run_that_is_resumed_before_its_body_has_stopped_is_handled_at_its_next_end(shop):
+def test_a_run_resumed_while_still_executing_triggers_its_handler_when_it_next_ends(shop):
     @step
     def interrupt():
         if not run.follow_ups():
@@ -167,7 +167,7 @@ def test_a_run_that_is_resumed_before_its_body_has_stopped_is_handled_at_its_nex
     assert shop.log == ["close SUCCESS"]
 
 
-def test_children_forks_and_many_runs_have_the_handler(shop):
+def test_children_forks_and_bulk_enqueued_runs_get_the_failure_handler(shop):
     @workflow
     def parent():
         shop.fails.enqueue()
@@ -212,7 +212,7 @@ def test_a_handler_has_its_own_options_and_the_context_of_the_run(shop):
     assert shop.log == ["close ERROR"]
 
 
-def test_the_handler_of_a_handler_finds_the_first_run_in_the_arguments():
+def test_the_handler_of_a_failed_handler_can_reach_the_original_run():
     @workflow(on_failure=workflow(name="alert")(lambda run: run.arguments()["failed"].id))
     def broken(failed):
         raise ValueError
@@ -224,7 +224,7 @@ def test_the_handler_of_a_handler_finds_the_first_run_in_the_arguments():
     assert first.follow_ups()[0].result() == run.id
 
 
-def test_a_cascade_does_not_cancel_the_follow_ups(shop):
+def test_a_cascading_cancel_does_not_cancel_the_undos_and_handlers(shop):
     @workflow(on_failure=shop.handler)
     def parent():
         shop.buy(7, "wait")
@@ -238,7 +238,7 @@ def test_a_cascade_does_not_cancel_the_follow_ups(shop):
     assert sorted(shop.log) == sorted([*BOUGHT, *UNDONE, "close CANCELLED", "close CANCELLED"])
 
 
-def test_eager_mode_executes_the_follow_ups(shop):
+def test_eager_mode_executes_the_undos_and_handlers(shop):
     with eager(raise_errors=False):
         shop.buy.enqueue(7)
     assert shop.log == [*BOUGHT, *UNDONE, "close ERROR"]
@@ -263,7 +263,7 @@ def test_an_atomic_step_that_rolled_back_is_not_undone(shop):
     run.retry()
 
 
-def test_a_step_is_undone_although_its_record_was_lost_and_the_undo_waits_for_it(shop):
+def test_a_step_cancelled_while_running_is_undone_after_it_returns(shop):
     @step(undo=shop.refund)
     def charge(item):
         run.cancel()
@@ -299,7 +299,7 @@ def test_a_step_that_waits_for_its_rate_is_undone_only_once_it_has_started(shop)
     assert shop.log == ["refund 1"]
 
 
-def test_the_follow_ups_of_an_ordered_run_come_before_the_next_run_of_its_key(shop):
+def test_the_undos_and_handlers_of_an_ordered_run_come_before_the_next_run_of_its_key(shop):
     @workflow(ordered=True, limit_key="stock", on_failure=shop.handler)
     def buy(item):
         shop.reserve(item)
@@ -312,7 +312,7 @@ def test_the_follow_ups_of_an_ordered_run_come_before_the_next_run_of_its_key(sh
     assert shop.log == ["reserve 1", "release 1", "close ERROR", "reserve 2"]
 
 
-def test_the_undo_gets_the_arguments_from_before_the_step(shop):
+def test_an_undo_gets_the_arguments_as_they_were_before_the_step_ran(shop):
     @step(undo=shop.release)
     def reserve(items):
         items.clear()
@@ -344,7 +344,7 @@ def test_async_steps_in_branches_are_undone(shop):
     assert shop.log == ["reserve 7", "car", "flight", "hotel", "release 7"]
 
 
-def test_a_quarantined_run_is_handled_and_kept_but_undone_only_by_a_cancel(shop, settings):
+def test_quarantine_triggers_the_failure_handler_but_only_a_cancel_triggers_the_undo(shop, settings):
     run = shop.buy.enqueue(7)
     quarantine(run, settings)
     prune()
@@ -363,7 +363,7 @@ def test_a_quarantined_run_can_be_resumed(shop, settings):
 
 
 @pytest.mark.parametrize("reserves", [True, False])
-def test_only_the_last_round_is_undone(shop, reserves):
+def test_only_steps_since_the_last_continue_as_new_are_undone(shop, reserves):
     @workflow
     def rounds(number):
         if number == 1 or reserves:
@@ -413,7 +413,7 @@ def test_an_imported_run_can_be_continued_and_undone(shop, tmp_path, then):
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
 
 
-def test_a_replacement_starts_after_the_follow_ups_of_the_run_that_it_replaces(shop):
+def test_a_replacement_starts_after_the_undos_and_handlers_of_the_run_that_it_replaces(shop):
     buy = shop.buy.using(deduplication_id="cart", on_duplicate="replace")
     buy.enqueue(7, "wait")
     drain()
@@ -484,7 +484,7 @@ def test_a_fork_starts_from_the_beginning_after_the_undo(shop):
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
 
 
-def test_a_copy_made_by_an_older_release_does_not_continue(shop):
+def test_a_fork_made_by_an_older_release_fails_if_it_copied_undoable_steps(shop):
     run = shop.buy.enqueue(7, "wait")
     drain()
     copy = shop.buy.enqueue(7, "succeed")
@@ -497,7 +497,7 @@ def test_a_copy_made_by_an_older_release_does_not_continue(shop):
     assert shop.log == [*BOUGHT, "close ERROR"]
 
 
-def test_a_run_is_kept_until_its_follow_ups_have_succeeded(shop):
+def test_a_run_is_kept_until_its_undos_and_handlers_have_succeeded(shop):
     run, plain = shop.buy.enqueue(7, "wait"), shop.fails.using(delay=60).enqueue()
     drain()
     control.cancel([run.id, plain.id])
@@ -538,7 +538,7 @@ def test_a_fork_of_an_undo_does_not_undo_the_steps_again(shop):
 # Bad use
 
 
-def test_bad_declarations_are_rejected(shop):
+def test_invalid_undo_and_handler_declarations_are_rejected(shop):
     for undo in (print, shop.handler, shop.reserve):
         with pytest.raises(InvalidOption, match="undo"):
             step(undo=undo)
@@ -551,7 +551,7 @@ def test_bad_declarations_are_rejected(shop):
 @pytest.mark.parametrize(
     ("args", "error"), [((1, 2), TypeError), ((object(),), NotSerializable), ((1,), DuplicateDeclaration)]
 )
-def test_a_step_that_could_not_be_undone_does_not_start(shop, args, error):
+def test_a_step_does_not_start_if_its_undo_is_invalid(shop, args, error):
     @step(undo=shop.release)
     def reserve(*args):
         shop.log.append("reserve")

@@ -21,7 +21,7 @@ def read(row, name="pk"):
 
 @pytest.mark.parametrize("is_async", [False, True])
 @pytest.mark.parametrize("messages", [1, 2], ids=["without history", "with history"])
-def test_every_replay_sees_the_keys_that_the_first_execution_saw(is_async, messages):
+def test_replays_see_the_same_primary_keys_after_model_arguments_are_deleted(is_async, messages):
     seen = []
 
     def body(*rows):
@@ -47,7 +47,7 @@ def test_every_replay_sees_the_keys_that_the_first_execution_saw(is_async, messa
     assert seen == [["lost", late.pk]] * (messages + 2)
 
 
-def test_a_row_that_was_gone_at_the_start_stays_lost_after_a_wait_and_a_retry():
+def test_a_row_deleted_before_the_run_started_raises_reference_lost_even_after_a_retry():
     run = workflow(name="late")(lambda row: [recv(), row.pk]).enqueue(Customer.objects.create())
     Customer.objects.all().delete()
     drain()
@@ -59,7 +59,7 @@ def test_a_row_that_was_gone_at_the_start_stays_lost_after_a_wait_and_a_retry():
         control.retry(run)
 
 
-def test_a_fork_from_the_beginning_is_a_new_job():
+def test_a_fork_from_the_beginning_cannot_read_the_key_of_a_deleted_row():
     customer = Customer.objects.create()
     run = workflow(name="read")(lambda row: read(row)).enqueue(customer)
     drain()
@@ -69,7 +69,7 @@ def test_a_fork_from_the_beginning_is_a_new_job():
     assert (run.result(), fork.result()) == (customer.pk, "lost")
 
 
-def test_undos_and_handlers_read_the_key_under_all_its_names():
+def test_undos_and_handlers_can_read_the_primary_key_of_a_deleted_row_by_any_alias():
     seen = []
 
     def note(row):
@@ -139,7 +139,7 @@ def test_a_deleted_row_can_stay_in_a_set():
     assert run.result() is True
 
 
-def test_a_step_that_deletes_an_instance_leaves_its_key_for_the_next_attempt_and_the_body():
+def test_a_step_that_deletes_an_instance_leaves_its_key_for_the_next_attempt_and_the_workflow():
     @step(atomic=True, max_attempts=2, backoff=lambda attempt, error: 0)
     def erase(row):
         row.delete()

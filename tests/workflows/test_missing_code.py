@@ -14,7 +14,7 @@ def test_a_few_deferred_runs_all_get_the_shortest_delay():
     assert {deferrals.after(LEAST, now=0.1 * number) for number in range(20)} == {LEAST}
 
 
-def test_many_deferred_runs_come_back_at_a_limited_rate():
+def test_many_deferred_runs_are_requeued_at_a_limited_rate():
     deferrals = Deferrals()
     count = 100 * DEFERRALS_PER_SECOND
     instants = [0.002 * number for number in range(count)]
@@ -28,7 +28,7 @@ def test_many_deferred_runs_come_back_at_a_limited_rate():
     )
 
 
-def test_the_delay_is_the_shortest_again_once_the_deferred_runs_are_back():
+def test_the_deferral_delay_resets_once_the_deferred_runs_are_requeued():
     deferrals = Deferrals()
     for _ in range(1000):
         deferrals.after(LEAST, now=0.0)

@@ -49,7 +49,7 @@ ERRORS: dict[str, BaseException] = {
 
 
 @pytest.mark.parametrize("make", ERRORS)
-def test_whatever_a_body_raises_is_its_failure_and_the_next_run_is_taken(drain, make):
+def test_any_exception_in_a_workflow_fails_its_run_and_the_worker_continues(drain, make):
     run = raise_it.enqueue(make)
     after = echo.enqueue("after")
     drain()
@@ -62,7 +62,7 @@ def test_whatever_a_body_raises_is_its_failure_and_the_next_run_is_taken(drain, 
 
 
 @pytest.mark.parametrize("make", ERRORS)
-def test_whatever_a_step_raises_reaches_its_body_once_and_is_recorded(drain, make):
+def test_any_exception_in_a_step_is_recorded_and_reaches_the_workflow_once(drain, make):
     hits = []
 
     @step
@@ -84,7 +84,7 @@ def test_whatever_a_step_raises_reaches_its_body_once_and_is_recorded(drain, mak
     assert StepOutput.objects.get().error is not None
 
 
-def test_sys_exit_in_a_body_ends_the_run_and_not_the_worker(drain):
+def test_sys_exit_in_a_workflow_ends_the_run_and_not_the_worker(drain):
     @workflow
     def leave():
         sys.exit("bye")
@@ -98,7 +98,7 @@ def test_sys_exit_in_a_body_ends_the_run_and_not_the_worker(drain):
 @pytest.mark.parametrize(
     "give", [object, lambda: sys.stdout, lambda: iter("ab"), lambda: echo, lambda: Looped.make()]
 )
-def test_a_result_that_cannot_be_stored_is_the_runs_failure_in_plain_words(drain, give):
+def test_an_unstorable_result_fails_the_run_with_a_clear_error(drain, give):
     kept = []
 
     @workflow(max_attempts=5)
@@ -124,7 +124,7 @@ class Looped:
         return loop
 
 
-def test_an_error_that_defies_description_is_recorded_all_the_same(drain):
+def test_an_error_that_cannot_be_formatted_is_still_recorded(drain):
     class Defiant(Exception):
         def __str__(self):
             raise RuntimeError("no text")
@@ -157,7 +157,7 @@ def test_any_text_of_an_error_can_be_recorded(drain, text, caplog):
         run.result()
 
 
-def test_a_body_that_runs_again_at_once_gets_its_arguments_as_they_were_given(drain):
+def test_an_immediate_replay_gets_unmodified_arguments(drain):
     @workflow
     def body(items, *, more):
         items.append("mine")
@@ -175,7 +175,7 @@ def test_a_body_that_runs_again_at_once_gets_its_arguments_as_they_were_given(dr
 
 
 class TestRunRetries:
-    def test_a_failed_run_goes_on_from_the_step_that_failed(self, drain):
+    def test_a_failed_run_continues_from_the_step_that_failed(self, drain):
         hits = []
 
         @step
@@ -224,7 +224,7 @@ class TestRunRetries:
         with pytest.raises(ValueError, match="try 3"):
             run.result()
 
-    def test_an_error_that_is_not_to_be_retried_ends_it_at_once(self, drain):
+    def test_a_non_retryable_error_fails_the_run_immediately(self, drain):
         @workflow(max_attempts=3, retry_on=KeyError)
         def body():
             raise ValueError("no")
@@ -248,7 +248,7 @@ class TestRunRetries:
     @pytest.mark.parametrize(
         "backoff", [lambda attempt, error: float("nan"), lambda attempt, error: 1 / 0, lambda *_: "soon"]
     )
-    def test_a_backoff_that_makes_no_sense_gives_the_default_delay(self, drain, backoff):
+    def test_an_invalid_backoff_uses_the_default_delay(self, drain, backoff):
         @workflow(max_attempts=2, backoff=backoff)
         def body():
             raise ValueError("no")
@@ -307,7 +307,7 @@ class TestSnoozeFailAndCancel:
         assert hits == [1]
 
     @pytest.mark.parametrize("delay", [-1, float("nan"), float("inf"), "soon", 10**10, timedelta.max])
-    def test_a_snooze_that_makes_no_sense_is_a_failure_in_plain_words(self, drain, delay):
+    def test_an_invalid_snooze_fails_the_run_with_a_clear_error(self, drain, delay):
         @workflow
         def body():
             raise Snooze(delay)
@@ -318,7 +318,7 @@ class TestSnoozeFailAndCancel:
         with pytest.raises(Exception, match="the delay of Snooze must"):
             run.result()
 
-    def test_fail_ends_it_now_whatever_attempts_are_left(self, drain):
+    def test_raising_fail_ends_the_run_even_if_attempts_remain(self, drain):
         @workflow(max_attempts=5)
         def body():
             raise Fail("the card was stolen")
@@ -329,7 +329,7 @@ class TestSnoozeFailAndCancel:
         with pytest.raises(WorkflowFailed, match="the card was stolen"):
             run.result()
 
-    def test_cancel_ends_it_as_cancelled_with_its_reason(self, drain):
+    def test_raising_cancel_cancels_the_run_with_its_reason(self, drain):
         @workflow(max_attempts=5)
         def body():
             raise Cancel("not needed any more")
@@ -359,7 +359,7 @@ class TestSnoozeFailAndCancel:
 
 
 class TestRunsThatCannotExecute:
-    def test_a_run_whose_code_is_not_here_waits_longer_each_time_and_no_claim_is_counted(self, drain):
+    def test_a_run_of_an_unknown_workflow_is_deferred_with_backoff_and_no_claim_is_counted(self, drain):
         run = echo.enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(name="gone.app")
         waits = []
@@ -398,7 +398,7 @@ class TestRunsThatCannotExecute:
     @pytest.mark.parametrize(
         "text", ["", "{", "[]", "null", '{"args": 1}', '{"args": [{"$": "nothing", "v": 1}]}']
     )
-    def test_an_input_that_cannot_be_read_fails_once(self, drain, text):
+    def test_unreadable_input_fails_the_run_without_a_retry(self, drain, text):
         run = echo.using(max_attempts=5).enqueue()
         WorkflowStatus.objects.filter(pk=run.id).update(input=text)
         drain()
@@ -406,7 +406,7 @@ class TestRunsThatCannotExecute:
         assert (record.status, record.claims) == (Status.ERROR, 1)
         assert "cannot be read" in record.error
 
-    def test_arguments_that_do_not_fit_fail_once(self, drain):
+    def test_mismatched_arguments_fail_the_run_without_a_retry(self, drain):
         @workflow(max_attempts=5)
         def body(one):
             return one
@@ -424,7 +424,7 @@ class TestRunsThatCannotExecute:
         drain()
         assert run.status == Status.DELAYED
 
-    def test_a_run_that_was_claimed_too_often_is_parked_without_running(self, drain):
+    def test_a_run_that_was_claimed_too_often_is_quarantined_without_running(self, drain):
         hits = []
 
         @workflow
@@ -443,7 +443,7 @@ class TestRunsThatCannotExecute:
             run.result()
 
 
-def test_a_recorded_error_that_cannot_be_read_back_is_raised_as_what_can_be_read(drain, die_once):
+def test_an_unreadable_recorded_error_is_raised_as_step_failed_with_its_raw_text(drain, die_once):
     caught: list[str] = []
 
     @workflow

@@ -99,7 +99,7 @@ def test_a_failed_call_does_not_get_the_result_of_the_call_that_replaced_it(char
     assert [refund[:2] for refund in refunds] == [("a", charged("a")), ("declined", "nothing")]
 
 
-def test_an_argument_of_the_step_is_not_replaced():
+def test_a_step_argument_named_step_result_reaches_the_undo_unchanged():
     seen = []
 
     @step

@@ -32,20 +32,20 @@ def execute(queue):
         thread.submit(work).result()
 
 
-def test_1_an_operator_sees_the_newest_failures(hands):
+def test_an_operator_sees_the_newest_failures(hands):
     hands.open().click("link", "Failed", within="#durable-statuses")
     newest = WorkflowStatus.objects.filter(status=Status.ERROR).latest("completed_at")
     assert newest.name in hands.list_rows()[0]
     assert hands.clicks <= 1
 
 
-def test_2_and_4_the_overview_shows_how_long_runs_wait_and_which_queue_has_no_worker(hands):
+def test_the_overview_shows_how_long_runs_wait_and_which_queue_has_no_worker(hands):
     hands.open().sees("No worker serves queue 'videos'.")
     oldest = hands.page.locator("tr:has(th:has-text('reports')) [data-label='Oldest queued']").inner_text()
     assert int(oldest.partition(" min")[0]) >= 41
 
 
-def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
+def test_an_operator_sees_why_a_run_is_still_queued(hands):
     hands.open().search("export-next")
     hands.sees("Concurrency limit reached")
     hands.click("link", "export-next", within="#result_list")
@@ -57,13 +57,13 @@ def test_3_an_operator_sees_why_a_run_is_still_queued(hands):
 
 
 @pytest.mark.parametrize(("term", "found"), [("order=4712", "order-4712"), ("import-spr", "import-spring")])
-def test_5_and_6_an_operator_finds_a_run_by_an_attribute_or_the_start_of_its_id(hands, term, found):
+def test_an_operator_finds_a_run_by_an_attribute_or_an_id_prefix(hands, term, found):
     hands.open().search(term)
     (row,) = hands.list_rows()
     assert found in row
 
 
-def test_7_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
+def test_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
     hands.open().click("link", "Retry all…")
     hands.click("button", "Retry 35 runs")  # The three sales that were undone are left out.
     hands.sees("35 runs retried")
@@ -72,7 +72,7 @@ def test_7_an_operator_retries_all_runs_that_failed_in_an_outage(hands):
     assert count(Status.ERROR) == 18 + count(Status.ERROR, name="tickets.sell") == 21
 
 
-def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
+def test_an_operator_retries_only_the_runs_with_a_given_error(hands):
     hands.open().click("link", "Retry ConnectionError of mail.send")
     hands.click("button", "Retry 24 runs")
     hands.sees("24 runs retried.")
@@ -80,7 +80,7 @@ def test_8_an_operator_retries_only_the_runs_with_one_error(hands):
     assert count(Status.ERROR, name="mail.send") == 6
 
 
-def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
+def test_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
     monkeypatch.setattr(detail, "REFRESH", 1)
     hands.open().click("link", "150", within="#durable-queues", exact=True)
     hands.click("link", "Cancel…", within=".durable-list-head")
@@ -92,14 +92,14 @@ def test_9_an_operator_cancels_many_runs_of_a_paused_queue(hands, monkeypatch):
     assert count(Status.CANCELLED, queue="reports") == 150
 
 
-def test_10_an_operator_sees_that_the_worker_of_a_running_run_has_died(hands):
+def test_an_operator_sees_that_the_worker_of_a_running_run_has_died(hands):
     Executor.objects.update(heartbeat_at=Now() - timedelta(minutes=2), lease_expires_at=Now())
     hands.open().click("link", "Running", within="#durable-statuses")
     hands.sees("No heartbeat from worker web-1")
     hands.open_run("export-recovered").sees("losing its worker batch-1")
 
 
-def test_11_and_15_an_operator_cancels_a_running_run_and_others_see_who_did(hands):
+def test_an_operator_cancels_a_running_run_and_others_see_who_did(hands):
     hands.open().click("link", "Running", within="#durable-statuses")
     hands.click("link", "Cancel export-large")
     hands.page.get_by_label("Reason").fill("stuck")
@@ -110,7 +110,7 @@ def test_11_and_15_an_operator_cancels_a_running_run_and_others_see_who_did(hand
     hands.sees("Reason: stuck")
 
 
-def test_12_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
+def test_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
     hands.open().click("link", "ago", within="#durable-failures tr:has-text('catalogue.import')")
     hands.sees("Step import_row failed")
     hands.sees("Steps 125 to 135")
@@ -122,7 +122,7 @@ def test_12_an_operator_runs_a_workflow_again_with_corrected_arguments(hands):
     assert count(Status.ENQUEUED, name="catalogue.import") == 1
 
 
-def test_13_an_operator_forks_many_runs_from_an_earlier_step(hands):
+def test_an_operator_forks_many_runs_from_an_earlier_step(hands):
     hands.open().click("link", "6", within="#durable-failures", exact=True)
     hands.click("link", "Fork…")
     hands.page.get_by_label("From step number").fill("2")
@@ -133,7 +133,7 @@ def test_13_an_operator_forks_many_runs_from_an_earlier_step(hands):
     assert [copy.steps.count() for copy in copies] == [1] * 6
 
 
-def test_14_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
+def test_an_operator_retries_runs_one_by_one_without_leaving_the_list(hands):
     hands.open().click("link", "6", within="#durable-failures", exact=True)
     hands.sees("6 runs")
     hands.sees("Failed 6")  # The counts of a filtered list are loaded after the page.
@@ -154,13 +154,13 @@ def test_an_operator_finds_a_failed_undo_and_retries_it(hands):
     assert hands.clicks <= 2
 
 
-def test_an_operator_sees_the_handler_of_a_run_the_progress_of_batches_and_whose_turn_it_is(hands):
+def test_an_operator_sees_failure_handlers_batch_progress_and_which_ordered_run_is_next(hands):
     hands.open_run("sale-11").sees("tickets.apologize")
     hands.open_run("audit-1").sees("10 of")
     hands.open_run("entry-3").sees("Run entry-1 goes first.")
 
 
-def test_an_operator_lifts_a_hold_and_sets_another(hands):
+def test_an_operator_lifts_the_hold_on_a_limit_key_and_sets_a_new_one(hands):
     hands.open_run("text-2").click("link", "Edit limit")
     hands.sees("Waiting steps: 4")
     hands.click("button", "Lift hold")
@@ -194,7 +194,7 @@ def test_an_operator_rejects_the_tool_call_of_an_agent_with_a_reason(hands):
     assert Message.objects.get(workflow_id="question-1").payload == '"It was used"'
 
 
-def test_the_keyboard_retries_a_step_and_the_page_follows_the_attempt(hands, monkeypatch):
+def test_a_step_can_be_retried_by_keyboard_and_the_page_shows_the_new_attempt(hands, monkeypatch):
     monkeypatch.setattr(detail, "REFRESH", 1)
     hands.open_run("booking-4713").sees("Step call_carrier failed (attempt 2 of 8)")
     hands.page.get_by_role("button", name="Copy id").press("Enter")
@@ -231,7 +231,7 @@ def test_no_page_is_wider_than_the_screen(hands, width):
         assert hands.page.evaluate("document.documentElement.scrollWidth - innerWidth") <= 0, address
 
 
-def test_a_long_error_takes_two_lines_in_the_list_and_breaks_no_name_in_the_overview(hands):
+def test_a_long_error_is_cut_to_two_lines_and_does_not_wrap_workflow_names(hands):
     error = ConnectionError("The gateway refused the call (status=502). " * 3)
     WorkflowStatus.objects.filter(status=Status.ERROR).update(
         name="shop.workflows.checkout", error=describe(error)

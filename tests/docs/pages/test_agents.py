@@ -43,7 +43,7 @@ def run(page):
     return page.run
 
 
-def test_the_view_lists_and_approves_the_refund(page, run, rf):
+def test_the_example_view_lists_and_approves_a_refund(page, run, rf):
     get = rf.get("/")
     get.user = Mock()
     (call,) = page.approvals(get, run.id).context_data["calls"]
@@ -57,7 +57,7 @@ def test_the_view_lists_and_approves_the_refund(page, run, rf):
     assert (run.result(), get_event(run.id, "approval")) == ("Done: refunded", [])
 
 
-def test_requests_are_counted_and_a_fork_repeats_only_the_last(page, run):
+def test_model_requests_are_counted_and_a_fork_repeats_only_the_last_request(page, run):
     page.run_snippet('["usage"]')
     assert page.usage.keys() == {"requests", "tool_calls", "input_tokens", "output_tokens"}
     assert Limit.objects.in_use()[0].starts == 2
@@ -80,7 +80,7 @@ def ask(page, *tools):
     return run
 
 
-def test_a_tool_gets_its_own_attempts(page):
+def test_a_tool_can_have_its_own_number_of_attempts(page):
     answers = Mock(side_effect=[ConnectionError, "one cup"])
 
     async def look_up() -> str:

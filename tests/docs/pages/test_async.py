@@ -16,13 +16,13 @@ def page(load_page):
     return load_page("guides/async.md", carriers=Mock(quote=quote))
 
 
-def test_a_task_group_calls_steps(page):
+def test_steps_can_be_called_from_a_task_group(page):
     run = page.lowest_quote.enqueue("parcel")
     drain()
     assert run.result() == 5
 
 
-def test_two_tasks_wait_for_messages(page):
+def test_two_asyncio_tasks_can_wait_for_messages(page):
     run = page.get_signatures.enqueue()
     drain()
     assert run.status == "WAITING"
@@ -32,7 +32,7 @@ def test_two_tasks_wait_for_messages(page):
     assert run.result() == ["Ada", "Grace"]
 
 
-def test_keyed_calls_are_replayed_in_another_order(page, monkeypatch):
+def test_keyed_calls_can_be_replayed_in_a_different_order(page, monkeypatch):
     monkeypatch.setattr("shop.workflows.set", list, raising=False)
     run = page.compare_carriers.enqueue(["dhl", "ups"], "parcel")
     drain()

@@ -12,7 +12,7 @@ def page(load_page):
     return load_page("guides/batches.md")
 
 
-def test_the_backfill_normalizes_addresses(page):
+def test_the_example_backfill_normalizes_email_addresses(page):
     User.objects.create(username="ada", email="Ada@Example.com")
     run = page.normalize_emails.enqueue()
     drain()
@@ -27,7 +27,7 @@ def test_the_action_deactivates_the_selected_users(page, admin_client, monkeypat
     assert list(User.objects.filter(is_active=False)) == [ada]
 
 
-def test_the_migrations_name_the_workflow_of_the_page(page):
+def test_the_example_migrations_refer_to_the_example_workflow(page):
     page.run_snippet("StartBackfill(")
     assert page.Migration.operations[0].workflow == page.normalize_emails.name
     page.run_snippet("RequireBackfill(")

@@ -31,7 +31,7 @@ def test_a_queue_has_to_be_declared_and_is_created_on_first_use(page):
     assert drain("mail") == 1
 
 
-def test_keys_are_filled_from_the_arguments(page):
+def test_key_templates_are_filled_from_the_task_arguments(page):
     first, second = page.bill.enqueue(7), page.bill.enqueue(account_id=7)
     assert first.id == second.id != page.bill.enqueue(8).id
     assert retrieve(first.id).record.limit_key == "account:7"
@@ -46,11 +46,11 @@ def test_a_task_does_not_repeat_its_steps_after_a_sleep(page):
     assert [call[0] for call in page.billing.method_calls] == ["start_trial", "end_trial"]
 
 
-def test_a_task_is_called_with_call(page):
+def test_task_call_runs_the_task_directly(page):
     assert page.send_welcome.call("ada@example.org") == 1
 
 
-def test_the_assertions_accept_a_task(page):
+def test_the_test_assertions_accept_a_task(page):
     assert_not_enqueued(page.bill)
     page.bill.enqueue(7)
     assert_enqueued(page.bill, 7)

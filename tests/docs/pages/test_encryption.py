@@ -120,7 +120,7 @@ def test_the_database_has_no_payload_in_plain_form(pay, drain, monkeypatch):
     assert not find_secrets(dump())
 
 
-def test_errors_come_back_whole(drain):
+def test_encrypted_errors_are_restored_intact(drain):
     @step
     def charge():
         raise Declined("4242")
@@ -204,7 +204,7 @@ def test_decoded_payloads_are_redacted(pay, drain, admin_client, settings):
     assert not find_secrets(html)
 
 
-def test_a_server_without_the_key_still_shows_the_class(pay, drain, admin_client, settings):
+def test_a_server_without_the_key_still_shows_the_error_class(pay, drain, admin_client, settings):
     run = pay.enqueue("secret-card")
     send(run, None, "go")
     drain()
@@ -245,7 +245,7 @@ def test_a_run_waits_for_a_worker_that_can_read_its_error(drain, settings):
     assert run.result() == "4242"
 
 
-def test_only_the_class_is_stored_if_encryption_fails(drain, encrypted, monkeypatch, caplog):
+def test_only_the_error_class_is_stored_if_encryption_fails(drain, encrypted, monkeypatch, caplog):
     @workflow
     def pay():
         monkeypatch.setattr(encrypted, "dumps", lambda value, where: 1 / 0)
@@ -259,13 +259,13 @@ def test_only_the_class_is_stored_if_encryption_fails(drain, encrypted, monkeypa
     assert "only that type is stored" in caplog.text
 
 
-def test_the_same_arguments_are_recognized(pay, caplog):
+def test_identical_arguments_are_recognized_despite_encryption(pay, caplog):
     for _ in range(2):
         pay.using(id="one").enqueue("card")
     assert "other arguments" not in caplog.text
 
 
-def test_a_bulk_change_shows_its_progress(pay, drain, admin_client, monkeypatch):
+def test_a_bulk_action_shows_its_progress_with_encryption_enabled(pay, drain, admin_client, monkeypatch):
     monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
     ExecutorFactory()
     run = pay.using(delay=60).enqueue("card")

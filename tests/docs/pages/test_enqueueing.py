@@ -32,7 +32,7 @@ def test_a_delayed_run_starts_after_an_hour(page):
     assert page.run.result() == "42 in en"
 
 
-def test_an_id_returns_the_existing_run_even_after_it_has_finished(page):
+def test_reusing_an_id_returns_the_existing_run_even_after_it_has_finished(page):
     page.run_snippet("invoice-42")
     first = page.run
     drain()
@@ -61,7 +61,7 @@ def test_a_debounced_run_gets_the_arguments_of_the_last_call(page):
     assert first.result() == "42 in fr"
 
 
-def test_many_runs_and_a_run_by_name(page):
+def test_the_enqueue_many_and_enqueue_by_name_examples_work(page):
     page.run_snippet("enqueue_many", order_ids=[1, 2])
     page.run_snippet("enqueue_by_name")
     drain()

@@ -20,7 +20,7 @@ def test_an_atomic_step_writes_once_despite_crashes(page):
     assert (run.status, models.Ledger.objects.count()) == ("SUCCESS", 1)
 
 
-def test_an_ordinary_step_is_repeated_with_the_same_key(page):
+def test_a_non_atomic_step_is_repeated_with_the_same_idempotency_key(page):
     with crash_at(page.charge, when="after"):
         page.pay.enqueue(5)
         drain()

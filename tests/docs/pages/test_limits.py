@@ -25,7 +25,7 @@ def test_a_rate_limit_holds_runs_back_until_it_is_raised_or_cleared(page):
     assert Limit.objects.clear("stripe") is False
 
 
-def test_a_pattern_limits_each_customer_unless_that_has_a_limit_of_its_own(page):
+def test_a_pattern_limit_applies_to_each_customer_without_an_explicit_limit(page):
     page.run_snippet("rate_limit=100")
     page.run_snippet("pattern=True")
     assert [use.max_running for use in Limit.objects.in_use(["customer:3", "customer:7"])] == [1, 5]

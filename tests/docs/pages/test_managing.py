@@ -89,7 +89,7 @@ def test_a_rewind_keeps_the_idempotency_key_and_a_fork_does_not(db):
     assert keys[0] == keys[1] != keys[2]
 
 
-def test_a_list_skips_runs_whose_status_forbids_the_change(page, finished, failed):
+def test_a_bulk_action_skips_runs_whose_status_does_not_allow_it(page, finished, failed):
     page.run_snippet("limit=1000")
     assert page.retried == [failed.id]
     assert control.cancel([finished.id, failed.id]) == [failed.id]
@@ -97,14 +97,14 @@ def test_a_list_skips_runs_whose_status_forbids_the_change(page, finished, faile
         finished.cancel()
 
 
-def test_the_steps_are_listed(page, failed, capsys):
+def test_the_example_lists_the_steps_of_a_run(page, failed, capsys):
     page.run_snippet("run.steps()", run=failed)
     assert capsys.readouterr().out == "1 download prices\n2 save failed\n"
     assert [call.number for call in control.steps(failed.id)] == [1, 2]
     assert control.events(failed.id) == {}
 
 
-def test_runs_are_found_and_counted(page, finished):
+def test_the_examples_filter_and_count_runs(page, finished):
     page.import_prices.using(attributes={"country": "fr"}).enqueue("other")
     page.run_snippet("attributes=")
     page.run_snippet("control.counts")

@@ -20,7 +20,7 @@ def stage(page, run):
     return page.stage
 
 
-def test_an_approval_arrives_once_and_the_event_follows_the_run(page, rf):
+def test_a_repeated_approval_is_delivered_once_and_the_stage_event_is_updated(page, rf):
     run = page.refund.enqueue(7)
     assert stage(page, run) is None
     drain()

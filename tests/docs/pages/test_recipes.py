@@ -57,7 +57,7 @@ def test_each_request_gets_its_own_reply_despite_crashes(page, crashes):
     assert sorted(run.result() for run in runs) == [1, 2, 3]
 
 
-def test_a_message_that_starts_a_run_is_received_although_another_run_is_under_way(page):
+def test_a_message_that_starts_a_run_is_received_although_another_run_is_in_progress(page):
     page.request_refund(1)
     drain()
     page.request_refund(2)
@@ -79,7 +79,7 @@ def test_polling_ends_with_the_delivery_or_the_timeout(page):
     assert (delivered.status, lost.status) == ("SUCCESS", "CANCELLED")
 
 
-def test_a_cursor_survives_a_crash_and_a_new_round(page, monkeypatch):
+def test_a_pagination_cursor_survives_a_crash_and_continue_as_new(page, monkeypatch):
     monkeypatch.setattr("shop.workflows.range", lambda stop: range(2), raising=False)  # short rounds
     following = {None: "b", "b": "c", "c": None}
     page.crm.fetch.side_effect = lambda cursor: Mock(contacts=cursor, next_cursor=following[cursor])
@@ -90,7 +90,7 @@ def test_a_cursor_survives_a_crash_and_a_new_round(page, monkeypatch):
     assert (run.status, len(run.steps())) == ("SUCCESS", 1)
 
 
-def test_a_run_waits_for_a_device_and_returns_it_even_if_it_fails(page, device):
+def test_the_device_recipe_waits_for_a_free_device_and_releases_it_even_on_failure(page, device):
     page.devices.run_tests.side_effect = [OSError, "passed"]
     Device.objects.update(owner="someone")
     runs = [page.check_build.enqueue(build) for build in (1, 2)]
@@ -104,7 +104,7 @@ def test_a_run_waits_for_a_device_and_returns_it_even_if_it_fails(page, device):
     assert Device.objects.get().owner == ""
 
 
-def test_the_window_never_has_more_children_than_its_size(page):
+def test_the_sliding_window_recipe_limits_the_number_of_active_children(page):
     unfinished = []
     filters = {"has_parent": True, "status": ["queued", "running"]}
     page.crm.push.side_effect = lambda customer_id: unfinished.append(len(control.list_workflows(**filters)))

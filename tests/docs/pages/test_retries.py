@@ -24,7 +24,7 @@ def drain_after(*delays):
         drain()
 
 
-def test_a_step_waits_between_attempts_and_keeps_its_key(page):
+def test_a_step_waits_between_attempts_and_keeps_its_idempotency_key(page):
     page.payments.charge.side_effect = [ConnectionError, ConnectionError, "charged"]
     run = page.pay.enqueue(7)
     drain()
@@ -35,14 +35,14 @@ def test_a_step_waits_between_attempts_and_keeps_its_key(page):
     assert key
 
 
-def test_other_errors_are_not_retried(page):
+def test_errors_not_listed_in_retry_on_are_not_retried(page):
     page.payments.charge.side_effect = ValueError
     run = page.pay.enqueue(7)
     drain()
     assert (run.status, page.payments.charge.call_count) == ("ERROR", 1)
 
 
-def test_a_workflow_can_catch_the_end_of_the_attempts(page):
+def test_a_workflow_can_catch_step_retries_exhausted(page):
     page.payments.charge.side_effect = ConnectionError
     failed, handled = page.pay.enqueue(7), page.pay_or_invoice.enqueue(8)
     drain_after(10, 20, 40)

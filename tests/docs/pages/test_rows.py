@@ -22,7 +22,7 @@ def page(load_page, monkeypatch):
     apps.clear_cache()
 
 
-def test_an_order_has_its_runs_and_cancels_them(page, admin_user, rf):
+def test_an_order_lists_its_runs_and_deleting_it_cancels_them(page, admin_user, rf):
     order = page.Order.objects.create()
     page.run_snippet("using(about=user)", order=order, user=admin_user)
     assert list(page.unfinished) == page.users_runs != []

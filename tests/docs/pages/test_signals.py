@@ -28,14 +28,14 @@ def divide():
     return divide
 
 
-def test_only_a_failure_is_recorded(page, divide):
+def test_the_example_receiver_creates_an_incident_only_for_failed_runs(page, divide):
     divide.enqueue(1)
     failed = divide.enqueue(0)
     drain()
     page.Incident.objects.create.assert_called_once_with(run_id=failed.id, workflow="shop.divide")
 
 
-def test_outcomes_have_the_verb_settle_and_other_changes_their_name(db, divide, request):
+def test_the_transition_signal_reports_settle_for_outcomes_and_cancel_for_a_cancel(db, divide, request):
     heard = []
 
     def listen(run, verb, **kwargs):

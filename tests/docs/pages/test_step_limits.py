@@ -17,7 +17,7 @@ def page(load_page):
     return load_page("guides/step-limits.md", payments=Mock(TooManyRequests=TooManyRequests), mail=Mock())
 
 
-def test_one_429_pauses_all_runs_and_recipients_count_as_starts(page):
+def test_a_429_pauses_all_runs_and_each_recipient_counts_toward_the_rate_limit(page):
     page.run_snippet("rate_limit=100")
     Limit.objects.set("mail:7", max_starts=3, per=60)
     page.payments.charge.side_effect = [None, TooManyRequests, None, None]

@@ -10,7 +10,7 @@ from django_durable.testing import assert_survives
 from tests.docs.page import DOCS
 
 
-def test_the_tests_of_the_page_pass(load_page):
+def test_the_example_tests_in_the_guide_pass(load_page):
     load_page("guides/testing.md")
     from shop import tests
 
@@ -22,7 +22,7 @@ def test_the_tests_of_the_page_pass(load_page):
     assert (result.errors, result.failures, result.testsRun) == ([], [], 7)
 
 
-def test_a_stricter_check_fails_with_the_quoted_message(load_page):
+def test_assert_survives_fails_with_the_message_quoted_in_the_guide(load_page):
     page = load_page("guides/testing.md")
     with pytest.raises(AssertionError) as failed:
         assert_survives(page.SurvivalTests().start, check=lambda: len(mail.outbox) == 1)

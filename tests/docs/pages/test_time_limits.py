@@ -15,7 +15,7 @@ def page(load_page):
     return load_page("guides/time-limits.md", carriers=Mock(), exports=Mock(), imports=Mock())
 
 
-def test_an_import_marks_its_row_at_the_soft_timeout(page):
+def test_the_example_task_marks_its_import_as_failed_on_a_soft_timeout(page):
     page.imports.run.side_effect = SoftTimeout
     result = page.import_products.enqueue(7)
     drain()
@@ -37,6 +37,6 @@ def test_a_step_prints_labels_until_its_run_is_cancelled(page, monkeypatch, is_c
     assert page.carriers.print_label.call_count == labels
 
 
-def test_the_limits_for_all_tasks_are_valid(page, settings):
+def test_the_example_settings_for_task_limits_are_valid(page, settings):
     settings.TASKS = page.TASKS
     assert list(task_backends["default"].check()) == []

@@ -29,7 +29,7 @@ def test_a_parent_gets_the_results_of_its_children(page):
     assert run.result() == ["BOX", "CUP", "PLATE"]
 
 
-def test_a_new_round_keeps_the_messages_and_drops_the_history(page, monkeypatch):
+def test_continue_as_new_keeps_messages_and_clears_the_history(page, monkeypatch):
     monkeypatch.setattr("shop.workflows.range", lambda stop: range(2), raising=False)  # short rounds
     run = page.count_points.enqueue()
     for points in (1, 2, 3, "close account"):
@@ -38,7 +38,7 @@ def test_a_new_round_keeps_the_messages_and_drops_the_history(page, monkeypatch)
     assert (run.result(), len(run.steps())) == (6, 2)
 
 
-def test_a_note_does_not_restart_the_deadline_and_a_cancel_ends_the_wait(page):
+def test_the_delivery_example_keeps_its_deadline_after_a_note_and_stops_on_cancel(page):
     late, cancelled = page.follow_delivery.enqueue(1), page.follow_delivery.enqueue(2)
     drain()
     shift(timedelta(days=1))

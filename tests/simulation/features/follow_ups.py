@@ -1,4 +1,4 @@
-"""What follows a bad end: failure handlers, and the undo of steps.
+"""Failure handlers and undos, which run after a failure or a cancel.
 
 `on_failure`: Each bad end enqueues exactly one handler, which starts after the run's steps have stopped and
 its undo has ended.

@@ -62,7 +62,7 @@ def obeys():
     return obeys
 
 
-def test_a_workflow_called_in_a_body_is_a_child_whose_result_comes_back(drain, double):
+def test_calling_a_workflow_from_another_starts_a_child_and_returns_its_result(drain, double):
     @workflow(name="parent")
     def parent():
         return double(4) + double(5)
@@ -118,7 +118,7 @@ def test_a_child_that_does_not_succeed_raises_a_recorded_error_in_its_parent(dra
     assert run.result() == {"fail": "ValueError", "cancel": "ChildCancelled"}[order]
 
 
-def test_parents_of_one_slot_never_wait_for_each_other(db, double):
+def test_nested_children_do_not_deadlock_on_a_worker_with_one_slot(db, double):
     Queue.objects.create(name="narrow", concurrency=None)
 
     @workflow(name="parent")
@@ -132,7 +132,7 @@ def test_parents_of_one_slot_never_wait_for_each_other(db, double):
     assert run.result() == 7
 
 
-def test_an_enqueue_in_a_body_is_recorded_and_makes_one_run(drain, double):
+def test_an_enqueue_in_a_workflow_is_recorded_and_makes_one_run(drain, double):
     @workflow(name="parent")
     def parent():
         handle = double.using(priority=3).enqueue(1)
@@ -148,7 +148,7 @@ def test_an_enqueue_in_a_body_is_recorded_and_makes_one_run(drain, double):
     assert StepOutput.objects.get(workflow_id=run.id, step=1).child == f"{run.id}-1"
 
 
-def test_enqueue_many_in_a_body_is_one_step(drain, double):
+def test_enqueue_many_in_a_workflow_is_one_step(drain, double):
     @workflow(name="parent")
     def parent():
         return gather(*double.enqueue_many([((n,), {}) for n in range(5)]))
@@ -159,7 +159,7 @@ def test_enqueue_many_in_a_body_is_one_step(drain, double):
     assert [step.name for step in run.steps()] == ["durable.enqueue_many", *["durable.result"] * 5]
 
 
-def test_a_pinned_id_in_a_body_returns_the_existing_run_or_raises_a_conflict(drain, double, obeys):
+def test_a_child_with_an_explicit_id_returns_the_existing_run_or_raises_a_conflict(drain, double, obeys):
     double.using(id="taken").enqueue(1)
 
     @workflow(name="parent")
@@ -221,7 +221,7 @@ def test_gather_raises_the_first_error_or_returns_errors_with_return_exceptions(
     assert run.result() == (["as told", "fine"], "as told")
 
 
-def test_wait_first_gives_the_run_that_ended_first_and_keeps_to_it(drain, obeys):
+def test_wait_first_returns_the_first_finished_run_and_the_same_one_on_replay(drain, obeys):
     @workflow(name="parent")
     def parent():
         runs = [obeys.enqueue() for _ in range(3)]
@@ -241,7 +241,7 @@ def test_wait_first_gives_the_run_that_ended_first_and_keeps_to_it(drain, obeys)
     assert run.result() == (f"{run.id}-2", "me")
 
 
-def test_wait_first_over_runs_of_others_is_woken_by_the_first_end(drain, obeys):
+def test_wait_first_on_unrelated_runs_wakes_when_the_first_one_ends(drain, obeys):
     others = [obeys.enqueue() for _ in range(2)]
 
     @workflow(name="parent")
@@ -257,7 +257,7 @@ def test_wait_first_over_runs_of_others_is_woken_by_the_first_end(drain, obeys):
 
 
 @pytest.mark.parametrize("how", ["cancel", "fail", "event"])
-def test_branches_that_wait_for_runs_of_others_and_events_wake_without_looking(drain, obeys, how):
+def test_branches_waiting_for_unrelated_runs_or_events_wake_without_polling(drain, obeys, how):
     others = [obeys.enqueue() for _ in range(2)]
 
     @workflow(name="parent")
@@ -302,7 +302,7 @@ def test_an_unrelated_run_that_has_the_id_meant_for_a_child_is_left_alone(drain,
 
 
 @pytest.mark.parametrize("letter", ["x", "🐍"])
-def test_a_parent_whose_id_is_as_long_as_can_be_has_children(drain, double, letter):
+def test_a_parent_with_a_maximum_length_id_can_start_children(drain, double, letter):
     @workflow(name="parent")
     def parent():
         first = double.enqueue(1)
@@ -329,7 +329,7 @@ ODD = [
 
 @pytest.mark.parametrize("error", ODD, ids=lambda error: type(error).__name__)
 @pytest.mark.parametrize("is_async", [False, True])
-def test_an_odd_error_of_a_child_reaches_its_parent_once(drain, error, is_async):
+def test_an_unusual_exception_in_a_child_reaches_the_parent_without_a_retry(drain, error, is_async):
     tries = []
 
     @workflow(name="blocking")
@@ -380,7 +380,7 @@ def test_a_child_that_was_started_under_an_older_name_is_found_again(drain):
 
 
 @pytest.mark.parametrize("count", [0, 2])
-def test_wait_first_of_nothing_or_of_the_same_twice_is_refused(db, double, count):
+def test_wait_first_rejects_no_runs_or_duplicate_runs(db, double, count):
     handle = double.enqueue(1)
     with pytest.raises(InvalidOption):
         wait_first(*[handle] * count)
@@ -416,20 +416,20 @@ def test_a_result_that_does_not_come_in_time_is_a_recorded_error(drain, obeys):
     assert run.result() == "later"
 
 
-def test_a_workflow_called_outside_a_body_is_refused_with_what_to_do(double):
+def test_calling_a_workflow_directly_from_ordinary_code_raises_with_a_hint(double):
     with pytest.raises(OutsideWorkflow, match="double"):
         double(1)
     assert double.call(1) == 2
 
 
-def test_gather_and_wait_first_outside_read_what_has_ended(drain, double):
+def test_gather_and_wait_first_work_on_finished_runs_outside_a_workflow(drain, double):
     runs = [double.enqueue(n) for n in range(3)]
     drain()
     assert gather(*runs) == [0, 2, 4]
     assert wait_first(*runs) in runs
 
 
-def test_a_step_starts_runs_plainly(drain, double):
+def test_a_run_enqueued_inside_a_step_is_not_a_child(drain, double):
     @step
     def start():
         return double.enqueue(2).id

@@ -85,7 +85,7 @@ def test_a_message_with_the_same_key_is_not_delivered_again_after_continue_as_ne
     assert hits == [1]
 
 
-def test_arguments_that_it_does_not_take_are_refused_where_it_asks():
+def test_continue_as_new_with_wrong_arguments_raises_type_error():
     @workflow(name="lives.refused")
     def body():
         continue_as_new("too", "many")
@@ -96,7 +96,7 @@ def test_arguments_that_it_does_not_take_are_refused_where_it_asks():
         run.result()
 
 
-def test_a_body_cannot_run_a_step_after_continue_as_new():
+def test_a_workflow_cannot_run_a_step_after_continue_as_new():
     @workflow(name="lives.stubborn")
     def body(life=1):
         if life == 2:
@@ -111,7 +111,7 @@ def test_a_body_cannot_run_a_step_after_continue_as_new():
     assert (run.result(), hits) == ("second", [])
 
 
-def test_a_task_of_an_async_body_can_call_continue_as_new():
+def test_a_task_of_an_async_workflow_can_call_continue_as_new():
     @workflow(name="lives.task")
     async def body(life=1):
         async def end():
@@ -126,13 +126,13 @@ def test_a_task_of_an_async_body_can_call_continue_as_new():
     assert run.result() == 2
 
 
-def test_outside_of_a_workflow_there_is_nothing_to_continue():
+def test_continue_as_new_raises_outside_a_workflow():
     with pytest.raises(OutsideWorkflow):
         continue_as_new()
 
 
 @pytest.mark.parametrize("branches", [5, 200])
-def test_a_message_costs_the_same_statements_however_many_branches_wait(branches):
+def test_the_query_count_of_a_message_does_not_grow_with_waiting_branches(branches):
     @workflow(name="lives.branches")
     async def body():
         return await asyncio.gather(*[arecv(f"{number}") for number in range(branches)])

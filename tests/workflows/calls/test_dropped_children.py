@@ -81,7 +81,7 @@ by_order = pytest.mark.parametrize("by_order", [False, True], ids=["by itself", 
 
 
 @by_order
-def test_a_child_of_another_function_at_the_number_of_a_dropped_one_is_started(
+def test_a_retry_can_start_a_different_child_workflow_in_place_of_a_dropped_one(
     drain, told, tell, refund, by_order
 ):
     @workflow(name="order")
@@ -100,7 +100,7 @@ def test_a_child_of_another_function_at_the_number_of_a_dropped_one_is_started(
 
 
 @by_order
-def test_a_child_of_the_same_function_is_started_with_its_own_arguments(drain, told, tell, by_order):
+def test_a_retry_starts_a_new_child_of_the_same_workflow_with_the_new_arguments(drain, told, tell, by_order):
     @workflow(name="order")
     def order():
         try:
@@ -132,7 +132,7 @@ def test_enqueue_many_starts_new_children_in_place_of_dropped_ones(drain, told, 
     assert children(run) == ["-2-1", "-2-2", "-2.2-1", "-2.2-2", "-2.2-3"]
 
 
-def test_a_grandchild_of_a_dropped_child_is_not_taken_for_one_of_many(drain, told, tell):
+def test_enqueue_many_does_not_mistake_a_descendant_of_a_dropped_child_for_its_own(drain, told, tell):
     @workflow(name="asks")
     def asks():
         return tell("below")
@@ -151,7 +151,7 @@ def test_a_grandchild_of_a_dropped_child_is_not_taken_for_one_of_many(drain, tol
     assert told == ["below", "paid"]
 
 
-def test_a_dropped_child_that_still_waits_goes_on_by_itself(drain):
+def test_a_dropped_child_that_still_waits_continues_by_itself(drain):
     @workflow(name="asks")
     def asks(what):
         return what, recv()
@@ -196,7 +196,7 @@ def test_a_rewound_call_starts_a_new_child_with_the_current_arguments(drain, tol
 
 
 @pytest.mark.parametrize(("pinned", "calls"), [(None, ["first", "second"]), ("mine", ["first", "first"])])
-def test_a_failed_child_goes_on_only_if_the_call_will_find_it_again(drain, pinned, calls):
+def test_a_rewind_resumes_a_failed_child_only_if_the_repeated_call_reuses_its_id(drain, pinned, calls):
     seen = []
 
     @workflow(name="fails")
@@ -243,7 +243,7 @@ def test_a_replay_finds_the_child_that_took_the_place_of_a_dropped_one(drain, te
     assert children(run) == ["-1", "-1.2"]
 
 
-def test_a_run_that_takes_the_id_of_a_deleted_one_starts_children_of_its_own(drain, told, tell):
+def test_a_run_that_takes_the_id_of_a_deleted_one_starts_its_own_children(drain, told, tell):
     @workflow(name="order")
     def order(what):
         return tell(what)

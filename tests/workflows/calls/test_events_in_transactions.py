@@ -10,7 +10,7 @@ from django_durable.testing import drain
 pytestmark = pytest.mark.django_db
 
 
-def test_a_wait_that_times_out_says_why(caplog):
+def test_get_event_warns_when_it_times_out_inside_a_transaction(caplog):
     @workflow(name="checkout")
     def checkout():
         set_event("payment", 7)

@@ -51,7 +51,7 @@ def answers():
 
 
 @pytest.mark.parametrize("look", LOOKS)
-def test_a_run_that_was_missing_is_still_missing_at_a_replay_even_if_it_exists_by_then(drain, answers, look):
+def test_a_run_that_was_missing_is_still_missing_on_replay_even_if_it_exists_by_then(drain, answers, look):
     said = []
 
     @workflow(name="looks")
@@ -90,7 +90,7 @@ def test_a_retry_finds_a_run_that_was_missing_before(drain, answers):
     assert run.result() == ["there", "there"]
 
 
-def test_gather_outside_hands_a_missing_run_over_if_asked_to(answers):
+def test_gather_outside_a_workflow_returns_or_raises_workflow_not_found(answers):
     (error,) = gather(control.handle("nobody"), return_exceptions=True)
     assert isinstance(error, WorkflowNotFound)
     with pytest.raises(WorkflowNotFound):
@@ -112,7 +112,7 @@ FOR_ITSELF = {
 
 
 @pytest.mark.parametrize("how", FOR_ITSELF)
-def test_a_body_that_waits_for_its_own_result_fails(drain, answers, how):
+def test_a_workflow_that_waits_for_its_own_result_fails(drain, answers, how):
     @workflow(name="waits")
     def waits():
         return FOR_ITSELF[how]()
@@ -125,7 +125,7 @@ def test_a_body_that_waits_for_its_own_result_fails(drain, answers, how):
     assert "its own result" in run.record.error
 
 
-def test_an_async_body_that_gathers_its_own_result_fails(drain):
+def test_an_async_workflow_that_gathers_its_own_result_fails(drain):
     @workflow(name="waits")
     async def waits():
         return await agather(control.handle(workflow_id()))
@@ -136,7 +136,7 @@ def test_an_async_body_that_gathers_its_own_result_fails(drain):
 
 
 @pytest.mark.parametrize("ended", [True, False], ids=["has ended", "ends later"])
-def test_an_event_that_its_run_never_set_is_none_once_the_run_has_ended(drain, ended):
+def test_get_event_returns_none_if_the_run_ends_without_setting_the_event(drain, ended):
     @workflow(name="publishes")
     def publishes():
         recv("end")

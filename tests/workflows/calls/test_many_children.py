@@ -78,7 +78,7 @@ def start_parent(way, child, size):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("way", WAYS)
-def test_the_queries_of_a_wake_do_not_grow_with_the_children(way, child):
+def test_the_query_count_of_waking_a_parent_does_not_grow_with_its_children(way, child):
     counts = []
     for size in (35, 70):
         parent, ids = start_parent(way, child, size)
@@ -189,7 +189,7 @@ def test_a_result_that_was_read_ahead_is_read_again_after_a_step(child):
     assert run.result(timeout=0) == 7
 
 
-def test_wait_first_returns_runs_in_the_order_of_their_ends(child):
+def test_wait_first_returns_runs_in_the_order_they_finished(child):
     @workflow
     def parent():
         return [wait_first(*ids).id for ids in ("abc", "ab", "ad", "a")]

@@ -88,7 +88,7 @@ def run_through(drain, *bodies):
         ((deprecated, deprecated, after), "new"),
     ],
 )
-def test_a_run_goes_on_through_a_change_of_its_code(drain, bodies, branch):
+def test_a_run_continues_across_a_patched_code_change(drain, bodies, branch):
     assert run_through(drain, *bodies).result() == [branch, None, "last"]
 
 
@@ -127,14 +127,14 @@ def test_a_debounced_run_is_delayed_no_longer_than_its_max_wait(imports):
         assert run.record.delay_until < latest
 
 
-def test_a_period_that_is_over_frees_the_key_at_once(db, imports):
+def test_a_debounce_key_is_free_as_soon_as_its_period_ends(db, imports):
     first = imports.debounce("key", 60).enqueue("a")
     end_delays()
     assert first.status == Status.ENQUEUED
     assert imports.debounce("key", 60).enqueue("b") != first
 
 
-def test_an_ordinary_run_is_no_debounced_one_whatever_deduplication_id_it_holds(imports):
+def test_debounce_never_merges_into_an_ordinary_run(imports):
     ordinary = imports.using(deduplication_id="key", delay=60).enqueue("a")
     run = imports.debounce("key", 60).enqueue("b")
     assert run != ordinary
@@ -145,7 +145,7 @@ def test_an_ordinary_run_is_no_debounced_one_whatever_deduplication_id_it_holds(
         imports.debounce("key", 60).enqueue("b")
 
 
-def test_two_functions_debounce_one_key_in_one_queue_each_for_itself(drain, imports):
+def test_two_workflows_debounce_the_same_key_independently(drain, imports):
     @workflow(name="exports")
     def exports(what):
         return f"{what} out"
@@ -167,7 +167,7 @@ def test_different_names_and_keys_that_join_to_the_same_text_get_different_ids(i
 
 
 @pytest.mark.parametrize("letter", ["k", "🐍"])
-def test_a_key_as_long_as_can_be_is_debounced(imports, letter):
+def test_a_debounce_key_of_the_maximum_length_works(imports, letter):
     key = letter * (255 // len(letter.encode()))
     run = imports.debounce(key, 60).enqueue("a")
     assert imports.debounce(key, 60).enqueue("b") == run
@@ -181,14 +181,14 @@ def test_a_debounced_run_whose_deduplication_id_is_the_bare_key_is_still_found(i
 
 
 @pytest.mark.parametrize("options", [{"deduplication_id": "x"}, {"delay": 5}])
-def test_a_debounced_run_takes_no_delay_or_deduplication_of_its_own(imports, options):
+def test_debounce_rejects_a_delay_a_deduplication_id_or_a_zero_period(imports, options):
     with pytest.raises(InvalidOption):
         imports.using(**options).debounce("key", 60).enqueue("a")
     with pytest.raises(InvalidOption):
         imports.debounce("key", 0).enqueue("a")
 
 
-def test_a_debounce_inside_a_body_is_one_recorded_step(drain, imports):
+def test_a_debounce_inside_a_workflow_is_one_recorded_step(drain, imports):
     @workflow(name="calls")
     def calls():
         run = imports.debounce("key", 60).enqueue("a")
@@ -203,7 +203,7 @@ def test_a_debounce_inside_a_body_is_one_recorded_step(drain, imports):
     assert StepOutput.objects.get(workflow_id=run.id, step=1).child == run.result()
 
 
-def test_language_and_time_zone_of_the_caller_are_those_of_the_body(drain):
+def test_a_run_inherits_the_language_and_time_zone_of_its_caller(drain):
     @workflow(name="asks")
     def asks():
         return translation.get_language(), timezone.get_current_timezone_name()
@@ -240,7 +240,7 @@ class Anonymous(tzinfo):
         UTC,
     ],
 )
-def test_a_fixed_offset_time_zone_reaches_the_body_unchanged(drain, zone):
+def test_a_fixed_offset_time_zone_reaches_the_workflow_unchanged(drain, zone):
     @workflow(name="asks")
     def asks():
         here = timezone.get_current_timezone()
@@ -281,7 +281,7 @@ def test_a_zone_that_cannot_be_named_does_not_keep_a_run_from_being_enqueued(dra
 
 
 @pytest.mark.parametrize("before", [None, "Asia/Tokyo"])
-def test_a_language_or_time_zone_that_a_body_or_step_activates_ends_with_it(drain, before):
+def test_a_language_or_time_zone_that_a_workflow_or_step_activates_ends_with_it(drain, before):
     @step
     def acts():
         timezone.activate("Asia/Kolkata")
@@ -327,7 +327,7 @@ class TenantHook:
             tenant.reset(token)
 
 
-def test_a_hook_of_the_project_takes_its_own_context_along(drain, settings):
+def test_a_custom_context_hook_propagates_to_the_run_and_its_children(drain, settings):
     settings.DURABLE = {"CONTEXT": (f"{__name__}.TenantHook",)}
 
     @workflow(name="child")

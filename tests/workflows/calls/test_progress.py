@@ -30,7 +30,7 @@ def test_a_cancelled_run_keeps_its_progress():
     assert control.events(run.id) == {"progress": "before"}
 
 
-def test_a_body_that_reports_progress_and_checks_for_a_cancel_can_be_replayed():
+def test_a_workflow_that_reports_progress_and_checks_for_a_cancel_can_be_replayed():
     @workflow(name="test.order")
     def order():
         pack()

@@ -62,7 +62,7 @@ def test_shift_moves_the_time_of_a_run_and_its_steps(drain):
     assert run.result() == (2, True)
 
 
-def test_a_step_records_only_its_own_result(drain):
+def test_uuid4_and_random_inside_a_step_are_not_recorded_separately(drain):
     @step
     def draw():
         return uuid4(), random()
@@ -72,14 +72,14 @@ def test_a_step_records_only_its_own_result(drain):
     assert [each.name for each in run.steps()] == [draw.name]
 
 
-def test_outside_a_run_they_need_no_database(settings):
+def test_now_and_uuid4_work_outside_a_run_without_a_database(settings):
     assert uuid4() != async_to_sync(auuid4)()
     assert timezone.is_aware(now())
     settings.USE_TZ = False
     assert timezone.is_naive(now())
 
 
-def test_an_async_body_is_told_to_await(drain):
+def test_now_in_an_async_workflow_raises_an_error_that_suggests_anow(drain):
     @workflow
     async def body():
         return now()

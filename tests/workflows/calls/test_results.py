@@ -50,7 +50,7 @@ VALUES = [
 
 
 @pytest.mark.parametrize("value", VALUES, ids=ascii)
-def test_an_argument_that_a_workflow_returns_comes_back_unchanged(drain, value):
+def test_a_returned_argument_round_trips_unchanged(drain, value):
     run = echo.enqueue(value)
     drain()
     result = run.result()
@@ -78,7 +78,7 @@ def test_large_results_of_many_children_are_not_recorded_in_one_statement(drain)
     assert len(statements) == 2
 
 
-def test_an_error_is_raised_with_its_type_and_its_parts(drain):
+def test_result_raises_the_error_with_its_original_type_and_attributes(drain):
     @workflow
     def body():
         raise DeclaredFault(7, "no")
@@ -90,7 +90,7 @@ def test_an_error_is_raised_with_its_type_and_its_parts(drain):
     assert (raised.value.code, raised.value.detail) == (7, "no")
 
 
-def test_an_error_whose_type_is_not_here_is_raised_with_all_that_is_known(drain):
+def test_an_unimportable_error_type_raises_workflow_failed_with_its_details(drain):
     class LocalFault(Exception):
         pass
 
@@ -108,14 +108,14 @@ def test_an_error_whose_type_is_not_here_is_raised_with_all_that_is_known(drain)
     assert "raise LocalFault" in raised.value.traceback
 
 
-def test_a_cancelled_run_says_so_with_its_reason(db):
+def test_the_result_of_a_cancelled_run_raises_with_the_cancel_reason(db):
     run = echo.enqueue()
     run.cancel(reason="not wanted")
     with pytest.raises(WorkflowCancelled, match="not wanted"):
         run.result()
 
 
-def test_the_result_of_a_parked_run_raises_workflow_parked(db):
+def test_the_result_of_a_quarantined_run_raises_workflow_parked(db):
     parked = WorkflowFactory.create(status=Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, raised=WorkflowParked("a"))
     with pytest.raises(WorkflowParked, match="was quarantined"):
         control.handle(parked.id).result()
@@ -138,7 +138,7 @@ def test_inside_a_transaction_only_a_run_that_ended_has_a_result(drain):
 
 
 @pytest.mark.parametrize("timeout", ["5", float("nan"), float("inf"), -1, True, date(2026, 1, 1)])
-def test_a_timeout_that_is_no_length_of_time_is_refused(db, timeout):
+def test_result_rejects_an_invalid_timeout(db, timeout):
     run = echo.enqueue(1)
 
     async def wait():
@@ -175,7 +175,7 @@ class TestWaiting:
         drain()
         assert async_to_sync(wait)() == datetime(2026, 1, 1, tzinfo=UTC)
 
-    def test_a_run_that_is_deleted_meanwhile_is_not_found(self):
+    def test_result_raises_workflow_not_found_if_the_run_was_deleted(self):
         run = echo.enqueue(1)
         handle = retrieve(run.id)
         run.record.delete()
@@ -183,7 +183,7 @@ class TestWaiting:
             handle.result(timeout=60)
 
 
-class TestInsideTheTransactionOfATest(TestCase):
+class TestInsideTestTransaction(TestCase):
     async def test_the_result_of_a_run_that_the_test_made_can_be_awaited(self):
         run = await echo.aenqueue(1)
         with pytest.raises(InsideTransaction):
@@ -199,7 +199,7 @@ def _drain_elsewhere() -> None:
         connections.close_all()
 
 
-def test_a_run_that_queried_on_its_event_loop_does_not_blame_the_caller_of_result(drain):
+def test_result_reraises_a_synchronous_only_operation_error_from_the_run_unchanged(drain):
     @workflow(name="results.queries_on_the_loop")
     async def queries():
         raise SynchronousOnlyOperation("in the body")
@@ -211,7 +211,7 @@ def test_a_run_that_queried_on_its_event_loop_does_not_blame_the_caller_of_resul
 
 
 @pytest.mark.django_db
-def test_results_that_are_too_large_for_the_writer_are_read_by_the_run(monkeypatch):
+def test_child_results_larger_than_the_batch_limit_are_still_returned(monkeypatch):
     monkeypatch.setattr(results, "BYTES_IN_BATCH", 10)
 
     @workflow

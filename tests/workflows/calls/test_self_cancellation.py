@@ -42,7 +42,7 @@ def acancels(ids, **options):
 
 @pytest.mark.parametrize("make", [cancels, acancels])
 @pytest.mark.parametrize("order", [1, -1])
-def test_a_body_that_cancels_others_and_itself_cancels_them_and_ends(drain, waits, make, order):
+def test_a_workflow_that_cancels_others_and_itself_cancels_them_and_ends(drain, waits, make, order):
     other = waits.enqueue()
     drain()
     run = make(lambda: [other.id, workflow_id()][::order]).enqueue()
@@ -53,7 +53,7 @@ def test_a_body_that_cancels_others_and_itself_cancels_them_and_ends(drain, wait
     assert StepOutput.objects.get(workflow_id=run.id).name == "durable.cancel"
 
 
-def test_a_body_can_cancel_itself_together_with_a_run_that_has_ended(drain):
+def test_a_workflow_can_cancel_itself_together_with_a_run_that_has_ended(drain):
     ended = WorkflowFactory.create(status=Status.SUCCESS)
     run = cancels(lambda: [ended.id, workflow_id()]).enqueue()
     drain()
@@ -61,7 +61,7 @@ def test_a_body_can_cancel_itself_together_with_a_run_that_has_ended(drain):
 
 
 @pytest.mark.parametrize("door", ["handle", "control"])
-def test_a_body_that_cancels_itself_with_its_children_takes_them_with_it(drain, waits, door):
+def test_a_workflow_that_cancels_itself_with_cascade_also_cancels_its_children(drain, waits, door):
     children = []
 
     @workflow(name="parent")
@@ -92,7 +92,7 @@ def test_a_child_that_cancels_its_parent_with_all_its_children_ends_with_them(dr
     assert [each.status for each in (run, *siblings)] == [Status.CANCELLED] * 3
 
 
-def test_a_resumed_body_that_cancelled_itself_and_others_does_not_cancel_the_others_again(drain, waits):
+def test_a_resumed_workflow_that_cancelled_itself_and_others_does_not_cancel_the_others_again(drain, waits):
     other = waits.enqueue()
     drain()
     run = cancels(lambda: [other.id, workflow_id()]).enqueue()

@@ -41,7 +41,7 @@ def writer():
     return writes
 
 
-def test_a_reader_gets_what_is_there_then_what_comes_and_stops_at_the_close(drain, writer):
+def test_a_reader_gets_existing_and_new_values_until_the_stream_is_closed(drain, writer):
     run = writer.enqueue()
     drain()
     values = read_stream(run.id, "log")
@@ -61,7 +61,7 @@ def test_a_reader_stops_when_the_writer_has_ended_without_closing(drain, writer)
     assert list(read_stream(run.id, "nothing")) == []
 
 
-def test_a_cancelled_writer_ends_its_streams(drain, writer):
+def test_cancelling_a_run_ends_its_streams(drain, writer):
     run = writer.enqueue()
     drain()
     run.cancel()
@@ -94,7 +94,7 @@ def test_aread_stream_reads_the_values_in_order(drain):
     assert async_to_sync(read)() == [0, 1, 2]
 
 
-def test_a_closed_stream_takes_nothing_more_and_closing_twice_is_no_error(drain):
+def test_a_closed_stream_rejects_writes_and_can_be_closed_again(drain):
     @workflow(name="closes")
     def closes():
         close_stream("log")
@@ -110,7 +110,7 @@ def test_a_closed_stream_takes_nothing_more_and_closing_twice_is_no_error(drain)
     assert StreamEntry.objects.count() == 1
 
 
-def test_a_step_writes_with_its_own_number_each_time_it_runs(drain):
+def test_each_attempt_of_a_step_appends_to_the_stream_under_the_step_number(drain):
     @step(max_attempts=2, interval=0)
     def works():
         write_stream("log", "trying")
@@ -127,7 +127,7 @@ def test_a_step_writes_with_its_own_number_each_time_it_runs(drain):
     assert run.status == Status.SUCCESS
 
 
-def test_streams_are_read_outside_of_bodies_and_written_inside(drain):
+def test_streams_can_be_written_only_inside_workflows_and_read_only_outside(drain):
     with pytest.raises(OutsideWorkflow):
         write_stream("log", 1)
     with pytest.raises(WorkflowNotFound):

@@ -63,7 +63,7 @@ def deploy(drain):
 
 
 @pytest.mark.parametrize("newer", [new, longer], ids=["in the middle", "at the end"])
-def test_an_old_worker_leaves_a_marked_run_to_newer_ones(deploy, drain, newer, caplog):
+def test_a_worker_with_old_code_defers_a_run_that_recorded_a_new_patch(deploy, drain, newer, caplog):
     run, change = deploy(newer)
     send(run, 1, "go")
     if newer is longer:
@@ -91,7 +91,7 @@ def test_deferring_a_run_to_newer_workers_spends_no_attempt_or_claim(deploy, dra
     assert (run.record.attempt, run.record.claims) == (0, claims)
 
 
-def test_a_run_with_an_unknown_patch_is_deferred_even_if_its_body_swallows_the_error(deploy, drain):
+def test_a_run_with_an_unknown_patch_is_deferred_even_if_its_workflow_swallows_the_error(deploy, drain):
     def stubborn():
         do("first")
         try:
@@ -141,7 +141,7 @@ def test_control_replay_names_the_unknown_patch(deploy):
     assert "patch('check')" in control.replay(run).divergence
 
 
-def test_a_body_that_makes_fewer_calls_than_before_is_reported(deploy, drain, caplog):
+def test_a_workflow_that_makes_fewer_calls_than_before_is_reported(deploy, drain, caplog):
     run, change = deploy(old)
     send(run, 1, "go")
     change(lambda: "short")

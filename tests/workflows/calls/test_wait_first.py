@@ -61,19 +61,19 @@ def finish(run, drain):
     return run.result()
 
 
-def test_a_run_wins(race, drain):
+def test_wait_first_returns_the_run_that_finishes(race, drain):
     send("delivery", None, "delivered")
     send(race, None, "unrelated")
     assert finish(race, drain) == "delivery"
 
 
-def test_the_oldest_message_wins_and_stays_for_recv(race, drain):
+def test_wait_first_picks_the_oldest_message_and_leaves_it_for_recv(race, drain):
     send(race, "older", "change")
     send(race, "newer", "cancel")
     assert finish(race, drain) == ["change", "older"]
 
 
-def test_the_timeout_wins_and_later_messages_do_not_change_that(race, drain):
+def test_wait_first_returns_none_on_timeout_even_if_a_message_arrives_later(race, drain):
     shift(3599)
     drain()
     shift(2)
@@ -83,14 +83,14 @@ def test_the_timeout_wins_and_later_messages_do_not_change_that(race, drain):
 
 
 @pytest.mark.parametrize("is_message_first", [True, False])
-def test_the_earlier_of_a_run_and_a_message_wins(race, drain, is_message_first):
+def test_wait_first_returns_the_earlier_of_a_finished_run_and_a_message(race, drain, is_message_first):
     events = [lambda: control.cancel("delivery"), lambda: send(race, "now", "cancel")]
     for happen in reversed(events) if is_message_first else events:
         happen()
     assert finish(race, drain) == (["cancel", "now"] if is_message_first else "delivery")
 
 
-def test_the_wait_is_explained_with_all_its_topics(race, admin_client, drain):
+def test_why_waiting_and_the_admin_show_all_topics_of_wait_first(race, admin_client, drain):
     reason = control.why_waiting(race)[-1]
     assert all(f"'{topic}'" in reason.text for topic in ("cancel", "change"))
     assert reason.runs == ("delivery",)
@@ -104,7 +104,7 @@ def test_the_wait_is_explained_with_all_its_topics(race, admin_client, drain):
     assert "Timed out" in admin_client.get(page).text
 
 
-def test_a_call_without_a_timeout_takes_one_number(drain):
+def test_wait_first_without_a_timeout_uses_one_step_number(drain):
     @workflow
     def listen():
         wait_first(topics=["a", "b"])
@@ -117,7 +117,7 @@ def test_a_call_without_a_timeout_takes_one_number(drain):
     assert [step.number for step in control.steps(run)] == [1, 2]
 
 
-def test_a_history_does_not_fit_once_its_topic_is_gone(drain):
+def test_removing_the_recorded_topic_from_wait_first_is_a_replay_mismatch(drain):
     topics = ["a", "b"]
 
     @workflow
@@ -132,7 +132,7 @@ def test_a_history_does_not_fit_once_its_topic_is_gone(drain):
     assert not control.replay(run).fits
 
 
-def test_outside_a_workflow_there_is_a_timeout_but_no_mailbox(drain):
+def test_wait_first_outside_a_workflow_accepts_a_timeout_but_not_topics(drain):
     run = workflow(name="quick")(lambda: None).enqueue()
     assert wait_first(run, timeout=0) is None
     drain()
@@ -144,7 +144,7 @@ def test_outside_a_workflow_there_is_a_timeout_but_no_mailbox(drain):
 @pytest.mark.parametrize(
     "options", [{"topics": "cancel"}, {"topics": [None]}, {"topics": ["a"], "timeout": -1}, {"timeout": 1}]
 )
-def test_bad_options_are_rejected(options):
+def test_wait_first_rejects_invalid_options(options):
     with pytest.raises((InvalidOption, InvalidIdentifier)):
         wait_first(**options)
 

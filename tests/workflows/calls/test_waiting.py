@@ -49,7 +49,7 @@ def woken(drain):
     return wake
 
 
-def test_a_long_sleep_leaves_the_worker_and_keeps_its_place_in_the_limits(drain):
+def test_a_long_sleep_suspends_the_run_but_still_counts_toward_limits(drain):
     @workflow(name="sleeps")
     def sleeps():
         sleep(HOUR - timedelta(minutes=1))
@@ -63,7 +63,7 @@ def test_a_long_sleep_leaves_the_worker_and_keeps_its_place_in_the_limits(drain)
     assert drain() == 0
 
 
-def test_a_sleeper_wakes_when_its_time_has_come_and_goes_on(drain, woken):
+def test_a_sleeping_run_continues_when_its_wake_time_arrives(drain, woken):
     hits = []
 
     @step
@@ -84,7 +84,7 @@ def test_a_sleeper_wakes_when_its_time_has_come_and_goes_on(drain, woken):
     assert hits == [1]
 
 
-def test_the_wake_instant_is_recorded_before_the_wait(drain):
+def test_the_wake_time_is_recorded_before_a_sleep(drain):
     @workflow(name="sleeps")
     def sleeps():
         sleep(HOUR)
@@ -108,7 +108,7 @@ def test_a_short_sleep_does_not_suspend_the_run(drain, delay):
     assert run.result() == 1
 
 
-def test_a_message_that_is_there_is_received_at_once(drain):
+def test_a_message_sent_earlier_is_received_immediately(drain):
     @workflow(name="receives")
     def receives():
         return [recv("a"), recv("a"), recv("b")]
@@ -137,7 +137,7 @@ def test_a_message_wakes_its_receiver(drain):
     assert run.result() == {"parcel": 7}
 
 
-def test_a_receiver_without_timeout_waits_for_ever_and_wakes(drain):
+def test_recv_without_a_timeout_waits_until_a_message_arrives(drain):
     @workflow(name="receives")
     def receives():
         return recv()
@@ -150,7 +150,7 @@ def test_a_receiver_without_timeout_waits_for_ever_and_wakes(drain):
     assert run.result() == 3
 
 
-def test_recv_returns_none_after_its_timeout_and_again_at_a_replay(drain, woken):
+def test_recv_returns_none_after_its_timeout_and_again_on_replay(drain, woken):
     @workflow(name="receives")
     def receives():
         got = recv("x", timeout=HOUR - timedelta(minutes=1))
@@ -185,7 +185,7 @@ def test_a_message_to_a_missing_run_is_refused_and_the_transaction_stays_usable(
         cursor.execute("SELECT 1")
 
 
-def test_a_send_inside_a_body_is_recorded_and_not_repeated(drain, woken):
+def test_a_send_inside_a_workflow_is_recorded_and_not_repeated(drain, woken):
     @workflow(name="receives")
     def receives():
         return [recv("a"), recv("a", timeout=0)]
@@ -245,7 +245,7 @@ def test_an_event_can_be_read_from_outside_and_wakes_a_run_that_waits_for_it(dra
     assert get_event(publisher.id, "stage") == "second"
 
 
-def test_an_event_that_never_comes_is_none_after_the_timeout(drain, woken):
+def test_get_event_returns_none_after_its_timeout(drain, woken):
     @workflow(name="watches")
     def watches():
         return get_event("not-there-yet", "stage", timeout=HOUR - timedelta(minutes=1))
@@ -273,12 +273,12 @@ def test_an_event_set_inside_a_step_is_kept_with_the_number_of_the_step(drain):
 
 
 @pytest.mark.parametrize("call", [lambda: sleep(1), lambda: recv("a"), lambda: set_event("a", 1)])
-def test_calls_that_need_a_body_are_refused_outside_a_workflow(call):
+def test_workflow_only_calls_are_rejected_outside_a_workflow(call):
     with pytest.raises(OutsideWorkflow):
         call()
 
 
-def test_a_run_of_a_queue_where_waiting_holds_no_slot_gives_its_place_back(drain):
+def test_a_waiting_run_frees_its_slot_if_waiting_holds_slot_is_false(drain):
     Queue.objects.create(name="loose", waiting_holds_slot=False, concurrency=1)
 
     @workflow(name="sleeps", queue="loose")
@@ -313,7 +313,7 @@ def test_a_run_that_waits_keeps_the_only_slot_of_its_queue(drain, woken):
     assert [first.status, second.status] == [Status.SUCCESS, Status.WAITING]
 
 
-def test_a_wait_swallowed_by_the_body_still_ends_the_execution(drain):
+def test_a_run_is_suspended_even_if_the_workflow_catches_the_suspension(drain):
     @workflow(name="swallows")
     def swallows():
         with suppress(BaseException):
@@ -325,7 +325,7 @@ def test_a_wait_swallowed_by_the_body_still_ends_the_execution(drain):
     assert run.status == Status.WAITING
 
 
-def test_a_message_taken_again_after_a_lost_answer_is_the_same_one(db):
+def test_repeating_a_receive_after_a_lost_response_returns_the_same_message(db):
     @workflow(name="receives")
     def receives():
         return recv("a")
@@ -341,7 +341,7 @@ def test_a_message_taken_again_after_a_lost_answer_is_the_same_one(db):
     assert Message.objects.filter(consumed_step=None).count() == 1
 
 
-def test_a_status_read_in_a_body_is_recorded(drain):
+def test_a_status_read_in_a_workflow_is_recorded(drain):
     @workflow(name="watched")
     def watched():
         recv()
@@ -362,7 +362,7 @@ def test_a_status_read_in_a_body_is_recorded(drain):
     assert run.result() == Status.WAITING
 
 
-def test_a_listing_in_a_body_is_refused(drain):
+def test_counting_runs_inside_a_workflow_is_rejected(drain):
     @workflow(name="lists")
     def lists():
         control.counts()

@@ -98,7 +98,7 @@ def looks_around():
     return [workflow_id(), step_context().name, WorkflowStatus.objects.count(), cancelled()]
 
 
-def test_it_runs_in_another_process_and_returns_what_the_function_returns(run):
+def test_an_isolated_step_runs_in_another_process_and_returns_its_result(run):
     @workflow
     def body():
         return day_after(date(2026, 2, 28))
@@ -107,7 +107,7 @@ def test_it_runs_in_another_process_and_returns_what_the_function_returns(run):
     assert (process != os.getpid(), day) == (True, date(2026, 3, 1))
 
 
-def test_an_async_body_awaits_it(run):
+def test_an_async_workflow_can_await_an_isolated_step(run):
     @workflow
     async def body():
         return await day_after.acall(date(2026, 2, 28))
@@ -115,7 +115,7 @@ def test_an_async_body_awaits_it(run):
     assert run(body).result()[1] == date(2026, 3, 1)
 
 
-def test_the_error_of_an_isolated_step_is_raised_in_the_body(run):
+def test_the_error_of_an_isolated_step_is_raised_in_the_workflow(run):
     @workflow
     def body():
         try:
@@ -126,7 +126,7 @@ def test_the_error_of_an_isolated_step_is_raised_in_the_body(run):
     assert run(body).result() == 7
 
 
-def test_it_is_ended_with_its_own_processes_when_its_time_is_over(tmp_path, monkeypatch):
+def test_an_isolated_step_and_its_subprocesses_are_killed_on_timeout(tmp_path, monkeypatch):
     pids = tmp_path / "pids"
     pids.touch()
     # however slow the step is, no time passes until it has named its processes
@@ -167,7 +167,7 @@ def snoozes():
     raise Snooze(3600)
 
 
-def test_it_can_snooze_its_run(run):
+def test_an_isolated_step_can_snooze_its_run(run):
     @workflow
     def body():
         snoozes()
@@ -175,19 +175,19 @@ def test_it_can_snooze_its_run(run):
     assert run(body).status == Status.WAITING
 
 
-def test_it_is_ended_when_it_needs_more_memory_than_it_may():
+def test_an_isolated_step_is_stopped_when_it_exceeds_its_memory_limit():
     assert takes(10) == 10 << 20
     with pytest.raises(StepOutOfMemory, match="400 MB"):
         takes(500)
 
 
-def test_a_process_that_dies_is_the_failure_of_its_step():
+def test_an_isolated_step_fails_if_its_process_dies():
     with pytest.raises(StepProcessDied, match=f"exit code -{int(signal.SIGSEGV)}"):
         is_killed()
 
 
 @pytest.mark.django_db(transaction=True)
-def test_it_knows_its_run_and_reports_progress(run):
+def test_an_isolated_step_knows_its_run_and_can_report_progress(run):
     @workflow
     def body():
         return looks_around()
@@ -203,7 +203,7 @@ def read_keys(rows):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_row_that_the_body_has_not_used_is_fetched_by_the_step(drain):
+def test_a_row_that_the_workflow_has_not_used_is_fetched_by_the_step(drain):
     @workflow
     def body(customer):
         return read_keys([customer])
@@ -278,7 +278,7 @@ def returns_a_lock():
     return threading.Lock()
 
 
-def test_a_result_that_cannot_leave_the_process_fails_with_its_type(run):
+def test_an_unpicklable_result_fails_with_an_error_that_names_its_type(run):
     @workflow(name="test.isolated.lock")
     def body():
         returns_a_lock()
@@ -321,7 +321,7 @@ def dies_before_its_child():
     os._exit(3)
 
 
-def test_its_death_is_noticed_although_a_child_of_it_keeps_its_files_open():
+def test_a_dead_step_process_is_detected_even_if_its_child_keeps_its_files_open():
     with pytest.raises(StepProcessDied, match="exit code 3"):
         dies_before_its_child()
 
@@ -332,7 +332,7 @@ def ends_when_blocked(folder):
     until(Path(folder, "blocked").exists)
 
 
-def test_a_blocking_step_beside_it_does_not_make_it_time_out(run, tmp_path):
+def test_a_concurrent_blocking_step_does_not_make_an_isolated_step_time_out(run, tmp_path):
     @step
     def blocks():
         (tmp_path / "blocked").touch()
@@ -373,7 +373,7 @@ def holds_the_gil(path):
     re.match("(a+)+$", "a" * 40 + "b")
 
 
-def test_it_ends_with_a_killed_worker_even_if_it_holds_the_gil(tmp_path):
+def test_an_isolated_step_dies_with_its_worker_even_if_it_holds_the_gil(tmp_path):
     pid = tmp_path / "pid"
     pid.touch()
     call = f"import django; django.setup(); from {__name__} import holds_the_gil; holds_the_gil({str(pid)!r})"
@@ -401,7 +401,7 @@ def outlives_its_supervisor():
     return "done"
 
 
-def test_it_continues_when_the_fork_server_and_its_supervisor_are_killed():
+def test_an_isolated_step_continues_when_the_fork_server_and_its_supervisor_are_killed():
     assert outlives_its_supervisor() == "done"
     assert day_after(date(2026, 2, 28))[1] == date(2026, 3, 1)
 
@@ -439,7 +439,7 @@ def logs(text):
         logger.exception("caught")
 
 
-def test_its_log_records_reach_the_handlers_of_the_worker_at_their_level(caplog):
+def test_logs_of_an_isolated_step_reach_the_worker_handlers_at_their_level(caplog):
     caplog.set_level("INFO", "tests.isolated")
     caplog.handler.setLevel("DEBUG")
     text = "long\n" * 100_000
@@ -459,14 +459,14 @@ def starts_programs(path, exit_code):
         os._exit(exit_code)
 
 
-def test_programs_in_other_groups_and_sessions_are_killed_and_reaped_when_it_dies(tmp_path):
+def test_subprocesses_in_other_groups_and_sessions_are_killed_when_the_step_process_dies(tmp_path):
     with pytest.raises(StepProcessDied):
         starts_programs(str(tmp_path / "pids"), 3)
     pids = (tmp_path / "pids").read_text().split()
     assert [Path("/proc", pid).exists() for pid in pids] == [False, False, False]
 
 
-def test_only_a_daemon_survives_a_step_that_returns(tmp_path):
+def test_only_daemonized_subprocesses_outlive_an_isolated_step(tmp_path):
     starts_programs(str(tmp_path / "pids"), 0)
     pids = (tmp_path / "pids").read_text().split()
     alive = [is_running(pid) for pid in pids]
@@ -480,11 +480,11 @@ def maps_in_a_pool(numbers):
         return pool.map(abs, numbers)
 
 
-def test_it_may_use_a_pool_of_processes():
+def test_an_isolated_step_can_use_a_process_pool():
     assert maps_in_a_pool([-1, -2]) == [1, 2]
 
 
-def test_it_is_refused_on_a_system_without_fork(monkeypatch):
+def test_an_isolated_step_is_rejected_on_a_system_without_fork(monkeypatch):
     monkeypatch.delattr(os, "fork")
     with pytest.raises(InvalidOption, match="POSIX"):
         takes(1)
@@ -497,7 +497,7 @@ def logs_and_returns():
     return "done"
 
 
-def test_a_slow_log_handler_of_the_worker_does_not_make_it_time_out(monkeypatch):
+def test_a_slow_log_handler_does_not_make_an_isolated_step_time_out(monkeypatch):
     handler = logging.Handler()
     handler.emit = lambda record: time.sleep(1.1)
     monkeypatch.setattr(logging.getLogger("tests.isolated"), "handlers", [handler])
@@ -514,7 +514,7 @@ def is_signalled_with_its_parents(number):
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP])
-def test_it_finishes_when_a_stop_signal_reaches_every_process(number):
+def test_an_isolated_step_finishes_when_a_stop_signal_reaches_every_process(number):
     assert is_signalled_with_its_parents(number) is True
 
 
@@ -529,13 +529,15 @@ def loses_its_program(path, times, *, to_every_process=True):
     return step_context().attempt
 
 
-def test_a_program_that_dies_of_a_signal_to_every_process_uses_no_attempt(tmp_path, monkeypatch):
+def test_a_subprocess_killed_by_a_signal_to_all_processes_uses_no_attempt(tmp_path, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.processes.isolated.LOSS_BACKOFF", Backoff(0, 0))
     assert loses_its_program(str(tmp_path / "calls"), 2) == 1
 
 
 @pytest.mark.parametrize(("to_every_process", "calls"), [(True, "....."), (False, ".")])
-def test_a_step_that_keeps_sending_the_signal_itself_fails(tmp_path, monkeypatch, to_every_process, calls):
+def test_a_step_that_keeps_killing_its_own_subprocess_eventually_fails(
+    tmp_path, monkeypatch, to_every_process, calls
+):
     monkeypatch.setattr("django_durable.workflows.processes.isolated.LOSS_BACKOFF", Backoff(0, 0))
     with pytest.raises(subprocess.CalledProcessError):
         loses_its_program(str(tmp_path / "calls"), 100, to_every_process=to_every_process)
@@ -549,7 +551,7 @@ def terminates_a_busy_pool():
     return "terminated"
 
 
-def test_the_processes_that_it_forks_still_die_of_term():
+def test_processes_forked_by_an_isolated_step_still_exit_on_sigterm():
     assert terminates_a_busy_pool() == "terminated"
 
 
@@ -568,7 +570,7 @@ def leaves_work_to_threads(folder):
 executors = []
 
 
-def test_its_process_waits_for_threads_that_are_not_daemons(tmp_path, monkeypatch):
+def test_an_isolated_step_waits_for_its_non_daemon_threads(tmp_path, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.processes.isolated.EXIT_TIMEOUT", 0.2)
     leaves_work_to_threads(str(tmp_path))
     assert sorted(file.name for file in tmp_path.iterdir()) == ["executor", "thread"]
@@ -592,7 +594,7 @@ def reserves_memory():
         return len(list(pool.map(time.sleep, [0.2] * 64)))
 
 
-def test_memory_that_is_only_reserved_does_not_count():
+def test_reserved_but_unused_memory_does_not_count_toward_the_limit():
     assert reserves_memory() == 64
 
 
@@ -610,7 +612,7 @@ def forks(shared, each):
         return len(held) + sum(pool.map(hold_memory, [each] * 3, chunksize=1))
 
 
-def test_the_memory_of_its_children_counts_but_what_they_share_counts_once():
+def test_the_memory_limit_includes_subprocesses_and_counts_shared_memory_once():
     assert forks(shared=120, each=0) == 120 << 20
     with pytest.raises(StepOutOfMemory):
         forks(shared=0, each=120)
@@ -623,7 +625,7 @@ def converts():
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("broken", ["project", "step"])
-def test_a_run_waits_for_code_that_its_process_can_load(run, drain, monkeypatch, broken):
+def test_a_run_is_deferred_if_the_isolated_process_cannot_load_its_code(run, drain, monkeypatch, broken):
     @workflow
     def body():
         return converts()

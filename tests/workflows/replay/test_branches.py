@@ -81,7 +81,7 @@ async def gathered(branches):
 
 @pytest.mark.parametrize("together", [gathered, in_a_group, as_they_end])
 @pytest.mark.parametrize("order", sorted(set(permutations("aabb"))), ids="".join)
-def test_each_branch_gets_its_own_results_again_in_whatever_order_they_first_came(die_once, together, order):
+def test_a_replay_gives_each_branch_its_own_results_whatever_their_original_order(die_once, together, order):
     results = []
 
     @workflow(name="branches.two")
@@ -181,7 +181,7 @@ def test_nested_branches_and_calls_beside_them_replay_with_their_own_results(die
     assert len(turns.hits) == 7
 
 
-def test_calls_in_branches_do_not_change_the_keys_of_the_bodys_own_calls(drain):
+def test_calls_in_branches_do_not_change_the_keys_of_the_workflows_own_calls(drain):
     @workflow(name="branches.counts")
     async def body():
         await fetch("before", 0)
@@ -255,7 +255,7 @@ def test_a_retry_restores_the_messages_and_removes_the_events_of_a_dropped_branc
     assert run.result() == "early"
 
 
-def test_a_patch_in_a_branch_gives_the_same_answer_at_a_replay(die_once):
+def test_a_patch_in_a_branch_gives_the_same_answer_on_replay(die_once):
     taken = []
 
     @workflow(name="branches.patched")
@@ -284,7 +284,7 @@ def test_control_replay_finds_no_divergence_in_a_run_with_branches(drain):
     assert control.replay(run).divergence == ""
 
 
-def test_coroutines_that_are_started_in_no_order_are_refused_with_what_to_do(drain):
+def test_coroutines_started_in_an_undefined_order_are_rejected_with_a_hint(drain):
     @workflow(name="branches.unordered")
     async def body():
         return [await ended for ended in asyncio.as_completed([branch("a"), branch("b")])]
@@ -297,7 +297,7 @@ def test_coroutines_that_are_started_in_no_order_are_refused_with_what_to_do(dra
         run.result()
 
 
-def test_call_numbers_of_older_releases_are_unique_within_the_first_level():
+def test_legacy_step_numbers_of_top_level_tasks_are_unique():
     numbers = [get_old_number((task,), call) for task in range(1, 50) for call in range(1, WIDTH + 1)]
     assert len(set(numbers)) == len(numbers)
     assert all(FIRST <= number < SCATTERED for number in numbers)

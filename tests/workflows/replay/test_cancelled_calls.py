@@ -100,7 +100,7 @@ async def under_no_timeout(slow):
 
 @pytest.mark.parametrize("mean", [under_a_timeout, waited_for, cancelled])
 @pytest.mark.parametrize("slow", [patient, blocking, booking], ids=["async", "blocking", "atomic"])
-def test_a_replay_gives_up_the_same_call_as_the_first_execution(die_once, mean, slow):
+def test_a_call_that_timed_out_in_the_first_execution_also_times_out_on_replay(die_once, mean, slow):
     @workflow
     async def hasty():
         try:

@@ -121,7 +121,7 @@ def test_one_warning_names_the_run_the_step_and_the_line_but_no_value(finish, op
 
 
 @pytest.mark.parametrize("changes", [True, False])
-def test_the_tasks_of_an_async_workflow_are_compared(finish, changes):
+def test_changed_step_arguments_are_detected_in_asyncio_tasks(finish, changes):
     customers = [1, 2]
 
     async def greet(customer):
@@ -204,7 +204,7 @@ def test_values_that_may_differ_in_a_correct_workflow_get_no_warning():
     assert find_warned(pairs) == []
 
 
-def test_looking_at_an_argument_does_not_evaluate_or_consume_it(finish, django_assert_num_queries):
+def test_comparing_an_argument_does_not_evaluate_or_consume_it(finish, django_assert_num_queries):
     numbers = iter([1, 2])
     rows = Customer.objects.all()
     values = [numbers, rows, SimpleLazyObject(pytest.fail), lazy(pytest.fail, str)(), Untouchable()]
@@ -235,7 +235,7 @@ def test_steps_may_change_save_and_delete_their_arguments(finish):
     assert not finish(begin(calls, Customer.objects.create()))
 
 
-def test_large_arguments_are_not_copied(finish):
+def test_large_arguments_are_not_copied_for_comparison(finish):
     large = ["x" * 20_000_000, [[[0] * 1000] * 1000] * 1000, dict.fromkeys(range(200_000))]
     run = begin(lambda: mail(large))
     control.replay(run.id)
@@ -248,14 +248,16 @@ def test_large_arguments_are_not_copied(finish):
     assert peak < 1_000_000
 
 
-def test_a_deploy_may_write_the_same_call_in_another_way(finish):
+def test_passing_the_same_arguments_differently_after_a_deploy_causes_no_warning(finish):
     run = begin(lambda: [mail(1), mail(what=2, urgent=True), mail(3), mail(4, False), mail(5)])
     renamed = step(name=mail.name)(lambda subject, language="en": None)
     assert not finish(run, lambda: [mail(what=1), mail(2, True), mail(3, urgent=False), mail(4), renamed(5)])
 
 
 @pytest.mark.parametrize("keeps_old_key", [True, False])
-def test_records_are_compared_as_long_as_their_key_is_known(finish, settings, keeps_old_key):
+def test_arguments_are_compared_after_key_rotation_only_if_the_old_key_is_a_fallback(
+    finish, settings, keeps_old_key
+):
     run = begin(lambda: mail(1))
     settings.SECRET_KEY_FALLBACKS = [settings.SECRET_KEY] * keeps_old_key
     settings.SECRET_KEY = "another key"
@@ -263,7 +265,7 @@ def test_records_are_compared_as_long_as_their_key_is_known(finish, settings, ke
     assert len(finish(run, lambda: mail(2))) == keeps_old_key
 
 
-def test_without_a_secret_key_nothing_is_stored_or_compared(finish):
+def test_argument_hashes_are_not_stored_or_compared_without_a_secret_key(finish):
     with override_settings(SECRET_KEY=""):
         run = begin(lambda: mail(1))
     assert not StepOutput.objects.exclude(digest=None).exists()

@@ -21,7 +21,7 @@ def two():
     return 2
 
 
-def test_another_step_than_the_recorded_one_ends_the_run_with_both_names(die_once):
+def test_a_step_that_differs_from_the_history_fails_the_run_with_both_step_names(die_once):
     hits = []
 
     @step
@@ -95,7 +95,7 @@ def test_a_swallowed_unexpected_step_is_raised_at_every_later_call_and_fails_the
     assert run.status == Status.ERROR
 
 
-def test_a_renamed_step_is_the_same_step_by_its_given_name(die_once):
+def test_renaming_the_function_of_an_explicitly_named_step_does_not_break_replay(die_once):
     @step(name="count")
     def before():
         return "before"
@@ -113,7 +113,7 @@ def test_a_renamed_step_is_the_same_step_by_its_given_name(die_once):
     assert die_once.then_run(body.enqueue()).result() == "before"
 
 
-def test_a_body_that_makes_fewer_calls_than_its_history_still_ends(die_once):
+def test_a_workflow_that_makes_fewer_calls_than_its_history_still_ends(die_once):
     @workflow
     def body():
         one()
@@ -125,7 +125,7 @@ def test_a_body_that_makes_fewer_calls_than_its_history_still_ends(die_once):
     assert die_once.then_run(body.enqueue()).result() == "short"
 
 
-def test_the_table_holds_one_result_for_each_number_of_a_run(db):
+def test_step_numbers_are_unique_within_a_run(db):
     run = WorkflowFactory()
     StepFactory(workflow=run, step=1, name="a")
     with pytest.raises(IntegrityError), transaction.atomic():

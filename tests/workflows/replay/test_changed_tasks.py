@@ -97,7 +97,7 @@ def test_tasks_find_their_checkpoints_even_if_new_code_starts_other_tasks(deploy
     assert hits == ["a", "b"]
 
 
-def test_an_answer_that_a_task_received_is_not_lost(deployed, drain):
+def test_a_message_received_by_a_task_is_kept_when_new_code_adds_a_task(deployed, drain):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: one_task_more(one("a"), one("b")))
     send(run, "early", "a")
     drain()
@@ -111,7 +111,7 @@ async def other(who):
 
 
 @pytest.mark.parametrize("ends", [False, True], ids=["it waits", "it ends"])
-def test_a_record_that_no_task_asks_for_any_more_ends_the_run_with_what_to_do(deployed, drain, ends):
+def test_a_recorded_call_that_no_task_replays_fails_the_run_with_a_hint(deployed, drain, ends):
     async def after():
         if not ends:
             await only_these(other("a"))
@@ -234,7 +234,7 @@ def test_a_task_that_awaits_a_timer_or_io_is_not_a_mismatch(drain, pause):
     assert (run.status, hits) == (Status.SUCCESS, ["late"])
 
 
-def test_a_patch_before_recorded_tasks_keeps_the_old_code(deployed, drain):
+def test_a_patch_added_before_recorded_tasks_takes_the_old_code_path(deployed, drain):
     async def patched():
         return await only_these((other if await apatch("renamed") else one)("a"))
 
@@ -244,7 +244,7 @@ def test_a_patch_before_recorded_tasks_keeps_the_old_code(deployed, drain):
     assert (run.result(), hits) == (["go", [["a!", "wake"]]], ["a"])
 
 
-def test_a_task_that_was_cancelled_may_have_come_further_the_first_time(die_once):
+def test_unreplayed_calls_of_a_cancelled_task_are_not_a_mismatch(die_once):
     @workflow(name="tasks.raced")
     async def body():
         async def late():
@@ -261,7 +261,7 @@ def test_a_task_that_was_cancelled_may_have_come_further_the_first_time(die_once
     assert die_once.then_run(body.enqueue()).status == Status.SUCCESS
 
 
-def test_calls_under_a_key_are_found_again_in_whatever_order_they_come(drain):
+def test_keyed_calls_are_matched_on_replay_in_any_order(drain):
     order = ["a", "b", "c"]
 
     @workflow(name="keys.order")
@@ -288,7 +288,7 @@ def test_calls_under_a_key_are_found_again_in_whatever_order_they_come(drain):
     assert len(hits) == 6
 
 
-def test_a_key_also_applies_to_nested_tasks_and_to_tasks_started_under_it(deployed, drain):
+def test_a_keyed_block_works_in_nested_tasks_and_covers_the_tasks_that_it_starts(deployed, drain):
     async def under(key):
         with keyed(key):
             return await asyncio.gather(ask(key), one(key))
@@ -303,7 +303,7 @@ def test_a_key_also_applies_to_nested_tasks_and_to_tasks_started_under_it(deploy
     assert hits == ["a", "a"]
 
 
-def test_a_key_that_nobody_uses_any_more_is_reported(drain):
+def test_a_recorded_keyed_call_that_is_no_longer_made_fails_the_run(drain):
     keys = ["first", "second"]
 
     @workflow(name="keys.dropped")
@@ -322,7 +322,7 @@ def test_a_key_that_nobody_uses_any_more_is_reported(drain):
         run.result()
 
 
-def test_the_timeout_of_a_wait_in_a_task_does_not_restart_at_a_replay(drain):
+def test_the_timeout_of_a_wait_in_a_task_does_not_restart_on_replay(drain):
     @workflow(name="keys.timers")
     async def body():
         return await asyncio.gather(arecv("a", timeout=timedelta(days=2)), arecv("b"), patient())
@@ -410,7 +410,7 @@ def test_the_steps_of_a_run_can_be_read(drain):
         failed.value()
 
 
-def test_runs_that_older_releases_began_find_what_their_tasks_recorded(deployed, drain):
+def test_asyncio_tasks_find_checkpoints_recorded_by_older_releases(deployed, drain):
     from django_durable.models import StepOutput
 
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(one("a"), one("b")))

@@ -74,7 +74,7 @@ async def from_a_step():
 
 
 @pytest.mark.parametrize("get", [from_a_child, from_a_handle, from_an_event, from_a_message, from_a_step])
-def test_an_async_body_replays_a_value_whose_decoding_queries(drain, get):
+def test_an_async_workflow_can_replay_a_value_whose_decoding_runs_a_query(drain, get):
     @workflow(name="project_code.body")
     async def body():
         sku = await get()

@@ -1,4 +1,4 @@
-"""A worker reads a long history once, and an async body replays it without changing threads."""
+"""A worker reads a long history once, and an async workflow replays it without switching threads."""
 
 from __future__ import annotations
 
@@ -135,7 +135,7 @@ async def every_call(rounds):
     return found
 
 
-def test_an_async_body_replays_waits_and_effects_without_a_thread(drain, monkeypatch):
+def test_an_async_workflow_replays_recorded_calls_without_switching_threads(drain, monkeypatch):
     run = every_call.enqueue(2)
     drain()
     on_thread, calls = driver.on_thread, []

@@ -51,7 +51,7 @@ async def passing_on(lock):
 
 
 @pytest.mark.parametrize("lock", [asyncio.Lock, asyncio.Semaphore, asyncio.Condition])
-def test_branches_get_a_lock_in_the_same_order_at_a_replay(die_once, lock):
+def test_branches_get_a_lock_in_the_same_order_on_replay(die_once, lock):
     @workflow
     async def locked():
         order = await passing_on(lock())
@@ -63,7 +63,7 @@ def test_branches_get_a_lock_in_the_same_order_at_a_replay(die_once, lock):
     assert seen[0] == seen[1]
 
 
-def test_a_body_that_depends_on_the_lock_order_takes_the_same_path_after_a_long_wait():
+def test_a_workflow_that_depends_on_the_lock_order_takes_the_same_path_after_a_long_wait():
     @workflow
     async def locked():
         order = await passing_on(asyncio.Lock())

@@ -1,4 +1,4 @@
-"""A run that keeps waking with a long history is told to use continue_as_new()."""
+"""A run that repeatedly replays a long history logs a warning that suggests continue_as_new()."""
 
 from __future__ import annotations
 

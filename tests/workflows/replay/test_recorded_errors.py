@@ -68,7 +68,7 @@ def way_of(error):
 
 
 @pytest.mark.parametrize("kind", ERRORS)
-def test_a_body_meets_the_same_error_again(die_once, kind):
+def test_a_replay_raises_the_same_step_error_as_the_first_execution(die_once, kind):
     ways = []
 
     @step
@@ -91,7 +91,7 @@ def test_a_body_meets_the_same_error_again(die_once, kind):
     assert first == again
 
 
-def test_an_error_is_caught_by_its_base_where_its_class_is_gone(die_once, monkeypatch):
+def test_a_recorded_error_whose_class_is_gone_can_be_caught_by_its_base_class(die_once, monkeypatch):
     caught = []
 
     @step
@@ -115,7 +115,7 @@ def test_an_error_is_caught_by_its_base_where_its_class_is_gone(die_once, monkey
 SHARED = []
 
 
-def test_a_body_gets_values_that_nobody_else_changes(die_once):
+def test_a_step_result_is_a_copy_that_later_mutations_do_not_affect(die_once):
     seen = []
 
     @step
@@ -138,7 +138,7 @@ def test_a_body_gets_values_that_nobody_else_changes(die_once):
 
 
 @pytest.mark.django_db
-def test_the_first_execution_raises_with_the_lines_that_failed():
+def test_a_step_error_has_its_original_traceback_in_the_first_execution():
     @step
     def refuse():
         raise answered(500)

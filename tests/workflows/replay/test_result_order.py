@@ -109,7 +109,7 @@ WAYS = [as_they_come, the_first_each_time, each_by_itself, through_a_queue]
 
 
 @pytest.mark.parametrize("way", WAYS)
-def test_a_replay_sees_the_branches_end_in_the_order_of_the_first_time(die_once, way):
+def test_branches_finish_in_their_original_order_on_replay(die_once, way):
     @workflow
     async def racing():
         got = await way()
@@ -124,7 +124,7 @@ def test_a_replay_sees_the_branches_end_in_the_order_of_the_first_time(die_once,
     assert control.replay(run.id).fits
 
 
-def test_a_result_that_is_slow_to_load_still_wins_its_race(die_once, monkeypatch):
+def test_a_result_that_is_slow_to_load_keeps_its_original_order_on_replay(die_once, monkeypatch):
     def load_slowly(recorded):
         time.sleep(0.05)
         return replayed(recorded)
@@ -149,7 +149,7 @@ def test_a_result_that_is_slow_to_load_still_wins_its_race(die_once, monkeypatch
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_result_that_is_overtaken_while_it_is_decoded_loses_in_a_replay(worker, monkeypatch):  # noqa: F811
+def test_a_result_overtaken_while_being_decoded_also_comes_second_on_replay(worker, monkeypatch):  # noqa: F811
     decoding, overtaken = threading.Event(), threading.Event()
 
     def decode_slowly(value, *stored):
@@ -183,7 +183,7 @@ def test_a_result_that_is_overtaken_while_it_is_decoded_loses_in_a_replay(worker
     assert seen == [["quick", "slow"]] * 2
 
 
-def test_a_call_without_a_record_ends_after_all_that_have_one(die_once):
+def test_an_unrecorded_call_finishes_after_all_recorded_calls_on_replay(die_once):
     """It is quick the second time, and the others were there before it the first time."""
 
     @workflow
@@ -291,7 +291,7 @@ def test_a_replay_holds_back_a_result_until_an_earlier_cancelled_call_is_cancell
     assert control.replay(run.id).fits
 
 
-def test_an_earlier_call_that_is_not_made_again_holds_nothing_up(die_once, monkeypatch):
+def test_a_recorded_call_that_is_not_replayed_fails_the_run_instead_of_hanging(die_once, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.replay.branches.SKIP_AFTER", 0.001)
     branches = [[1, 0], [0]]
 
@@ -314,7 +314,7 @@ def test_an_earlier_call_that_is_not_made_again_holds_nothing_up(die_once, monke
         run.result()
 
 
-def test_a_branch_that_is_cancelled_while_it_waits_for_its_turn_holds_nothing_up(die_once):
+def test_a_branch_cancelled_during_replay_does_not_block_other_branches(die_once):
     @workflow
     async def racing():
         tasks = [asyncio.create_task(one(number)) for number in range(len(ORDER))]
@@ -332,7 +332,7 @@ def test_a_branch_that_is_cancelled_while_it_waits_for_its_turn_holds_nothing_up
     assert set(run.result()) >= set(range(len(ORDER))) - {ORDER[-1]}
 
 
-def test_the_end_of_a_sleep_is_written_only_where_something_goes_on_beside_it():
+def test_the_end_time_of_a_sleep_is_recorded_only_if_other_calls_run_concurrently():
     @workflow
     async def alone():
         await asleep(3600)

@@ -91,7 +91,7 @@ async def other_python(work):
         suspended_inside,
     ],
 )
-def test_a_run_repeats_no_step(code, first):
+def test_a_run_using_asyncio_wait_for_repeats_no_step_across_python_versions(code, first):
     charged.clear()
     waits, results = [first], []
 

@@ -9,7 +9,7 @@ from django_durable.testing import drain as drain_all
 from django_durable.testing import freeze
 
 
-def test_a_sleep_that_is_over_wins_against_a_later_branch_whose_message_came_after_it(drain):
+def test_an_elapsed_sleep_finishes_before_a_message_that_arrived_later(drain):
     @workflow(name="order.late_message")
     async def body():
         timer, message = asyncio.create_task(asleep(3600)), asyncio.create_task(arecv())

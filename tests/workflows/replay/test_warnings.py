@@ -69,7 +69,7 @@ def poll(where):
 
 
 @pytest.mark.parametrize(("where", "expected"), [("body", 1), ("step", 0), ("no steps", 0)])
-def test_snoozing_after_nothing_but_replays_warns_once(caplog, where, expected):
+def test_a_workflow_that_snoozes_without_making_progress_logs_one_warning(caplog, where, expected):
     run = poll.enqueue(where)
     drain()
     assert not warnings(caplog, "snoozed_after_replay")

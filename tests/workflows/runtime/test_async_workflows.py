@@ -44,7 +44,7 @@ def names_of(run):
     return list(StepOutput.objects.filter(workflow_id=run.id).order_by("step").values_list("step", "name"))
 
 
-def test_async_and_sync_steps_run_in_an_async_body(drain):
+def test_async_and_sync_steps_run_in_an_async_workflow(drain):
     @step
     async def fetch(number):
         await asyncio.sleep(0)
@@ -92,7 +92,7 @@ def test_concurrent_steps_are_numbered_in_the_order_of_their_calls(drain):
     assert [(number, name.rpartition(".")[2]) for number, name in names_of(run)] == steps
 
 
-def test_a_replay_of_an_async_body_runs_no_recorded_step_again(drain):
+def test_a_replay_of_an_async_workflow_runs_no_recorded_step_again(drain):
     hits = []
 
     @step
@@ -115,7 +115,7 @@ def test_a_replay_of_an_async_body_runs_no_recorded_step_again(drain):
     assert sorted(hits) == ["a", "b"]
 
 
-def test_branches_that_wait_for_different_things_leave_together_and_wake_for_the_first(drain):
+def test_a_run_with_several_waiting_branches_suspends_until_the_earliest_wake_up(drain):
     @workflow(name="waits")
     async def waits():
         return await asyncio.gather(arecv("a", timeout=3600), arecv("b", timeout=7200))
@@ -155,7 +155,7 @@ def test_a_branch_that_waits_does_not_stop_the_steps_of_another(drain):
     assert run.result() == ["x", [0, 1, 2, 3]]
 
 
-def test_a_blocking_call_in_an_async_body_raises_an_error_that_names_its_async_version(drain):
+def test_a_blocking_call_in_an_async_workflow_raises_an_error_that_names_its_async_version(drain):
     @step
     def blocks():
         return 1
@@ -193,7 +193,7 @@ def test_an_async_parent_gets_the_results_of_its_async_children(drain):
     assert run.result() == [7, [0, 1], 0]
 
 
-def test_a_sync_body_runs_an_async_step_to_its_end(drain):
+def test_a_sync_workflow_runs_an_async_step_to_its_end(drain):
     @step
     async def fetch():
         await asyncio.sleep(0)
@@ -261,7 +261,7 @@ def test_an_async_step_raises_all_its_errors_when_its_attempts_are_spent(drain):
     assert [error.args for error in raised.value.errors] == [(1,), (2,), (3,)]
 
 
-def test_a_child_whose_start_is_cancelled_was_started_whole_or_not_at_all(drain):
+def test_cancelling_the_start_of_a_child_never_leaves_it_half_started(drain):
     @workflow(name="child")
     def child(number):
         return number
@@ -289,7 +289,7 @@ def test_a_child_whose_start_is_cancelled_was_started_whole_or_not_at_all(drain)
 
 
 @pytest.mark.parametrize("error", [asyncio.CancelledError, StopIteration, GeneratorExit, SystemExit])
-def test_an_odd_error_of_an_async_step_is_its_failure(drain, error):
+def test_an_unusual_exception_in_an_async_step_is_recorded_as_its_failure(drain, error):
     @step
     async def odd():
         raise error if error is not StopIteration else KeyboardInterrupt
@@ -314,7 +314,7 @@ def test_an_async_atomic_step_is_refused_where_it_is_declared():
         async def wrong(): ...
 
 
-def test_an_async_body_is_cancelled_at_its_deadline(drain):
+def test_an_async_workflow_is_cancelled_at_its_deadline(drain):
     cleaned = []
 
     @workflow(name="endless")
@@ -329,7 +329,7 @@ def test_an_async_body_is_cancelled_at_its_deadline(drain):
     assert (run.status, cleaned) == (Status.CANCELLED, [1])
 
 
-def test_asend_and_aget_event_work_outside_a_body(drain):
+def test_asend_and_aget_event_work_outside_a_workflow(drain):
     @workflow(name="publishes")
     async def publishes():
         await aset_event("stage", await arecv())
@@ -390,7 +390,7 @@ def test_concurrent_calls_replay_in_call_order_however_they_are_combined(drain, 
     assert list(recorded) == ["0", "1", "2", "3", "4", "null", "3", "1"]
 
 
-def test_waits_in_a_task_group_leave_the_worker_and_come_back(drain):
+def test_waits_in_a_task_group_suspend_and_resume_the_run(drain):
     @workflow(name="grouped")
     async def grouped():
         return await by_group([arecv("a"), arecv("b")])
@@ -421,7 +421,7 @@ def test_cancel_snooze_and_fail_take_effect_from_inside_a_task_group(drain, said
     assert run.status == status
 
 
-def test_a_long_async_wait_in_a_sync_body_raises_async_body_needed(drain):
+def test_a_long_async_wait_in_a_sync_workflow_raises_async_body_needed(drain):
     async def waits():
         await asend(workflow_id(), "short", "topic")
         short = await arecv("topic")
@@ -438,7 +438,7 @@ def test_a_long_async_wait_in_a_sync_body_raises_async_body_needed(drain):
         run.result()
 
 
-def test_a_step_of_an_instance_is_awaited_as_any_other(drain):
+def test_steps_defined_as_methods_can_be_awaited(drain):
     class Till:
         def __init__(self, rate):
             self.rate = rate

@@ -38,14 +38,14 @@ def count_users():
 
 
 class TestQueries:
-    def test_in_a_sync_workflow(self, warned):
+    def test_a_query_outside_a_step_warns_in_a_sync_workflow(self, warned):
         def body():
             for _ in range(2):
                 User.objects.exists()
 
         assert warned("query_in_body", body) == ["User.objects.exists()"]
 
-    def test_in_an_async_workflow(self, warned):
+    def test_a_query_outside_a_step_warns_in_an_async_workflow(self, warned):
         def read():
             User.objects.first()
 
@@ -61,7 +61,7 @@ class TestQueries:
         assert warned("query_in_body", body) == expected
 
     @pytest.mark.parametrize("is_async", [False, True])
-    def test_steps_and_model_arguments_may_query(self, warned, is_async):
+    def test_queries_from_steps_and_model_arguments_do_not_warn(self, warned, is_async):
         def body(user):
             return user.username, count_users()
 
@@ -109,11 +109,11 @@ class TestTimers:
             (with_a_sleeping_task, "timer = "),
         ],
     )
-    def test_a_pending_timer_is_reported(self, warned, body, line):
+    def test_an_asyncio_timer_pending_at_suspension_logs_a_warning(self, warned, body, line):
         (found,) = warned("lost_timer", body)
         assert found.startswith(line)
 
-    def test_finished_and_durable_timers_are_not(self, warned):
+    def test_finished_and_durable_timers_do_not_warn(self, warned):
         async def body():
             async with asyncio.timeout(60) as limit:
                 await asyncio.sleep(0.001)
@@ -126,7 +126,7 @@ class TestTimers:
 @pytest.mark.filterwarnings("ignore:coroutine .* was never awaited")
 class TestAwaits:
     @pytest.mark.parametrize("waits", [False, True])
-    def test_in_an_async_workflow(self, warned, waits):
+    def test_an_unawaited_call_warns_in_an_async_workflow(self, warned, waits):
         async def body():
             asleep(3600)
             await count_users.acall()
@@ -135,7 +135,7 @@ class TestAwaits:
 
         assert warned("never_awaited", body) == ["asleep(3600)"]
 
-    def test_in_a_sync_workflow(self, warned):
+    def test_an_unawaited_call_warns_in_a_sync_workflow(self, warned):
         def body():
             asleep(3600)
             recv()

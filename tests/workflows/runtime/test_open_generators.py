@@ -50,7 +50,7 @@ def _nothing_ran() -> None:
 
 
 @pytest.mark.filterwarnings("ignore::pytest.PytestUnraisableExceptionWarning")
-def test_an_open_generator_runs_no_step_when_its_body_suspends(drain):
+def test_an_open_generator_runs_no_step_when_its_workflow_suspends(drain):
     @workflow(name="left.asleep")
     def body():
         held = opened()
@@ -62,7 +62,7 @@ def test_an_open_generator_runs_no_step_when_its_body_suspends(drain):
     assert (run.status, ran) == (Status.WAITING, ["open"])
 
 
-def test_an_open_generator_records_its_cleanup_step_when_its_body_fails(drain):
+def test_an_open_generator_records_its_cleanup_step_when_its_workflow_fails(drain):
     @workflow(name="left.failed")
     def body():
         held = opened()
@@ -75,7 +75,7 @@ def test_an_open_generator_records_its_cleanup_step_when_its_body_fails(drain):
     assert (run.status, ran, numbers()) == (Status.ERROR, ["open", "close"], [1, 2])
 
 
-def test_an_open_generator_records_its_cleanup_step_when_its_body_returns(drain):
+def test_an_open_generator_records_its_cleanup_step_when_its_workflow_returns(drain):
     @workflow(name="left.returned")
     def body():
         held = opened()
@@ -86,7 +86,7 @@ def test_an_open_generator_records_its_cleanup_step_when_its_body_returns(drain)
     assert (run.status, ran, numbers()) == (Status.SUCCESS, ["open", "close"], [1, 2])
 
 
-def test_an_open_async_generator_runs_no_step_when_its_body_suspends(drain):
+def test_an_open_async_generator_runs_no_step_when_its_workflow_suspends(drain):
     @workflow(name="left.async_asleep")
     async def body():
         held = aopened()
@@ -98,7 +98,7 @@ def test_an_open_async_generator_runs_no_step_when_its_body_suspends(drain):
     assert (run.status, ran) == (Status.WAITING, ["open"])
 
 
-def test_open_async_generators_record_their_cleanup_steps_when_their_body_fails(drain):
+def test_open_async_generators_record_their_cleanup_steps_when_their_workflow_fails(drain):
     @workflow(name="left.async_failed")
     async def body():
         first, second = aopened(" first"), aopened(" second")

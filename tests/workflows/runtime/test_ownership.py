@@ -40,7 +40,7 @@ def as_it_stands():
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("atomic", [True, False])
-def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(db, take, atomic):
+def test_a_step_that_lost_its_run_stores_neither_its_checkpoint_nor_its_atomic_writes(db, take, atomic):
     stood = []
 
     @step(atomic=atomic)
@@ -64,7 +64,7 @@ def test_a_checkpoint_is_refused_and_the_writes_of_its_step_go_with_it(db, take,
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_a_body_that_swallows_superseded_gets_it_again_at_every_call(db, take, caught):
+def test_a_workflow_that_swallows_superseded_gets_it_again_at_every_call(db, take, caught):
     called = []
     told = []
 
@@ -106,7 +106,7 @@ ENDINGS = {
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("ending", ENDINGS)
-def test_no_outcome_of_a_lost_run_is_written(db, take, ending):
+def test_no_outcome_is_written_after_a_worker_loses_ownership_of_the_run(db, take, ending):
     stood = []
 
     @workflow(max_attempts=2 if ending == "retries" else 1)
@@ -120,7 +120,7 @@ def test_no_outcome_of_a_lost_run_is_written(db, take, ending):
     assert as_it_stands() == stood[0]
 
 
-def test_the_run_that_follows_a_lost_one_is_not_touched_by_its_loss(drain):
+def test_losing_ownership_of_one_run_does_not_affect_the_next_run(drain):
     @workflow
     def body():
         lose("w")

@@ -49,7 +49,7 @@ async def on_a_loop():
 
 
 @pytest.mark.parametrize("body", [blocking, on_a_loop])
-def test_a_run_that_a_transition_receiver_enqueues_is_not_a_child_of_the_body(drain, connect, body):
+def test_a_run_that_a_transition_receiver_enqueues_is_not_a_child_of_the_workflow(drain, connect, body):
     elsewhere.using(id="other").enqueue(1)
     connect(transition, put_in_line)
     run = body.enqueue()
@@ -60,7 +60,7 @@ def test_a_run_that_a_transition_receiver_enqueues_is_not_a_child_of_the_body(dr
     assert names == ["durable.status", "durable.cancel"]
 
 
-def test_a_run_that_a_workflow_enqueued_receiver_enqueues_is_not_a_child_of_the_body(drain, connect):
+def test_a_run_that_a_workflow_enqueued_receiver_enqueues_is_not_a_child_of_the_workflow(drain, connect):
     def put_one_more(ids, **_):
         if "child" in ids:
             elsewhere.using(id="notice").enqueue(2)

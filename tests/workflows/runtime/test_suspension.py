@@ -38,7 +38,7 @@ async def after_an_event():
 
 
 @pytest.mark.parametrize("body", [from_a_queue, after_an_event])
-def test_a_body_that_waits_for_its_listeners_is_suspended(body):
+def test_a_workflow_that_waits_for_its_listeners_is_suspended(body):
     run = workflow(name="idle.listeners")(body).enqueue()
     drain()
     assert run.status == Status.WAITING
@@ -48,7 +48,7 @@ def test_a_body_that_waits_for_its_listeners_is_suspended(body):
     assert run.result()[0] == "approved"
 
 
-def test_a_listener_can_restart_a_body_that_waits_for_it():
+def test_a_background_task_can_call_continue_as_new_while_the_workflow_waits():
     @workflow
     async def rounds(number):
         async def listen():
@@ -66,7 +66,7 @@ def test_a_listener_can_restart_a_body_that_waits_for_it():
     assert run.result() == 2
 
 
-def test_a_suspension_does_not_interrupt_the_cleanup_of_a_body():
+def test_a_suspension_does_not_interrupt_the_cleanup_of_a_workflow():
     closed = []
 
     @workflow
@@ -83,7 +83,7 @@ def test_a_suspension_does_not_interrupt_the_cleanup_of_a_body():
 
 
 @pytest.mark.parametrize("call", [asyncio.to_thread, lambda *args: sync_to_async(args[0])(*args[1:])])
-def test_a_body_that_awaits_a_thread_is_not_idle(call):
+def test_a_workflow_is_not_suspended_while_it_awaits_a_thread(call):
     @step
     async def remind():
         return "reminded"

@@ -58,7 +58,7 @@ def complaints(caplog):
 
 
 @pytest.mark.parametrize("way", [each_awaited, all_waited_for, in_a_group, left_alone])
-def test_a_body_that_suspends_with_open_tasks_logs_no_asyncio_error(complaints, way):
+def test_a_workflow_that_suspends_with_open_tasks_logs_no_asyncio_error(complaints, way):
     @workflow
     async def waits():
         tasks = [asyncio.create_task(branch(topic)) for topic in ("a", "b")]

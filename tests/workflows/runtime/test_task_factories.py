@@ -50,7 +50,7 @@ def test_calls_in_tasks_of_another_factory_are_refused(drain, factory):
         run.result()
 
 
-def test_a_factory_that_calls_the_one_before_is_fine(die_once):
+def test_a_task_factory_that_delegates_to_the_previous_factory_works(die_once):
     @workflow
     async def racing():
         loop = asyncio.get_running_loop()

@@ -38,7 +38,7 @@ CALLS = {
 
 
 @pytest.mark.parametrize("call", CALLS)
-def test_a_call_out_of_a_thread_of_the_body_is_refused_before_it_takes_a_number(call):
+def test_a_durable_call_from_another_thread_is_rejected_and_uses_no_step_number(call):
     @workflow(name="threads.slots")
     def body():
         with ThreadPoolExecutor(1) as pool:
@@ -51,7 +51,7 @@ def test_a_call_out_of_a_thread_of_the_body_is_refused_before_it_takes_a_number(
     assert list(StepOutput.objects.values_list("step", flat=True)) == [1]
 
 
-def test_threads_inside_a_step_call_steps_plainly():
+def test_threads_inside_a_step_call_other_steps_as_plain_functions():
     @step
     def many():
         with ThreadPoolExecutor(2) as pool:
@@ -68,7 +68,7 @@ def test_threads_inside_a_step_call_steps_plainly():
     assert StepOutput.objects.count() == 1
 
 
-def test_calls_on_an_event_loop_that_a_sync_body_runs_itself_are_refused():
+def test_calls_on_an_event_loop_that_a_sync_workflow_runs_itself_are_refused():
     @workflow(name="threads.loop")
     def body():
         async def both():
@@ -83,7 +83,7 @@ def test_calls_on_an_event_loop_that_a_sync_body_runs_itself_are_refused():
         run.result()
 
 
-def test_async_code_of_a_plain_body_is_numbered_in_the_order_of_its_calls():
+def test_async_calls_from_a_sync_workflow_are_numbered_in_call_order():
     @workflow(name="threads.helper")
     def body():
         async def all_three():
@@ -114,7 +114,7 @@ def warnings_about_threads(caplog):
 
 
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
-def test_a_call_from_a_thread_without_the_context_of_the_body_is_warned_about_once(caplog, call_step):
+def test_a_call_from_a_thread_without_the_context_of_the_workflow_is_warned_about_once(caplog, call_step):
     @workflow(name=f"threads.{call_step.__name__}")
     def body():
         call_step()
@@ -151,7 +151,7 @@ def test_executing_a_run_patches_nothing_in_the_standard_library():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_call_in_the_default_executor_of_an_async_body_is_refused():
+def test_a_call_in_the_default_executor_of_an_async_workflow_is_refused():
     @workflow(name="threads.executor")
     async def body():
         await asyncio.get_running_loop().run_in_executor(None, double, 1)

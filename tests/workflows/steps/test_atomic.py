@@ -19,7 +19,7 @@ def write(place):
     Ledger.objects.create(run_id=str(workflow_id()), step=place)
 
 
-def test_a_failure_takes_the_steps_writes_back_and_is_recorded_itself(drain):
+def test_a_failed_atomic_step_rolls_back_its_writes_and_records_the_error(drain):
     @step(atomic=True)
     def write_and_fail():
         write("a")
@@ -78,7 +78,7 @@ def test_attempts_that_all_fail_leave_no_writes(drain):
         run.result()
 
 
-def test_a_death_within_the_step_leaves_nothing_and_the_next_worker_writes_once(die_once):
+def test_a_crash_inside_an_atomic_step_results_in_exactly_one_write(die_once):
     @step(atomic=True)
     def write_once():
         write("a")
@@ -92,7 +92,7 @@ def test_a_death_within_the_step_leaves_nothing_and_the_next_worker_writes_once(
     assert Ledger.objects.count() == 1
 
 
-def test_a_death_after_the_step_does_not_write_again(die_once):
+def test_a_crash_after_an_atomic_step_does_not_repeat_its_write(die_once):
     @workflow
     def body():
         book("a", 5)
@@ -103,7 +103,7 @@ def test_a_death_after_the_step_does_not_write_again(die_once):
     assert list(Ledger.objects.order_by("id").values_list("step", "amount")) == [("a", 5), ("b", 6)]
 
 
-def test_a_result_that_cannot_be_stored_takes_the_writes_back_and_is_not_tried_again(drain):
+def test_an_unstorable_result_rolls_back_the_step_and_is_not_retried(drain):
     tries = []
 
     @step(atomic=True, max_attempts=5, interval=0)
@@ -124,7 +124,7 @@ def test_a_result_that_cannot_be_stored_takes_the_writes_back_and_is_not_tried_a
         run.result()
 
 
-def test_a_serialization_failure_is_tried_again_and_spends_no_attempt(drain):
+def test_a_serialization_failure_is_retried_and_spends_no_attempt(drain):
     tries = []
 
     @step(atomic=True)
@@ -186,7 +186,7 @@ def test_a_durable_call_that_conflicts_each_time_fails_in_the_end(drain, monkeyp
         run.result()
 
 
-def test_a_broken_statement_is_the_steps_failure_and_the_run_goes_on(drain):
+def test_an_sql_error_fails_the_step_and_the_run_continues(drain):
     @step(atomic=True)
     def divide():
         write("a")
@@ -206,7 +206,7 @@ def test_a_broken_statement_is_the_steps_failure_and_the_run_goes_on(drain):
     assert list(Ledger.objects.values_list("step", flat=True)) == ["b"]
 
 
-def test_an_error_that_the_body_swallows_within_the_step_is_still_its_failure(drain):
+def test_an_atomic_step_fails_even_if_it_catches_a_database_error(drain):
     """The statement broke the transaction, so nothing of it can be committed, whatever the body does."""
 
     @step(atomic=True)
@@ -228,7 +228,7 @@ def test_an_error_that_the_body_swallows_within_the_step_is_still_its_failure(dr
     assert not Ledger.objects.exists()
 
 
-def test_an_atomic_block_of_the_step_is_a_savepoint_of_it(drain):
+def test_an_atomic_block_inside_an_atomic_step_is_a_savepoint(drain):
     @step(atomic=True)
     def write_and_take_back():
         write("kept")
@@ -249,7 +249,7 @@ def test_an_atomic_block_of_the_step_is_a_savepoint_of_it(drain):
     assert list(Ledger.objects.values_list("step", flat=True)) == ["kept"]
 
 
-def test_a_durable_block_inside_the_step_says_what_is_wrong(drain):
+def test_a_durable_atomic_block_inside_an_atomic_step_raises_a_clear_error(drain):
     @step(atomic=True)
     def nest():
         with transaction.atomic(durable=True):
@@ -266,7 +266,7 @@ def test_a_durable_block_inside_the_step_says_what_is_wrong(drain):
 
 
 @pytest.mark.parametrize("atomic", [True, False])
-def test_a_durable_call_inside_the_bodys_own_transaction_is_refused(drain, atomic):
+def test_a_durable_call_inside_the_workflows_own_transaction_is_refused(drain, atomic):
     hits = []
 
     @step(atomic=atomic)
@@ -309,7 +309,7 @@ def test_on_commit_of_an_atomic_step_runs_once_and_not_if_it_failed(
     assert sent == [False]
 
 
-def test_an_operational_error_of_the_users_own_is_a_failure_like_any_other(drain):
+def test_an_operational_error_raised_by_user_code_is_an_ordinary_failure(drain):
     tries = []
 
     @step(atomic=True)

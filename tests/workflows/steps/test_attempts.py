@@ -101,7 +101,7 @@ def test_a_step_that_ends_its_own_connection_fails_after_a_few_tries(drain, monk
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_body_that_ends_its_own_connection_fails_after_a_few_tries(drain, monkeypatch):
+def test_a_workflow_that_ends_its_own_connection_fails_after_a_few_tries(drain, monkeypatch):
     monkeypatch.setattr(retry, "LOSS_BACKOFF", Backoff(0.001, 5.0))
 
     @workflow(name="tries.body")
@@ -128,7 +128,7 @@ def in_a_pool(call):
 
 
 @pytest.mark.django_db
-def test_threads_that_do_not_belong_to_a_body_call_steps_as_plain_functions(drain):
+def test_threads_that_do_not_belong_to_a_workflow_call_steps_as_plain_functions(drain):
     with ThreadPoolExecutor(1) as pool:
 
         @step
@@ -147,7 +147,7 @@ def test_threads_that_do_not_belong_to_a_body_call_steps_as_plain_functions(drai
 
 
 @pytest.mark.django_db
-def test_threads_of_a_step_in_an_async_body_call_steps_as_plain_functions(drain):
+def test_threads_of_a_step_in_an_async_workflow_call_steps_as_plain_functions(drain):
     @step
     def inside():
         return in_a_pool(pay)
@@ -177,7 +177,7 @@ def test_an_error_with_more_causes_than_the_stack_holds_ends_the_run(drain):
 
 
 @pytest.mark.django_db
-def test_a_write_of_the_body_itself_is_reported_once_with_its_line(drain, caplog):
+def test_a_write_outside_a_step_is_reported_once_with_its_line(drain, caplog):
     @step
     def write(name):
         Group.objects.create(name=name)

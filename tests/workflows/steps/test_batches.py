@@ -110,7 +110,7 @@ def test_the_step_is_not_called_without_rows(queryset):
     assert (finish(enqueue(queryset)), seen) == (0, [])
 
 
-def test_a_step_may_take_its_rows_out_of_the_filter():
+def test_a_step_can_change_its_rows_so_that_they_no_longer_match_the_filter():
     assert finish(enqueue(Ledger.objects.filter(amount=0))) == 10
     assert amounts() == [1] * 10
 
@@ -121,7 +121,7 @@ def test_rows_beyond_the_highest_key_at_the_start_are_left_alone():
     assert amounts() == [1] * 10 + [0]
 
 
-def test_the_remaining_rows_may_disappear(rows):
+def test_remaining_rows_can_be_deleted_between_batches(rows):
     faults[1] = Ledger.objects.filter(pk__gt=rows[2]).delete
     assert finish(enqueue()) == 3
 
@@ -259,7 +259,7 @@ def test_the_duration_of_the_batches_leaves_out_their_pauses():
 
 
 @both_bodies
-def test_a_crash_repeats_only_the_batch_of_a_plain_step(is_async):
+def test_a_crash_in_a_non_atomic_step_repeats_only_the_current_batch(is_async):
     faults[2] = die
     assert finish(enqueue(function=increment_plainly, is_async=is_async)) == 10
     assert amounts() == [1, 1, 1, 2, 2, 2, 1, 1, 1, 1]
@@ -274,7 +274,7 @@ def test_a_plain_batch_is_repeated_if_its_connection_breaks_before_the_cursor_is
 
 
 @pytest.mark.parametrize("when", ["before", "after"])
-def test_crash_at_reaches_the_step_of_a_batch(when):
+def test_crash_at_works_on_a_batch_step(when):
     with crash_at(increment, when=when, times=2):
         assert finish(enqueue()) == 10
     assert amounts() == [1] * 10
@@ -320,7 +320,7 @@ def test_the_next_attempt_of_the_run_continues_at_the_batch_that_failed():
     assert (finish(run), amounts()) == (10, [1] * 10)
 
 
-def test_each_batch_has_all_attempts_of_the_step():
+def test_each_batch_gets_the_full_number_of_attempts():
     faults.update({1: fail, 3: fail})
     run = enqueue(function=increment_patiently)
     for done in (0, 3):
@@ -332,7 +332,7 @@ def test_each_batch_has_all_attempts_of_the_step():
     assert StepOutput.objects.filter(workflow_id=run.id).count() == 2
 
 
-def test_an_attempt_does_not_get_the_instances_of_the_one_before():
+def test_a_retried_batch_gets_fresh_model_instances():
     @step(atomic=True, max_attempts=2, interval=0)
     def save_each(batch):
         for row in batch:
@@ -350,7 +350,7 @@ def test_a_batch_is_not_repeated_if_its_commit_callback_fails():
     assert (finish(run), amounts()) == (10, [1] * 10)
 
 
-def test_a_step_may_snooze():
+def test_a_batch_step_can_snooze():
     def snooze():
         raise Snooze(60)
 
@@ -394,7 +394,7 @@ def test_pausing_the_queue_stops_the_run_after_its_batch(is_async):
     assert (finish(run), amounts()) == (10, [1] * 10)
 
 
-def test_the_run_waits_while_its_condition_holds():
+def test_batches_pause_while_the_pause_while_condition_is_true():
     answers = [False, True, True]
     run = enqueue(pause_while=lambda: now() and answers and answers.pop(0))
     for _ in range(2):
@@ -406,14 +406,14 @@ def test_the_run_waits_while_its_condition_holds():
 
 
 @both_bodies
-def test_the_slot_is_given_back_after_each_turn(monkeypatch, is_async):
+def test_in_batches_frees_its_slot_when_its_time_slice_ends(monkeypatch, is_async):
     monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
     run = enqueue(is_async=is_async)
     assert drain() == 4
     assert (run.result(timeout=0), amounts()) == (10, [1] * 10)
 
 
-def test_a_body_may_have_two_calls_among_other_durable_calls():
+def test_a_workflow_can_call_in_batches_twice_among_other_durable_calls():
     @workflow(name="test.twice")
     def twice():
         before = now()
@@ -481,7 +481,7 @@ def test_a_retry_keeps_the_cursor_of_a_call_that_timed_out():
 
 @pytest.mark.parametrize(("number", "expected"), [(1, [2] * 3 + [1] * 7), (2, [1] * 10)])
 @pytest.mark.parametrize("verb", ["fork", "rewind"])
-def test_a_fork_or_rewind_keeps_the_cursor_if_it_starts_after_it(verb, number, expected):
+def test_a_fork_or_rewind_keeps_batch_progress_recorded_before_its_starting_step(verb, number, expected):
     faults[2] = fail
     run = enqueue()
     drain()
@@ -492,7 +492,7 @@ def test_a_fork_or_rewind_keeps_the_cursor_if_it_starts_after_it(verb, number, e
     assert (finish(run), amounts()) == (10, expected)
 
 
-def test_a_dry_run_changes_no_row_and_notices_another_step():
+def test_a_dry_run_changes_no_rows_and_detects_a_changed_batch_step():
     function = increment
 
     @workflow(name="test.changed")
@@ -510,7 +510,7 @@ def test_a_dry_run_changes_no_row_and_notices_another_step():
         finish(run)
 
 
-def test_assert_survives_crashes_the_batches():
+def test_assert_survives_works_with_in_batches():
     @workflow(name="test.survivor")
     def survivor():
         return in_batches(Ledger.objects.all(), increment, size=5)
@@ -574,12 +574,12 @@ BAD_CALLS = {
 
 
 @pytest.mark.parametrize("text", BAD_CALLS)
-def test_a_bad_call_fails_before_any_batch(text):
+def test_invalid_arguments_fail_before_any_batch_runs(text):
     with pytest.raises(InvalidOption, match=text):
         finish(enqueue(**BAD_CALLS[text]))
     assert not seen
 
 
-def test_it_needs_a_workflow():
+def test_in_batches_raises_outside_a_workflow():
     with pytest.raises(OutsideWorkflow, match="in_batches"):
         in_batches(Ledger.objects.all(), increment)

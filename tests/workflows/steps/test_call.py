@@ -37,7 +37,7 @@ class DeclaredFault(Exception):
 
 
 @pytest.mark.parametrize("result", RESULTS, ids=repr)
-def test_a_recorded_result_comes_back_with_its_type_and_the_step_does_not_run_again(die_once, result):
+def test_a_recorded_result_is_restored_with_its_type_and_the_step_does_not_run_again(die_once, result):
     hits = []
 
     @step
@@ -57,7 +57,7 @@ def test_a_recorded_result_comes_back_with_its_type_and_the_step_does_not_run_ag
     assert type(run.result()) is type(result)
 
 
-def test_a_replay_reads_its_history_and_runs_only_what_is_not_there(die_once):
+def test_a_replay_executes_only_unrecorded_steps(die_once):
     hits = []
 
     @step
@@ -75,7 +75,7 @@ def test_a_replay_reads_its_history_and_runs_only_what_is_not_there(die_once):
     assert hits == ["a", "b", "c"]
 
 
-def test_an_error_is_a_recorded_result_that_is_raised_again_with_its_type_and_parts(die_once):
+def test_a_recorded_error_is_raised_on_replay_with_its_type_and_attributes(die_once):
     hits = []
     caught = []
 
@@ -97,7 +97,7 @@ def test_an_error_is_a_recorded_result_that_is_raised_again_with_its_type_and_pa
     assert caught == [(DeclaredFault, 7, "no", "7: no")] * 2
 
 
-def test_a_result_that_cannot_be_stored_is_the_steps_failure_and_it_does_not_run_again(die_once):
+def test_an_unstorable_result_fails_the_step_without_running_it_again(die_once):
     hits = []
     caught = []
 
@@ -159,7 +159,7 @@ def test_a_step_outside_a_workflow_is_a_plain_call_and_its_retries_are_honoured(
         step_context()
 
 
-def test_a_step_that_fails_is_tried_again_until_it_succeeds_and_recorded_once(drain):
+def test_a_step_that_fails_is_retried_until_it_succeeds_and_recorded_once(drain):
     tries = []
 
     @step(max_attempts=4, interval=0)
@@ -180,7 +180,7 @@ def test_a_step_that_fails_is_tried_again_until_it_succeeds_and_recorded_once(dr
     assert (checkpoint.attempts, checkpoint.error) == (3, None)
 
 
-def test_a_step_that_never_succeeds_raises_every_error_it_met(drain):
+def test_a_step_that_exhausts_its_attempts_raises_with_all_its_errors(drain):
     tries = []
     caught = []
 
@@ -250,7 +250,7 @@ def test_the_idempotency_key_is_the_same_at_every_attempt_and_replay_and_differs
 
 
 @pytest.mark.parametrize("way", ["retry", "rewind"])
-def test_another_step_at_the_number_of_a_dropped_one_has_another_idempotency_key(drain, way):
+def test_a_step_that_replaces_a_dropped_step_gets_a_different_idempotency_key(drain, way):
     keys: dict[str, list[str]] = {"charge": [], "refund": []}
     calls_off, fails = False, way == "retry"
 
@@ -281,7 +281,7 @@ def test_another_step_at_the_number_of_a_dropped_one_has_another_idempotency_key
     assert not set(keys["refund"]) & set(keys["charge"])
 
 
-def test_a_step_that_needs_an_idempotency_key_gets_one_outside_and_inside_another_step(drain):
+def test_a_step_gets_an_idempotency_key_outside_a_workflow_and_inside_another_step(drain):
     keys = []
 
     @step(max_attempts=2, interval=0)
@@ -308,7 +308,7 @@ def test_a_step_that_needs_an_idempotency_key_gets_one_outside_and_inside_anothe
     assert all(keys)
 
 
-def test_an_async_step_that_needs_an_idempotency_key_gets_one_outside():
+def test_an_async_step_gets_an_idempotency_key_outside_a_workflow():
     @step
     async def charge(*, idempotency_key):
         return idempotency_key
@@ -319,7 +319,7 @@ def test_an_async_step_that_needs_an_idempotency_key_gets_one_outside():
     assert second
 
 
-def test_an_idempotency_key_that_the_caller_gives_or_a_plain_call_has_a_default_for_is_kept(drain):
+def test_an_explicit_idempotency_key_is_kept_and_so_is_a_default_outside_a_workflow(drain):
     @step
     def charge(amount, idempotency_key="plain"):
         return idempotency_key

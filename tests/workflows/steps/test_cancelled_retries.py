@@ -22,7 +22,7 @@ def cancel(run):
 
 
 @pytest.mark.parametrize("atomic", [False, True])
-def test_a_step_is_not_tried_again_once_its_run_was_cancelled(drain, tries, atomic):
+def test_a_step_is_not_retried_once_its_run_was_cancelled(drain, tries, atomic):
     @step(max_attempts=200, interval=0.001, backoff=1, atomic=atomic)
     def fails():
         tries.append(1)
@@ -39,7 +39,7 @@ def test_a_step_is_not_tried_again_once_its_run_was_cancelled(drain, tries, atom
     assert len(tries) == 1
 
 
-def test_a_cancel_between_two_tries_is_seen_before_the_next(drain, tries):
+def test_a_cancel_between_attempts_prevents_the_next_attempt(drain, tries):
     @step(max_attempts=200, interval=0.001, backoff=1)
     def fails():
         tries.append(1)
@@ -57,7 +57,7 @@ def test_a_cancel_between_two_tries_is_seen_before_the_next(drain, tries):
     assert len(tries) == 3
 
 
-def test_a_step_of_an_async_body_is_not_tried_again_once_its_run_was_cancelled(db, tries):
+def test_a_step_of_an_async_workflow_is_not_retried_once_its_run_was_cancelled(db, tries):
     @step(max_attempts=200, interval=0.001, backoff=1)
     async def fails():
         tries.append(1)
@@ -75,7 +75,7 @@ def test_a_step_of_an_async_body_is_not_tried_again_once_its_run_was_cancelled(d
     assert len(tries) == 1
 
 
-def test_a_step_is_not_tried_again_once_the_deadline_has_passed(drain, tries):
+def test_a_step_is_not_retried_once_the_deadline_has_passed(drain, tries):
     @step(max_attempts=200, interval=0.001, backoff=1)
     def fails():
         tries.append(1)

@@ -1,4 +1,4 @@
-"""The recorded duration of a step is that of its attempts."""
+"""The recorded duration of a step includes only the time spent in its attempts."""
 
 from __future__ import annotations
 

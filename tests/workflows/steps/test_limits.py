@@ -105,7 +105,7 @@ def test_a_key_without_a_rate_delays_no_step(charge, calls):
     assert (calls, RateStart.objects.count()) == ([1, 2], 0)
 
 
-def test_each_attempt_counts_and_the_wait_is_no_attempt():
+def test_each_attempt_counts_toward_the_rate_limit_and_waiting_uses_no_attempt():
     attempts = []
 
     @step(limit_key="stripe", max_attempts=3, interval=0.001)
@@ -137,7 +137,7 @@ def test_runs_that_wake_late_do_not_exceed_the_rate_and_keep_their_order(charge,
         shift(HOUR + 1)
 
 
-def test_a_short_wait_keeps_the_execution(charge, calls):
+def test_a_short_rate_limit_wait_does_not_suspend_the_run(charge, calls):
     Limit.objects.set("stripe", max_starts=1, per=0.1)
     charge.enqueue_many([((order,), {}) for order in range(3)])
     assert (drain(), calls) == (3, [0, 1, 2])
@@ -145,7 +145,9 @@ def test_a_short_wait_keeps_the_execution(charge, calls):
     assert min(second - first, third - second) >= timedelta(seconds=0.1)
 
 
-def test_waiters_far_back_start_in_order_and_follow_a_cleared_limit(charge, calls, monkeypatch):
+def test_a_long_backlog_of_steps_starts_in_order_and_is_released_when_the_limit_is_cleared(
+    charge, calls, monkeypatch
+):
     monkeypatch.setattr(rates, "MAX_SCHEDULED", 2)
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     charge.enqueue_many([((order,), {}) for order in range(12)])
@@ -159,7 +161,7 @@ def test_waiters_far_back_start_in_order_and_follow_a_cleared_limit(charge, call
 
 
 @pytest.mark.parametrize("change", ["set", "update"])
-def test_a_raised_limit_moves_the_waiters_up(charge, calls, change):
+def test_raising_a_rate_limit_starts_waiting_steps_sooner(charge, calls, change):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     charge.enqueue_many([((order,), {}) for order in range(12)])
     drain()
@@ -172,7 +174,7 @@ def test_a_raised_limit_moves_the_waiters_up(charge, calls, change):
 
 
 @pytest.mark.parametrize("change", ["lift", "clear", "set"])
-def test_a_change_between_the_request_and_the_suspension_wakes_the_run(any_charge, monkeypatch, change):
+def test_a_limit_change_just_before_suspension_still_wakes_the_run(any_charge, monkeypatch, change):
     if change == "lift":
         Limit.objects.hold("stripe", HOUR)
     else:
@@ -192,7 +194,7 @@ def test_a_change_between_the_request_and_the_suspension_wakes_the_run(any_charg
     assert run.status == Status.SUCCESS
 
 
-def test_a_cancelled_run_leaves_its_turn_to_the_next(charge, calls):
+def test_cancelling_a_rate_limited_run_lets_the_next_one_take_its_position(charge, calls):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     runs = [charge.enqueue(order) for order in range(4)]
     drain()
@@ -238,7 +240,7 @@ def test_a_waiter_in_a_paused_queue_blocks_others_only_briefly(charge, calls):
     assert calls == [0, 2]
 
 
-def test_new_runs_with_the_key_do_not_starve_its_steps(charge):
+def test_new_runs_do_not_starve_steps_waiting_for_the_same_rate_limit(charge):
     Limit.objects.set("stripe", max_starts=3, per=HOUR)
     charge.enqueue(0), charge.enqueue(1, cost=3)
     drain()
@@ -247,7 +249,7 @@ def test_new_runs_with_the_key_do_not_starve_its_steps(charge):
 
 
 @pytest.mark.parametrize(("key", "still_counts"), [("stripe", True), ("other", False)])
-def test_a_woken_run_does_not_use_up_the_start_that_its_step_waits_for(charge, key, still_counts):
+def test_waking_a_run_does_not_consume_the_rate_capacity_that_its_step_needs(charge, key, still_counts):
     QueueFactory(name="free", waiting_holds_slot=False)
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     Limit.objects.set("other", max_running=1)
@@ -272,7 +274,7 @@ def test_a_cheap_step_does_not_overtake_an_expensive_one(charge, calls):
 
 
 @pytest.mark.parametrize(("cost", "error"), [(6, InvalidLimit), (-1, InvalidOption), ("1", InvalidOption)])
-def test_an_impossible_cost_fails_the_step(charge, calls, cost, error):
+def test_an_invalid_or_excessive_rate_limit_cost_fails_the_step(charge, calls, cost, error):
     Limit.objects.set("stripe", max_starts=5, per=HOUR)
     run = charge.enqueue(1, cost)
     drain()
@@ -288,7 +290,7 @@ def test_a_computed_cost_of_zero_counts_as_one_start(charge, calls):
     assert (calls, RateStart.objects.count()) == ([1], 1)
 
 
-def test_the_next_step_deletes_the_waiters_of_cancelled_runs_even_if_it_need_not_wait(charge):
+def test_the_next_step_removes_cancelled_runs_from_the_rate_limit_waiting_list(charge):
     Limit.objects.hold("stripe", HOUR)
     runs = [charge.enqueue(order) for order in range(3)]
     drain()
@@ -298,7 +300,7 @@ def test_the_next_step_deletes_the_waiters_of_cancelled_runs_even_if_it_need_not
     assert (drain(), RateWaiter.objects.count()) == (1, 0)
 
 
-def test_branches_wait_for_their_own_keys(calls):
+def test_each_async_branch_waits_for_its_own_limit_key(calls):
     @step(limit_key="account:{account}")
     async def call(account, number):
         calls.append((account, number))
@@ -333,7 +335,7 @@ def test_an_isolated_step_waits_before_it_gets_a_process():
     assert run.result() != os.getpid()
 
 
-def test_a_step_outside_a_body_waits_in_place():
+def test_a_rate_limited_step_outside_a_workflow_blocks_until_it_may_start():
     async def answer():
         return 2
 
@@ -346,7 +348,7 @@ def test_a_step_outside_a_body_waits_in_place():
         call()
 
 
-def test_the_wait_is_explained_and_keeps_older_workers_away(charge, admin_client):
+def test_a_rate_limit_wait_is_explained_and_requires_an_upgraded_worker(charge, admin_client):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     first, second = charge.enqueue(1), charge.enqueue(2)
     drain()
@@ -385,7 +387,7 @@ def test_a_key_that_only_looks_like_a_pattern_gets_a_warning(admin_client, caplo
 class TestHold:
     @pytest.mark.parametrize("rate", [None, 100])
     @pytest.mark.parametrize("end", ["time", "lift"])
-    def test_it_stops_steps_and_queued_runs_until_it_ends(self, charge, calls, rate, end):
+    def test_a_hold_blocks_steps_and_queued_runs_until_it_expires(self, charge, calls, rate, end):
         if rate:
             Limit.objects.set("stripe", max_starts=rate, per=60)
         Limit.objects.hold("stripe", until=datetime.now(UTC) + timedelta(hours=1))
@@ -402,7 +404,7 @@ class TestHold:
         assert {run.status for run in runs} == {Status.SUCCESS}
         assert Limit.objects.lift("stripe") is False
 
-    def test_it_is_extended_but_never_shortened(self, charge, calls):
+    def test_a_hold_can_be_extended_but_not_shortened(self, charge, calls):
         Limit.objects.hold("stripe", HOUR)
         charge.enqueue(1)
         drain()
@@ -414,7 +416,7 @@ class TestHold:
             assert calls == expected
 
     @pytest.mark.parametrize("atomic", [False, True])
-    def test_it_survives_the_rollback_of_the_step_that_set_it(self, calls, atomic):
+    def test_a_hold_survives_the_rollback_of_the_step_that_set_it(self, calls, atomic):
         @step(limit_key="stripe", atomic=atomic, max_attempts=2, interval=0.001)
         @transaction.atomic
         def call():
@@ -433,19 +435,19 @@ class TestHold:
     @pytest.mark.parametrize(
         "until", [None, "30", 1_800_000_000, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
     )
-    def test_an_invalid_end_is_rejected(self, until):
+    def test_a_hold_with_an_invalid_end_time_is_rejected(self, until):
         with pytest.raises(InvalidOption, match="until"):
             Limit.objects.hold("stripe", until)
 
     @pytest.mark.parametrize("until", [-1, timedelta(seconds=-1)])
-    def test_a_time_that_has_just_passed_holds_nothing(self, charge, calls, until):
+    def test_a_hold_that_ends_in_the_past_blocks_nothing(self, charge, calls, until):
         Limit.objects.hold("stripe", until)
         charge.enqueue(1)
         drain()
         assert calls == [1]
 
     @pytest.mark.parametrize("limit", ["stripe", "str*"])
-    def test_it_can_be_set_and_lifted_in_the_admin(self, admin_client, charge, calls, limit):
+    def test_a_hold_can_be_set_and_lifted_in_the_admin(self, admin_client, charge, calls, limit):
         Limit.objects.set(limit, max_running=10, pattern=limit != "stripe")
         admin_client.post("/admin/durable/limit/hold/", {"key": "stripe", "duration": "1h"})
         charge.enqueue(1), charge.enqueue(2), echo.using(limit_key="stripe").enqueue(1)
@@ -469,7 +471,9 @@ class TestHold:
         (message,) = admin_client.post("/admin/durable/limit/hold/", form, follow=True).context["messages"]
         assert (message.level_tag, read_holds("default")) == ("error", {})
 
-    def test_the_admin_changes_it_only_for_a_user_who_may_change_limits(self, client, django_user_model):
+    def test_changing_a_hold_in_the_admin_requires_permission_to_change_limits(
+        self, client, django_user_model
+    ):
         user = django_user_model.objects.create_user("ada", is_staff=True)
         user.user_permissions.add(Permission.objects.get(codename="view_limit"))
         client.force_login(user)
@@ -479,7 +483,7 @@ class TestHold:
             form = {"key": "stripe", "duration": "2h"}
             assert client.post(f"/admin/durable/limit/{change}/", form).status_code == 403
 
-    def test_the_admin_lists_it_although_the_key_has_no_limit(self, admin_client):
+    def test_the_admin_lists_a_hold_on_a_key_without_a_limit(self, admin_client):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("ended", 0)
         page = admin_client.get("/admin/durable/limit/").content.decode()
         assert ("stripe" in page, page.count("On hold until")) == (True, 1)

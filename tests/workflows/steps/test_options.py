@@ -25,7 +25,7 @@ def nap():
 
 
 @pytest.mark.django_db
-def test_the_options_apply_only_to_the_copy(drain):
+def test_using_does_not_change_the_options_of_the_original_step(drain):
     @workflow
     def both():
         return [seconds_left.using(timeout=10)(), seconds_left()]
@@ -37,7 +37,7 @@ def test_the_options_apply_only_to_the_copy(drain):
 
 
 @pytest.mark.django_db
-def test_one_call_can_have_a_limit_key(drain):
+def test_using_can_set_a_limit_key_for_one_call(drain):
     @workflow
     def twice():
         seconds_left.using(limit_key="api")()
@@ -51,13 +51,13 @@ def test_one_call_can_have_a_limit_key(drain):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_soft_timeout_can_raise_another_class():
+def test_a_soft_timeout_can_raise_a_custom_exception_class():
     assert nap.using(isolated=True, soft_timeout=0.2, soft_timeout_error=ZeroDivisionError)() == "interrupted"
 
 
 @pytest.mark.parametrize(
     "options", [{"timeuot": 1}, {"timeout": 0}, {"soft_timeout": 1}, {"soft_timeout_error": "late"}], ids=str
 )
-def test_bad_options_are_refused_at_once(options):
+def test_using_rejects_invalid_options_immediately(options):
     with pytest.raises(InvalidOption, match="timeout"):
         nap.using(**options)

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.mark.parametrize("delay", [0, 0.01, 3600])
 @pytest.mark.parametrize("atomic", [False, True])
-def test_the_code_around_the_step_waits_with_it(delay, atomic):
+def test_a_snoozed_step_does_not_trigger_the_cleanup_steps_around_it(delay, atomic):
     log = []
 
     @step(atomic=atomic)
@@ -97,7 +97,7 @@ def test_short_snoozes_give_the_slot_back_eventually(settings):
     assert run.status == Status.SUCCESS
 
 
-def test_an_unrecorded_step_snoozes_the_step_that_calls_it():
+def test_snooze_in_a_nested_step_snoozes_the_outer_step():
     @step(max_attempts=3)
     def inner():
         raise Snooze(3600)
@@ -113,7 +113,7 @@ def test_an_unrecorded_step_snoozes_the_step_that_calls_it():
         inner()
 
 
-def test_an_invalid_delay_fails_the_run():
+def test_an_invalid_snooze_delay_fails_the_run():
     @step
     def poll():
         raise Snooze("soon")
