@@ -147,7 +147,7 @@ SLOW = (
     "admin/test_bulk.py::TestErrorInOneRun::",
     "admin/test_bulk.py::test_a_bulk_command_appears",
     "admin/test_overview.py::test_each_bar",
-    "admin/test_overview.py::test_the_tabs_of",
+    "admin/test_overview.py::test_each_status_tab_of",
     "admin/test_overview.py::test_the_time_range_for",
     "admin/test_run_page.py",
     "admin/test_search.py",

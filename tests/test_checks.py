@@ -173,7 +173,7 @@ class TestServerVersion:
         assert message.id == "durable.E005"
         assert "version 13" in message.msg
 
-    def test_the_server_is_not_checked_unless_its_database_is_named(self, monkeypatch):
+    def test_the_server_version_is_not_checked_unless_the_check_is_given_that_database(self, monkeypatch):
         monkeypatch.setattr(connections["default"], "pg_version", 130_012)
         assert self.told([]) == []
 
@@ -206,7 +206,9 @@ def test_queues_that_differ_from_the_settings_cause_a_warning_until_migrate_runs
     assert [text for text in left if "'mail'" in text or "'post'" in text] == []
 
 
-def test_a_non_default_database_causes_a_warning(settings, monkeypatch):
+def test_storing_runs_in_a_non_default_database_causes_a_warning_that_suggests_on_commit(
+    settings, monkeypatch
+):
     monkeypatch.setitem(settings.DATABASES, "apart", settings.DATABASES["default"])
     settings.DURABLE = {"DATABASE": "apart"}
     (message,) = told()

@@ -36,17 +36,17 @@ def other(db):
         yield other
 
 
-def test_the_interpreter_flags_include_those_of_the_command_line():
+def test_get_interpreter_flags_includes_flags_from_the_command_line():
     code = "import runpy, sys; print(runpy.run_path(sys.argv[1])['get_interpreter_flags']())"
     output = subprocess.check_output([sys.executable, "-Wignore", "-c", code, compat.__file__], text=True)
     assert "'-Wignore'" in output
 
 
-def test_the_stack_of_a_thread_leads_to_the_function_that_it_runs():
+def test_walk_stack_from_get_thread_frames_includes_the_threads_current_frame():
     assert inspect.currentframe() in compat.walk_stack(compat.get_thread_frames()[threading.get_ident()])
 
 
-def test_exactly_one_frame_has_the_context_of_the_running_callback():
+def test_get_callback_context_returns_the_asyncio_context_for_exactly_one_stack_frame():
     variable = ContextVar("variable")
 
     async def main():
@@ -57,14 +57,14 @@ def test_exactly_one_frame_has_the_context_of_the_running_callback():
     assert asyncio.run(main()) == ["mine"]
 
 
-def test_a_coroutine_is_named_after_the_one_that_it_wraps():
+def test_get_coroutine_name_returns_the_name_of_the_coroutine_inside_wait_for():
     async def work(): ...
 
     with closing(work()) as inner, closing(asyncio.wait_for(inner, 1)) as outer:
         assert compat.get_coroutine_name(outer) == compat.get_coroutine_name(inner) == "work"
 
 
-def test_tasks_of_as_completed_and_of_abandoned_generators_are_recognized():
+def test_asyncio_tasks_created_by_as_completed_or_to_close_a_generator_are_recognized():
     seen = []
 
     def create_task(loop, work, **options):
@@ -104,7 +104,7 @@ def test_asyncio_wait_for_is_detected_whether_or_not_it_starts_a_task():
     assert asyncio.run(main()) == (([], [True, False]) if sys.version_info < (3, 12) else (["work"], [False]))
 
 
-def test_the_awaits_and_timers_of_a_suspended_task_are_found():
+def test_walk_awaits_lists_a_tasks_coroutines_and_holds_timer_marks_those_with_a_timer():
     async def limited(event):
         async with asyncio.timeout(60):
             await event.wait()
@@ -123,7 +123,7 @@ def test_the_awaits_and_timers_of_a_suspended_task_are_found():
     assert asyncio.run(main()) == [("limited", True), ("wait", False), ("sleep", True)]
 
 
-def test_the_stack_of_a_query_leaves_out_its_wrappers(other):
+def test_walk_stack_of_query_omits_the_frames_of_execute_wrappers(other):
     modules = []
 
     def watch(execute, *query):
@@ -136,7 +136,7 @@ def test_the_stack_of_a_query_leaves_out_its_wrappers(other):
     assert (modules[0], modules.count(__name__)) == ("django.db.backends.utils", 1)
 
 
-def test_sync_to_async_uses_the_executor_of_its_task():
+def test_sync_to_async_uses_the_executor_given_to_set_sync_executor():
     async def main(executor):
         assert compat.get_parent_executor() is None
         assert not compat.is_temporary_loop(asyncio.get_running_loop())
@@ -159,31 +159,31 @@ def test_the_parent_thread_of_async_to_sync_can_be_replaced_for_a_block():
         assert async_to_sync(main)(executor) == ("chosen_0", threading.current_thread().name)
 
 
-def test_a_created_connection_is_separate_and_has_the_same_parameters(other):
+def test_create_connection_returns_a_new_connection_to_the_same_database(other):
     assert other is not connections["default"]
     assert compat.get_connection_params(other)["dbname"] == connection.settings_dict["NAME"]
 
 
-def test_errors_of_the_driver_are_wrapped(other):
+def test_wrap_database_errors_converts_psycopg_errors_to_django_errors(other):
     with pytest.raises(ProgrammingError), compat.wrap_database_errors(other):
         other.connection.execute("nonsense")
 
 
-def test_a_script_returns_its_last_result_or_its_error(other):
+def test_execute_script_returns_the_result_of_the_last_statement_or_the_first_error(other):
     failed = compat.execute_script(other.connection, b"SELECT 1; SELECT 1 / 0; SELECT 3")
     assert failed.error_message
     result = compat.execute_script(other.connection, b"SELECT 1; SELECT 2")
     assert result.get_value(0, 0) == b"2"
 
 
-def test_a_connection_is_busy_while_it_executes_a_query(other):
+def test_is_busy_is_true_only_while_the_connection_executes_a_query(other):
     seen = []
     other.connection.add_notice_handler(lambda notice: seen.append(compat.is_busy(other.connection)))
     other.connection.execute("DO $$ BEGIN RAISE NOTICE 'now'; END $$")
     assert (seen, compat.is_busy(other.connection)) == ([True], False)
 
 
-def test_a_connection_can_outlive_its_max_age(other):
+def test_ignore_max_age_keeps_a_connection_open_past_conn_max_age(other):
     other.close()
     other.settings_dict = {**other.settings_dict, "CONN_MAX_AGE": 0}
     other.ensure_connection()
@@ -207,7 +207,7 @@ def test_an_execute_wrapper_is_added_once_and_outlasts_a_temporary_one(other):
     assert seen == ["SELECT 1"]
 
 
-def test_the_query_log_is_cleared(other):
+def test_clear_query_log_empties_the_connections_recorded_queries(other):
     with CaptureQueriesContext(other), other.cursor() as cursor:
         cursor.execute("SELECT 1")
     assert other.queries
@@ -215,7 +215,7 @@ def test_the_query_log_is_cleared(other):
     assert not other.queries
 
 
-def test_a_test_case_runs_no_commit_hooks(db):
+def test_runs_commit_hooks_is_false_inside_the_transaction_of_a_test_case(db):
     with transaction.atomic():
         assert not compat.runs_commit_hooks(connection)
 
@@ -227,12 +227,12 @@ def test_atomic_as_test_case_allows_a_nested_durable_atomic_block(db):
         assert compat.needs_rollback(connection)
 
 
-def test_a_commit_hook_is_listed_with_whether_it_is_robust(db):
+def test_get_commit_hooks_returns_each_callback_with_its_robust_flag(db):
     transaction.on_commit(print, robust=True)
     assert compat.get_commit_hooks(connection).pop()[1:] == (print, True)
 
 
-def test_only_a_configured_database_has_an_engine():
+def test_get_engine_returns_the_engine_setting_or_none_for_an_unknown_alias():
     assert (compat.get_engine("default"), compat.get_engine("none")) == (
         connection.settings_dict["ENGINE"],
         None,
@@ -256,7 +256,7 @@ def test_atomic_blocks_and_commit_hooks_can_be_inspected_and_abandoned(db):
         thread.submit(check).result()
 
 
-def test_a_running_loop_can_be_hidden_and_restored():
+def test_set_running_loop_can_unset_and_restore_the_running_event_loop():
     async def hide():
         loop = compat.get_running_loop()
         compat.set_running_loop(None)
@@ -268,7 +268,7 @@ def test_a_running_loop_can_be_hidden_and_restored():
     asyncio.run(hide())
 
 
-def test_the_default_executor_is_the_one_that_asyncio_run_uses():
+def test_get_default_sync_executor_returns_the_executor_that_sync_to_async_uses_by_default():
     thread = compat.get_default_sync_executor().submit(threading.current_thread).result()
     assert asyncio.run(get_thread_name()) == thread.name
 
@@ -288,7 +288,7 @@ def test_async_to_sync_can_be_given_a_loop_for_a_block():
     assert asyncio.run(main()) == (True, False)
 
 
-def test_a_connection_has_no_pool_by_default():
+def test_get_pool_returns_none_for_a_connection_without_a_pool():
     assert compat.get_pool(connection) is None
 
 
@@ -316,7 +316,7 @@ def test_inspect_query_reports_the_features_that_a_queryset_uses(queryset, featu
     assert {name for name, is_used in compat.inspect_query(queryset)._asdict().items() if is_used} == features
 
 
-def test_the_only_receiver_of_a_signal_is_recognized():
+def test_is_only_receiver_is_true_only_for_the_sole_receiver_of_a_signal():
     signal, first, second = Signal(), lambda **_: 1, lambda **_: 2
     signal.connect(first)
     assert [compat.is_only_receiver(signal, each) for each in (first, second)] == [True, False]
@@ -330,7 +330,7 @@ def test_imitate_parent_copies_sys_argv(monkeypatch):
     assert sys.argv == ["manage.py"]
 
 
-def test_all_loggers_and_the_disabled_level_are_found():
+def test_get_loggers_lists_the_loggers_and_get_disabled_level_reflects_logging_disable():
     assert {logging.root, logging.getLogger("shop.compat")} <= set(compat.get_loggers())
     logging.disable(logging.INFO)
     try:
@@ -348,14 +348,14 @@ def test_get_stream_returns_the_underlying_stdout_of_a_command():
     assert compat.get_stream(BaseCommand(stdout=stream).stdout) is stream
 
 
-def test_new_python_files_are_watched(tmp_path):
+def test_watch_code_includes_a_python_file_created_after_watching_began(tmp_path):
     snapshot = compat.watch_code([str(tmp_path)])
     (path := tmp_path.resolve() / "new.py").touch()
     assert snapshot()[path] == path.stat().st_mtime
 
 
 @pytest.mark.django_db
-def test_a_cascade_is_listed_without_deleting_anything():
+def test_iter_cascade_lists_the_rows_that_a_delete_would_remove_without_deleting_them():
     order = Order.objects.create(customer=Customer.objects.create())
     cascade = set(compat.iter_cascade(order.customer, "default"))
     assert cascade == {(Customer, order.customer_id), (Order, order.pk)}

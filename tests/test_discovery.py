@@ -57,7 +57,7 @@ def test_the_tasks_module_of_another_task_library_is_not_imported_at_startup(sta
     assert "bakery.ovens" not in sys.modules
 
 
-def test_a_workflow_that_is_declared_indirectly_is_found_when_it_is_needed(start):
+def test_a_workflow_in_a_module_that_tasks_py_imports_is_found_on_lookup(start):
     start(tasks="import bakery.flows", flows=USES_PACKAGE + DECLARES)
     assert workflows.get("bakery.bake").origin == "bakery.flows.bake"
 

@@ -43,7 +43,7 @@ def charge():
     return charge
 
 
-def test_metrics_for_all_workers_are_read_from_the_database(registry, charge):
+def test_the_fleet_collector_reads_queue_and_worker_metrics_from_the_database(registry, charge):
     registry.register(metrics.Fleet())
     ExecutorFactory()
     charge.enqueue_many([((True,), {})] * 3)
@@ -85,7 +85,7 @@ def test_metrics_export_when_a_schedule_last_started_a_run(registry, charge):
     assert registry.get_sample_value(name, {"schedule": "nightly"}) == instant.timestamp()
 
 
-def test_a_process_counts_its_runs_by_outcome_and_the_attempts_that_failed(registry, charge):
+def test_process_metrics_count_runs_by_outcome_and_failed_step_attempts(registry, charge):
     undo = metrics.connect(registry)
     charge.enqueue_many([((True,), {}), ((True,), {}), ((False,), {})])
     drain()
@@ -100,7 +100,7 @@ def test_a_process_counts_its_runs_by_outcome_and_the_attempts_that_failed(regis
     assert [sample.value for sample in samples if sample.name == "durable_step_failures_total"] == [2]
 
 
-def test_the_docs_name_every_event():
+def test_the_monitoring_docs_list_every_instrumentation_event():
     sources = [path.read_text() for path in (ROOT / "django_durable").rglob("*.py")]
     sent = {name for text in sources for name in re.findall(r'(?:instrument|Span)\("([\w.]+)"', text)}
     events = (ROOT / "docs/monitoring.md").read_text().partition("## Events for other tools")[2]
@@ -125,7 +125,7 @@ def unused_port():
         return found.getsockname()[1]
 
 
-def test_every_outcome_has_a_label_that_the_docs_name():
+def test_every_run_outcome_has_a_metric_label_listed_in_the_monitoring_docs():
     page = (ROOT / "docs/monitoring.md").read_text()
     assert set(get_args(Outcome)) <= metrics.OUTCOME_LABELS.keys()
     assert [label for label in metrics.OUTCOME_LABELS.values() if f"`{label}`" not in page] == []

@@ -45,7 +45,7 @@ def test_a_status_stored_under_its_old_import_path_can_be_decoded():
     assert serializer.decode(before, "json") is Status.SUCCESS
 
 
-def test_importing_the_package_needs_no_models():
+def test_importing_the_package_does_not_import_its_models():
     program = "import django_durable, sys; print('django_durable.models' in sys.modules)"
     done = subprocess.run([sys.executable, "-c", program], capture_output=True, text=True)
     assert (done.stdout, done.stderr) == ("False\n", "")

@@ -50,7 +50,7 @@ def parents():
     return {name: span.parent and names[span.parent.span_id] for name, span in spans().items()}
 
 
-def test_a_trace_goes_from_the_request_over_the_enqueue_to_each_step(provider):
+def test_one_trace_links_the_request_the_enqueue_and_each_step(provider):
     tracer = provider.get_tracer("shop")
 
     @step
@@ -139,7 +139,7 @@ def hide(value, **_):
     return "hidden"
 
 
-def test_baggage_reaches_the_steps_of_its_own_run_only():
+def test_opentelemetry_baggage_reaches_only_the_steps_of_the_run_it_was_enqueued_with():
     @step
     def read_customer():
         return baggage.get_baggage("customer")

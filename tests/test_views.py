@@ -136,7 +136,7 @@ def test_the_health_view_lists_problems_only_for_a_request_with_the_token(load):
     assert (view(request).status_code, json.loads(view(request).content)) == (200, {"healthy": True})
 
 
-def test_max_age_may_be_a_number_of_seconds(load):
+def test_the_health_checks_max_age_accepts_seconds_and_rejects_a_string(load):
     ExecutorFactory()
     load.enqueue(0)
     request = RequestFactory().get("/")
@@ -161,7 +161,7 @@ def test_a_run_that_waits_too_long_or_without_a_worker_is_not_healthy(load):
     assert problems(timedelta(minutes=7)) == []
 
 
-def test_a_deploy_can_wait_until_all_workers_have_its_version():
+def test_the_health_check_with_app_version_reports_workers_on_any_other_version():
     ExecutorFactory(app_version="1")
     ExecutorFactory(app_version="2")
     (problem,) = problems(app_version="2")

@@ -58,7 +58,7 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_bulk_action_with_new_search_syntax_requires_an_upgraded_worker(admin_client):
+def test_a_bulk_action_on_a_search_with_an_equals_sign_requires_an_upgraded_worker(admin_client):
     ExecutorFactory(format=5)
     failed(3, raised=ConnectionError("status=502"))
     assert not ask(admin_client, "retry", q="502").context["lacks_worker"]
@@ -88,7 +88,7 @@ def test_a_run_that_failed_after_the_confirmation_page_was_shown_is_not_retried(
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_page(admin_client, drain):
+def test_a_large_bulk_action_enqueues_a_background_run_and_redirects_to_that_runs_page(admin_client, drain):
     ExecutorFactory()
     QueueFactory(name="mail")
     for _ in range(5):
@@ -101,7 +101,9 @@ def test_a_command_on_many_runs_enqueues_a_background_run_and_redirects_to_its_p
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admin_client, drain):
+def test_a_background_bulk_action_counts_the_runs_that_it_changes_and_those_that_it_skips(
+    admin_client, drain
+):
     ExecutorFactory()
     QueueFactory(name="mail", paused_at=Now())
     runs = [run_in(Status.ENQUEUED, queue="mail") for _ in range(5)]
@@ -120,7 +122,7 @@ def test_the_background_run_changes_each_run_once_and_counts_those_it_skips(admi
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_the_confirmation_page_warns_unless_a_worker_can_execute_the_background_run(admin_client):
+def test_the_confirmation_page_warns_if_no_worker_can_execute_a_background_bulk_action(admin_client):
     QueueFactory(name="mail")
     failed(3)
     ExecutorFactory(format=2)  # It would ignore the filters that its release lacks.
@@ -154,7 +156,7 @@ def test_the_button_above_a_list_starts_all_delayed_runs(admin_client):
 
 
 @pytest.mark.parametrize("address", ["ask/nonsense/", "ask/delete/"])
-def test_an_unknown_command_returns_404(admin_client, address):
+def test_the_url_of_an_unknown_admin_command_returns_404(admin_client, address):
     assert admin_client.get(f"{LIST}{address}?status=ERROR").status_code == 404
 
 
@@ -206,7 +208,7 @@ class TestSearchTypeIsPreserved:
         assert statuses() == [Status.ENQUEUED]
 
 
-def test_a_command_on_a_short_list_writes_one_log_entry(admin_client):
+def test_a_small_bulk_action_writes_one_admin_log_entry_that_lists_all_its_runs(admin_client):
     runs = failed(3, queue="mail")
     admin_client.post(ask(admin_client, "retry", queue="mail").context["address"])
     entry = LogEntry.objects.get()
@@ -237,7 +239,9 @@ class TestErrorInOneRun:
         assert "cancel failed for run b" in caplog.text
 
     @pytest.mark.usefixtures("_few_at_once")
-    def test_the_background_run_counts_the_error_and_changes_the_other_runs(self, admin_client, drain):
+    def test_a_background_bulk_action_counts_an_error_in_one_run_and_changes_the_others(
+        self, admin_client, drain
+    ):
         address = self.cancel(admin_client).request["PATH_INFO"]
         drain()
         assert statuses(name=bulk.NAME) == [Status.SUCCESS]
@@ -249,7 +253,7 @@ class TestErrorInOneRun:
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_deadlock_is_retried_and_counts_no_run_as_failed(admin_client, drain, monkeypatch):
+def test_a_bulk_action_retries_after_a_deadlock_and_changes_all_its_runs(admin_client, drain, monkeypatch):
     QueueFactory(name="mail", paused_at=Now())
     failed(3, queue="mail")
     retry, deadlocks = control.retry, [psycopg.errors.DeadlockDetected() for _ in range(2)]

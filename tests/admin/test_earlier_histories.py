@@ -29,7 +29,7 @@ def pages(dump, client, django_db_blocker):
 
 
 @pytest.mark.parametrize("dump", DUMPS, ids=lambda path: path.stem)
-def test_stored_histories_show_calls_and_no_internal_records(dump, pages):
+def test_pages_of_runs_from_earlier_releases_show_readable_steps_instead_of_internal_records(dump, pages):
     for id, page in pages.items():
         text = strip_tags(page.text)
         assert not re.search(r"\b1[78]\d{8}\b|durable\.(sleep|re|enqueue)|workflow &#x27;&#x27;", text), id

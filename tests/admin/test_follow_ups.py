@@ -43,7 +43,7 @@ def test_the_admin_warns_that_cancelling_starts_an_undo_and_explains_a_refused_f
     assert "has not been undone yet" in response.text
 
 
-def test_the_list_shows_the_undo_status_of_runs_and_hides_their_retry_button(admin_client, shop):  # noqa: F811
+def test_the_list_shows_the_undo_status_and_no_retry_button_for_a_run_that_has_an_undo(admin_client, shop):  # noqa: F811
     with fail_step(shop.refund, OSError):
         shop.buy.using(id="sale-1").enqueue(1)
         drain()

@@ -71,7 +71,7 @@ def test_each_queue_count_links_to_exactly_the_runs_that_it_counts(admin_client,
     assert queue.is_full
 
 
-def test_the_longest_wait_is_found_behind_runs_of_a_higher_priority(admin_client):
+def test_a_queues_oldest_waiting_run_is_shown_even_if_a_newer_run_has_a_higher_priority(admin_client):
     QueueFactory(name="mail")
     old = altered(run_in(Status.ENQUEUED, queue="mail"), updated_at=Now() - timedelta(hours=5))
     run_in(Status.ENQUEUED, queue="mail", priority=9)
@@ -109,7 +109,7 @@ def test_failures_of_the_last_hour_are_grouped_by_workflow_and_type_of_error(adm
     assert [run.pk for run in found] == [last.pk]
 
 
-def test_a_retry_is_offered_only_if_some_of_the_runs_may_be_retried(admin_client):
+def test_a_group_of_failures_has_a_retry_button_only_if_one_of_its_runs_can_be_retried(admin_client):
     charge = step(name="charge", undo=refund)(lambda: None)
 
     @workflow
@@ -183,7 +183,7 @@ def test_the_page_says_so_if_only_the_newest_failures_were_grouped(admin_client,
     assert all(str(row.count).endswith("+") for row in shown(admin_client)["failures"])
 
 
-def test_each_status_and_label_has_a_count_that_links_to_its_runs(admin_client):
+def test_each_status_tab_shows_a_count_and_links_to_the_runs_that_it_counts(admin_client):
     errors = [ConnectionError()] * 2
 
     @step(max_attempts=3, interval=1800)
@@ -208,7 +208,7 @@ def test_each_status_and_label_has_a_count_that_links_to_its_runs(admin_client):
 
 
 @pytest.mark.parametrize("query", ["name=shop.a", "q=shop.a&status=SUCCESS", "name=shop.a&error=KeyError"])
-def test_the_tabs_of_a_filtered_list_count_the_runs_that_they_lead_to(admin_client, query):
+def test_each_status_tab_of_a_filtered_list_shows_the_number_of_runs_that_it_links_to(admin_client, query):
     for name in ("shop.a", "shop.a", "shop.b"):
         run_in(Status.ERROR, name=name, raised=KeyError()), run_in(name=name)
     run_in(Status.ERROR, name="shop.a")

@@ -47,7 +47,7 @@ def test_the_pauses_between_batches_count_as_waiting(admin_client, visit):
     assert "done, 10 of 10 rows" in command("show", run.id)
 
 
-def test_run_again_is_disabled_for_a_run_over_selected_rows(admin_client, visit):
+def test_the_run_again_button_is_disabled_for_a_run_created_by_enqueue_selection(admin_client, visit):
     run = enqueue_selection(visit, Ledger.objects.all())
     (again,) = (button for button in shown(admin_client, run)["buttons"] if button.name == "again")
     assert "selection" in again.why_disabled
@@ -71,7 +71,7 @@ def test_a_run_that_timed_out_says_what_it_was_waiting_for(admin_client, wait):
     assert re.search("waiting for: .*confirmation", command("show", run.id))
 
 
-def test_a_snooze_is_not_shown_as_a_failure(admin_client):
+def test_a_snoozed_step_is_not_shown_as_a_failure(admin_client):
     @step
     def poll():
         raise Snooze(600)

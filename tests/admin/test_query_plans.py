@@ -76,7 +76,9 @@ def test_a_rare_status_is_found_without_reading_all_rows(admin_client, status):
     ("rows", "params", "shown"),
     [(7, {}, 7), (25, {}, 25), (26, {}, 25), (26, {"p": "2"}, 1), (26, {"all": ""}, 26)],
 )
-def test_the_list_searches_for_its_runs_only_once(admin_client, rows, params, shown):
+def test_the_run_list_needs_only_one_search_query_to_find_and_count_its_runs(
+    admin_client, rows, params, shown
+):
     WorkflowFactory.create_batch(rows)
     with CaptureQueriesContext(connection) as asked:
         shows = admin_client.get(LIST, params).context["cl"]
@@ -86,7 +88,7 @@ def test_the_list_searches_for_its_runs_only_once(admin_client, rows, params, sh
 
 
 @pytest.mark.usefixtures("new_tables")
-def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
+def test_the_retrying_filter_and_overview_queries_do_not_scan_the_whole_run_table(admin_client):
     WorkflowFactory(status=Status.DELAYED, attempt=1)
     with connection.cursor() as cursor:
         cursor.execute(MANY_SUCCEEDED)
@@ -107,7 +109,7 @@ def test_labels_counts_and_charts_do_not_read_all_rows(admin_client):
 
 
 @pytest.mark.usefixtures("new_tables")
-def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
+def test_filtering_failed_runs_by_error_type_uses_an_index(admin_client):
     for cause in (KeyError, ValueError, OSError):
         WorkflowFactory.create_batch(30, status=Status.ERROR, error=describe(cause()))
     WorkflowFactory(status=Status.ERROR, error=describe(StepRetriesExhausted("call", [TimeoutError()])))
@@ -118,7 +120,7 @@ def test_the_cause_of_a_failure_is_found_through_its_index(admin_client):
 
 
 @pytest.mark.usefixtures("new_tables")
-def test_the_runs_of_a_row_are_found_through_their_index(admin_client):
+def test_finding_the_runs_about_a_model_instance_uses_an_index(admin_client):
     order = Order.objects.create(pk=7, customer=Customer.objects.create())
     with connection.cursor() as cursor:
         # Up to about 20,000 rows, reading an index by time is estimated to cost as little as ten lookups.
@@ -226,7 +228,7 @@ class TestFilterWithFewMatches:
         WorkflowFactory(queue="rare")
         assert self.rows(admin_client, queue="rare", since=since)[0] == []
 
-    def test_runs_that_timed_out_are_found_and_counted_behind_many_cancelled_runs(
+    def test_the_timed_out_tab_finds_an_old_run_despite_many_newer_cancelled_runs(
         self, admin_client, monkeypatch
     ):
         monkeypatch.setattr(filters_module, "MAX_SEARCHED", 2)

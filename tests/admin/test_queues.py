@@ -165,7 +165,9 @@ class TestQueueLimits:
         queue.refresh_from_db()
         assert queue.paused_at is not None
 
-    def test_a_declared_queue_shows_its_limits_and_where_to_set_them(self, admin_client):
+    def test_the_page_of_a_queue_declared_in_settings_shows_its_limits_and_where_to_set_them(
+        self, admin_client
+    ):
         queue = QueueFactory.create(code_owned=True, concurrency=4)
         assert admin_client.post(page(queue), {**EMPTY, "concurrency": 9}).status_code == 403
         queue.refresh_from_db()

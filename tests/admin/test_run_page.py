@@ -96,7 +96,9 @@ class TestWaitReason:
         held = admin_client.get(addresses["View running"]).context["cl"].result_list
         assert [row.pk for row in held] == [holder.pk]
 
-    def test_the_page_does_not_predict_when_a_wait_behind_other_runs_will_end(self, admin_client):
+    def test_the_page_shows_no_expected_start_time_for_a_run_blocked_by_a_concurrency_limit(
+        self, admin_client
+    ):
         ExecutorFactory()
         LimitFactory(key="acme", max_running=1)
         run_in(Status.WAITING, limit_key="acme")
@@ -112,7 +114,7 @@ class TestWaitReason:
         (reason,) = shown(admin_client, parent)["reasons"]
         assert "Queue 'mail' is paused" in reason.because[0].text
 
-    def test_a_button_beside_the_reason_unpauses_the_queue(self, admin_client):
+    def test_the_unpause_button_on_a_queued_runs_page_unpauses_its_queue(self, admin_client):
         QueueFactory(name="mail", paused_at=Now())
         run = run_in(Status.ENQUEUED, queue="mail")
         reason = next(reason for reason in shown(admin_client, run)["reasons"] if reason.unpause)
@@ -157,7 +159,9 @@ class TestCommands:
             (Status.WAITING, ["again", "cancel"]),
         ],
     )
-    def test_only_the_buttons_that_apply_are_shown(self, admin_client, status, names):
+    def test_the_run_page_shows_only_the_buttons_that_the_runs_status_allows(
+        self, admin_client, status, names
+    ):
         assert [button.name for button in shown(admin_client, run_in(status))["buttons"]] == names
 
     def test_forking_asks_for_confirmation_and_links_both_runs(self, admin_client):
@@ -232,7 +236,9 @@ class TestCommands:
             ({"message": "false", "reason": "too late"}, '"too late"', "Rejected refund"),
         ],
     )
-    def test_the_answer_to_an_approval_is_recorded(self, admin_client, form, payload, text):
+    def test_approving_or_rejecting_a_tool_call_sends_a_message_and_appears_in_the_runs_activity(
+        self, admin_client, form, payload, text
+    ):
         calls = [{"id": "1", "tool": "refund", "arguments": {}}]
         run = run_in(Status.WAITING, does=lambda: set_event("approval", calls), topic="approval 1")
         admin_client.post(shown(admin_client, run)["message"]["address"], {"topic": "approval 1", **form})
@@ -258,7 +264,9 @@ class TestCommands:
         assert response.context["form"].errors
         assert WorkflowStatus.objects.count() == 1
 
-    def test_the_activity_includes_what_an_earlier_release_wrote_to_the_log(self, admin_client, admin_user):
+    def test_a_runs_activity_includes_admin_log_entries_written_by_an_earlier_release(
+        self, admin_client, admin_user
+    ):
         run = run_in(Status.ENQUEUED)
         LogEntry.objects.log_actions(admin_user.pk, [run], CHANGE, "Queued again.")
         LogEntry.objects.update(action_time=BEGIN.replace(year=2020))
@@ -363,7 +371,7 @@ class TestEventsStreamsAndMessages:
         drain()
         assert shown(admin_client, run)["unread"] == []
 
-    def test_the_dropped_arguments_of_repeated_enqueues_are_shown_once(self, admin_client):
+    def test_arguments_ignored_because_an_enqueue_reused_the_run_id_are_shown_once(self, admin_client):
         for number in (1, 2, 2, 1):
             run = echo.using(id="order-1").enqueue(number)
         (dropped,) = shown(admin_client, run)["unread"]
@@ -421,7 +429,9 @@ class TestSteps:
         assert "Succeeded" in child.status
         assert (last.title, last.is_in_progress) == ("Wait for message", True)
 
-    def test_a_wait_for_a_message_lasts_until_it_is_sent(self, admin_client):
+    def test_the_displayed_waiting_time_ends_when_the_message_was_sent_not_when_it_was_read(
+        self, admin_client
+    ):
         run = run_in(Status.WAITING, does=lambda: call_step("pay"), topic="paid")
         shift(timedelta(minutes=30))
         send(run.pk, 1, "paid")
@@ -556,7 +566,9 @@ class TestSteps:
         assert [row.kind for row in found["steps"].rows] == ["call", "child", "child", "child"]
 
     @pytest.mark.parametrize("records_read", [4, 500])
-    def test_the_page_of_a_failed_run_opens_at_the_failure(self, admin_client, monkeypatch, records_read):
+    def test_the_step_list_of_a_failed_run_opens_at_the_page_with_the_failed_step(
+        self, admin_client, monkeypatch, records_read
+    ):
         monkeypatch.setattr(history, "RECORDS_READ", records_read)
         monkeypatch.setattr(steps, "STEPS_PER_PAGE", 3)
         monkeypatch.setattr(steps, "STEPS_BEFORE_FAILURE", 1)
@@ -582,7 +594,7 @@ class TestSteps:
                 numbers, start = numbers + part.numbers, part.later
             assert numbers == expected
 
-    def test_concurrent_branches_have_their_own_waits(self, admin_client):
+    def test_the_timeline_shows_a_separate_duration_for_the_wait_of_each_async_branch(self, admin_client):
         async def nap():
             await asleep(timedelta(minutes=10))
 

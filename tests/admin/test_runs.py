@@ -78,7 +78,7 @@ class TestRunList:
         rows = admin_client.get(LIST).context["cl"].result_list
         assert [row.pk for row in rows] == ["new", "old"]
 
-    def test_the_link_of_a_row_is_quoted_and_keeps_the_filters(self, admin_client):
+    def test_the_link_to_a_run_escapes_its_id_and_keeps_the_lists_filters(self, admin_client):
         run_in(Status.ERROR, id="ü/1 %")
         link = f"{LIST}%C3%BC_2F1%20_25/change/?_changelist_filters=status%3DERROR"
         assert f'href="{link}"' in admin_client.get(LIST, {"status": "ERROR"}).text

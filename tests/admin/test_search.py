@@ -77,7 +77,7 @@ def _shown_runs():
 
 
 @pytest.mark.usefixtures("_shown_runs")
-def test_whatever_the_list_shows_can_be_searched_for(admin_client):
+def test_search_finds_runs_by_id_workflow_queue_error_or_argument(admin_client):
     expected = {
         UUID.upper(): [UUID],
         "…39516950": [UUID],
@@ -112,7 +112,7 @@ def test_a_search_reveals_no_payload_to_a_user_who_may_not_see_it(client):
     assert find(client, q="39516950") == [UUID]
 
 
-def test_a_time_range_is_read_in_the_current_zone_and_applies_to_bulk_commands(admin_client, settings):
+def test_the_end_time_filter_uses_the_current_time_zone_and_applies_to_bulk_actions(admin_client, settings):
     settings.TIME_ZONE = "Asia/Tokyo"
     for minute in (4, 5, 39, 40):
         altered(
@@ -148,7 +148,7 @@ def test_retrying_runs_are_found_by_their_step_and_their_error(admin_client, ter
     assert sorted(run.pk for run in runs) == found
 
 
-def test_a_waiting_run_is_found_by_its_topic(admin_client):
+def test_search_finds_a_run_by_the_message_topic_that_it_is_waiting_for(admin_client):
     for topic in ("payment", "signature"):
         run_in(Status.WAITING, id=f"run-{topic[0]}", topic=topic)
     assert find(admin_client, q="payment") == find(admin_client, q="contains:payment") == ["run-p"]

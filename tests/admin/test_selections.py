@@ -50,7 +50,7 @@ def amounts():
 
 
 @pytest.mark.parametrize("size", [1, 3, 4, 7, 100])
-def test_selected_rows_are_stored_at_enqueue_and_the_selection_is_deleted_when_done(change, size):
+def test_enqueue_selection_stores_which_rows_match_and_deletes_that_list_when_the_run_succeeds(change, size):
     run = enqueue_selection(change, CHOSEN, size=size)
     Ledger.objects.update(step=F("run_id"))
     Ledger.objects.filter(pk=Ledger.objects.latest("pk").pk).update(step="chosen")
@@ -135,7 +135,7 @@ def remove(change):
     return remove
 
 
-def test_a_batch_has_the_class_of_the_selected_queryset_but_not_its_filters(remove):
+def test_each_batch_keeps_the_selected_querysets_class_but_does_not_reapply_its_filters(remove):
     run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
     assert run.record.headers["min_format"] == 4
     Ledger.objects.update(step="")
@@ -154,7 +154,7 @@ def test_a_selection_stored_without_a_queryset_class_uses_the_default_manager(re
     assert amounts() == ONCE
 
 
-def test_a_run_waits_while_the_class_of_its_selection_is_missing(remove, monkeypatch):
+def test_a_run_is_delayed_until_the_queryset_class_of_its_selection_can_be_imported(remove, monkeypatch):
     run = enqueue_selection(remove, MarkingQuerySet(Ledger).filter(step="chosen"))
     with monkeypatch.context() as deploy:
         deploy.delitem(globals(), "MarkingQuerySet")
@@ -165,7 +165,7 @@ def test_a_run_waits_while_the_class_of_its_selection_is_missing(remove, monkeyp
     assert amounts() == ONCE
 
 
-def test_a_local_queryset_class_needs_a_manager_that_uses_it(remove, monkeypatch):
+def test_enqueue_selection_rejects_a_local_queryset_class_unless_a_model_manager_uses_it(remove, monkeypatch):
     class Local(MarkingQuerySet):
         pass
 
@@ -188,13 +188,15 @@ DEPENDENT = {
 
 
 @pytest.mark.parametrize("queryset", DEPENDENT.values(), ids=DEPENDENT)
-def test_rows_that_depend_on_each_other_can_be_selected(change, queryset):
+def test_enqueue_selection_accepts_window_distinct_sliced_and_union_querysets(change, queryset):
     enqueue_selection(change, queryset)
     drain()
     assert amounts() == ONCE
 
 
-def test_an_action_takes_all_rows_of_a_filtered_list_and_links_to_its_run(admin_client, monkeypatch):
+def test_batch_action_with_select_all_processes_every_filtered_row_and_links_to_its_run(
+    admin_client, monkeypatch
+):
     @step(atomic=True)
     def deactivate(users):
         users.update(is_active=False)
@@ -222,7 +224,9 @@ def test_an_action_takes_all_rows_of_a_filtered_list_and_links_to_its_run(admin_
     assert list(User.objects.filter(is_active=True)) == [User.objects.get(username="admin")]
 
 
-def test_an_action_shows_why_its_run_was_rejected(admin_client, admin_user, change, monkeypatch):
+def test_batch_action_shows_the_reason_when_its_enqueue_is_rejected(
+    admin_client, admin_user, change, monkeypatch
+):
     action = batch_action(change.using(deduplication_id="one at a time"))
     monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [action])
     form = {"action": "test.change_rows", "_selected_action": [admin_user.pk]}
@@ -232,7 +236,7 @@ def test_an_action_shows_why_its_run_was_rejected(admin_client, admin_user, chan
     assert WorkflowStatus.objects.count() == LogEntry.objects.count() == 1
 
 
-def test_an_action_needs_the_permission_to_change_its_rows(client, change, monkeypatch):
+def test_batch_action_requires_the_change_permission_of_the_model(client, change, monkeypatch):
     monkeypatch.setattr(admin.site.get_model_admin(User), "actions", [batch_action(change)])
     viewer = User.objects.create(username="viewer", is_staff=True)
     viewer.user_permissions.add(Permission.objects.get(codename="view_user"))

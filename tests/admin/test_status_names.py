@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 LIST = "/admin/durable/workflowstatus/"
 
 
-def test_a_queryset_accepts_the_names_of_statuses():
+def test_queryset_filters_accept_a_status_by_its_display_name_or_its_stored_value():
     failed, succeeded, queued = map(run_in, (Status.ERROR, Status.SUCCESS, Status.ENQUEUED))
     runs = WorkflowStatus.objects
     assert list(runs.filter(status="failed")) == list(runs.filter(status="ERROR")) == [failed]
@@ -25,7 +25,7 @@ def test_a_queryset_accepts_the_names_of_statuses():
 
 
 @pytest.mark.parametrize("label", sorted(STATUS_NAMES.keys() - set(Status)))
-def test_a_queryset_refuses_a_label_that_is_not_a_stored_status(label):
+def test_queryset_filters_reject_a_display_name_that_has_no_stored_status(label):
     for name in (label, str(STATUS_NAMES[label])):
         with pytest.raises(InvalidOption, match="not a stored status"):
             WorkflowStatus.objects.filter(status__in=["failed", name])

@@ -75,7 +75,7 @@ def support():
     return Support()
 
 
-def test_a_worker_that_dies_in_the_second_tool_repeats_only_that_tool(support):
+def test_after_a_worker_dies_in_the_second_tool_call_only_that_call_is_repeated(support):
     run = support.workflow.enqueue("My cup is broken")
     with crash_at(REFUND, when="after"):
         drain()
@@ -83,7 +83,7 @@ def test_a_worker_that_dies_in_the_second_tool_repeats_only_that_tool(support):
     assert support.done == {"model": 3, "look_up": 1, "refund": 2}
 
 
-def test_an_approval_reaches_an_agent_whose_worker_is_gone(support):
+def test_an_agent_suspended_for_approval_resumes_when_approved_and_repeats_no_call(support):
     support.agent = support.deployed(approve=True)
     run = support.workflow.enqueue("My cup is broken")
     drain()
@@ -120,7 +120,7 @@ async def _in_a_task(work):
     return await asyncio.create_task(run())
 
 
-def test_a_deploy_that_adds_a_capability_to_a_waiting_agent_repeats_nothing(support):
+def test_adding_a_pydantic_ai_capability_to_a_waiting_agent_repeats_no_model_or_tool_call(support):
     support.agent = support.deployed(approve=True)
     run = support.workflow.enqueue("My cup is broken")
     drain()
@@ -203,7 +203,7 @@ def test_a_second_click_in_the_admin_does_not_approve_a_later_call_with_the_same
     assert run.record.headers["min_format"] == 3
 
 
-def test_a_second_click_does_not_approve_a_call_after_continue_as_new(support):
+def test_a_duplicate_approval_does_not_approve_the_next_tool_call_after_continue_as_new(support):
     agent = support.deployed(approve=True, respond=refund_in_turn(1))
 
     @workflow(name="chat")

@@ -58,7 +58,7 @@ def asked():
 
 
 @pytest.mark.parametrize("send", [answer, async_to_sync(aanswer)])
-def test_only_the_first_answer_sent_to_a_token_is_used(asked, send):
+def test_answer_resumes_the_agent_with_the_first_answer_and_ignores_a_second_one(asked, send):
     run, tokens = asked
     send(tokens[0], APPROVED)
     send(tokens[0], {"approvals": {"a": False}})
@@ -67,7 +67,7 @@ def test_only_the_first_answer_sent_to_a_token_is_used(asked, send):
 
 
 @pytest.mark.parametrize("send", [decline, async_to_sync(adecline)])
-def test_an_agent_continues_when_sent_an_explanation_instead_of_an_answer(asked, send):
+def test_decline_resumes_the_agent_with_the_reason(asked, send):
     run, tokens = asked
     send(tokens[0], "the shop has closed")
     drain()

@@ -60,7 +60,7 @@ def test_text_is_streamed_in_chunks_as_it_arrives(answer, monkeypatch):
     assert texts == ["A print", " of", " Oslo"]
 
 
-def test_a_request_that_is_repeated_after_a_crash_starts_again_in_the_stream(answer):
+def test_a_model_request_repeated_after_a_crash_writes_its_start_event_to_the_stream_again(answer):
     run = answer.enqueue()
     with crash_at("live__event_stream_handler", when="before"):
         drain()

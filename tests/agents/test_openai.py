@@ -98,7 +98,7 @@ def test_an_insufficient_quota_error_is_not_retried(provider):
     assert (run.status, len(provider.requests)) == ("ERROR", 1)
 
 
-def test_a_streamed_answer_can_be_read_and_is_counted(provider):
+def test_a_streamed_response_is_written_to_the_runs_stream_and_its_tokens_are_counted(provider):
     run = provider.asked(stream("Hel", "lo"), event_stream_handler=write_to("agent"))
     drain()
     assert run.result() == "Hello"

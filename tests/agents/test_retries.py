@@ -58,7 +58,7 @@ def test_a_fallback_model_is_not_retried_when_all_its_models_return_401():
     assert (run.status, len(made)) == ("ERROR", 2)
 
 
-def test_a_retry_continues_from_the_request_that_was_refused():
+def test_retrying_a_failed_agent_run_repeats_only_the_model_request_that_failed():
     made = []
 
     async def look_up() -> str:

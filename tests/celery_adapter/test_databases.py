@@ -34,7 +34,7 @@ def test_a_task_is_counted_and_revoked_in_the_database_of_its_queue(app):
     assert WorkflowStatus.objects.using("second").get(pk=result.id).status == "CANCELLED"
 
 
-def test_a_replacement_in_another_database_is_sent_once_after_a_crash():
+def test_a_replacement_task_routed_to_another_database_is_sent_only_once_despite_a_crash():
     def crash_once(**_):
         signals.task_postrun.disconnect(crash_once)
         die()

@@ -124,7 +124,9 @@ def test_a_canvas_finishes_correctly_if_the_connection_is_lost_at_any_adapter_qu
         (99, [("on_failure", OperationalError), "refund"], ("FAILURE", "ERROR")),
     ],
 )
-def test_an_outage_in_a_task_is_reported_only_if_the_task_is_not_repeated(task, losses, effects, states):
+def test_a_lost_connection_calls_the_failure_hook_and_errback_only_if_the_task_is_not_repeated(
+    task, losses, effects, states
+):
     @task(base=Hooked)
     def charge():
         with transaction.atomic():
@@ -146,7 +148,9 @@ def test_an_outage_in_a_task_is_reported_only_if_the_task_is_not_repeated(task, 
         ("task_postrun", 1, ["charge", "refund"]),
     ],
 )
-def test_a_crash_does_not_give_a_task_a_second_outcome(task, once, signal, failing, effects):
+def test_a_task_that_crashes_while_finishing_runs_its_callback_or_its_errback_but_not_both(
+    task, once, signal, failing, effects
+):
     @task()
     def charge():
         calls.append("charge")
@@ -240,7 +244,7 @@ def test_revoke_warns_about_a_termination_signal_that_it_ignores(app, task, capl
 @pytest.mark.slow
 @pytest.mark.parametrize("effect", ["ship", "refund"])
 @pytest.mark.parametrize("ending", ["leave", "commit", "rollback"])
-def test_an_outcome_survives_a_transaction_that_the_task_leaves_open(task, once, ending, effect):
+def test_a_tasks_outcome_is_stored_even_if_the_task_leaves_a_transaction_open(task, once, ending, effect):
     hooks = []
 
     @task(on_success=lambda *_: hooks.append("ship"), on_failure=lambda *_: hooks.append("refund"))
@@ -259,7 +263,7 @@ def test_an_outcome_survives_a_transaction_that_the_task_leaves_open(task, once,
 
 @commits
 @pytest.mark.slow
-def test_a_failed_or_raw_transaction_does_not_change_the_outcome(task):
+def test_a_tasks_outcome_is_stored_even_after_an_aborted_transaction_or_a_raw_begin(task):
     @task()
     def load(statement, fails):
         transaction.set_autocommit(statement.startswith("BEGIN"))
@@ -276,7 +280,7 @@ def test_a_failed_or_raw_transaction_does_not_change_the_outcome(task):
 
 
 @pytest.mark.parametrize("effect", ["ship", "refund"])
-def test_a_task_can_have_a_read_only_backend(app, task, effect):
+def test_a_task_whose_backend_is_a_read_only_property_still_runs_its_callback_or_errback(app, task, effect):
     @task(base=Hooked, backend=property(lambda self: app.backend))
     def charge():
         assert effect == "ship"
@@ -287,7 +291,7 @@ def test_a_task_can_have_a_read_only_backend(app, task, effect):
 
 
 @commits
-def test_a_task_may_discard_the_prepared_statements(task):
+def test_tasks_keep_working_after_one_of_them_deallocates_all_prepared_statements(task):
     @task()
     def charge():
         calls.append("charge")
@@ -342,7 +346,7 @@ LATE = {"acks_late": True, **LIMITED}
     ],
 )
 @pytest.mark.filterwarnings("ignore:.*acks_on_failure_or_timeout")
-def test_the_options_decide_whether_a_lost_task_runs_again(
+def test_ack_options_decide_whether_an_interrupted_task_runs_again_or_fails(
     task, attempt_step, settings, options, error, losses, failure
 ):
     if not all(hasattr(echo, name) for name in options):
@@ -436,7 +440,7 @@ def test_a_task_with_at_most_once_can_ask_for_retries(task, monkeypatch):
     assert calls == [0, 1, 2, "ship"]
 
 
-def test_a_task_that_exits_can_ask_to_be_delivered_again(task):
+def test_a_task_that_raises_system_exit_is_redelivered_with_reject_on_worker_lost(task):
     @task(bind=True, acks_late=True, reject_on_worker_lost=True)
     def charge(self):
         if not self.request.delivery_info["redelivered"]:
@@ -485,7 +489,7 @@ def test_a_retry_can_change_its_priority(task):
 
 
 @pytest.mark.parametrize("throws", [(KeyError,), KeyError], ids=["tuple", "class"])
-def test_an_expected_error_is_logged_as_information(task, caplog, throws):
+def test_an_error_listed_in_the_tasks_throws_option_is_logged_at_info_level(task, caplog, throws):
     @task(throws=throws)
     def look_up():
         raise KeyError("sku")
@@ -534,7 +538,7 @@ def test_a_caller_does_not_send_a_task_twice_if_the_response_is_lost():
 
 
 @commits
-def test_a_caller_can_ask_the_backend_to_reconnect(new_app):
+def test_reading_a_result_survives_lost_connections_with_result_backend_always_retry(new_app):
     result = new_app(result_backend_always_retry=True).AsyncResult("unknown")
     queries = count()
 

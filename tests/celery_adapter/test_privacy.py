@@ -374,7 +374,7 @@ def test_arguments_with_unknown_parameter_names_are_hidden(app, follow_guide):
         assert MARKER not in run_command("durable_runs", "show", run.pk)
 
 
-def test_erasure_lets_a_chord_finish():
+def test_erasing_one_member_of_a_chord_does_not_stop_the_chord_from_finishing():
     members = [register.s("careless", MARKER).set(task_id="own"), register.s("bob", "x").set(countdown=30)]
     body = chord(members)(project.echo.si("done"))
     erasure = erase(Customer.objects.create(), runs="own")
@@ -423,7 +423,7 @@ def test_the_id_of_a_unique_task_does_not_show_its_arguments(shop, admin_client,
 
 
 @pytest.mark.django_db(transaction=True)
-def test_redaction_covers_an_error_after_a_commit(follow_guide, caplog):
+def test_an_error_raised_by_an_on_commit_callback_is_redacted_in_the_log(follow_guide, caplog):
     follow_guide("privacy")
     save = step(name="save", atomic=True)(lambda: transaction.on_commit(lambda: int(MARKER)))
     workflow(name="saves")(lambda: save()).enqueue()

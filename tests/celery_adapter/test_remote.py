@@ -47,7 +47,7 @@ def test_remote_commands_select_workers_by_destination_and_pattern_as_in_celery(
     assert app.control.inspect(["celery@a"]).stats()["celery@a"]["pool"]["max-concurrency"] == 4
 
 
-def test_a_running_task_is_active_and_counted(app):
+def test_inspect_lists_a_running_task_as_active_and_counts_it_in_stats(app):
     seen = []
 
     def look(**_):
@@ -113,7 +113,7 @@ def test_inspect_lists_retries_as_scheduled_and_rate_limited_tasks_as_reserved(a
     assert [each["id"] for each in inspect.reserved()["celery@a"]] == [held.id]
 
 
-def test_active_queues_follow_the_workers_options_and_pauses(new_app):
+def test_inspect_active_queues_lists_only_the_unpaused_queues_that_each_worker_serves(new_app):
     app = new_app(task_queues=[Queue("celery"), Queue("mail"), Queue("paused")])
     models.Queue.objects.create(name="paused", paused_at=datetime.now(UTC))
     add_worker("a", queues=["unused", "paused"])

@@ -150,7 +150,7 @@ assert find_related_module("django_durable", "tasks") is None
     subprocess.run([sys.executable, "-c", program], check=True)
 
 
-def test_the_settings_and_the_app_of_the_guide_work(settings):
+def test_the_celery_guides_example_setup_passes_the_checks_and_can_send_a_task(settings):
     setup, _, moving = blocks("py", "docs/celery.md")
     given = {"INSTALLED_APPS": []}
     exec(setup, given)
@@ -227,7 +227,7 @@ def test_unsupported_calls_raise_an_error_that_suggests_an_alternative(new_app, 
         call(new_app(task_queues=[Broadcast("all")]))
 
 
-def test_events_are_dropped_with_a_warning_and_the_task_is_sent(new_app, caplog):
+def test_celery_monitoring_events_are_dropped_with_a_warning_and_the_task_is_still_sent(new_app, caplog):
     result = new_app(task_send_sent_event=True).send_task("echo", [1])
     assert retrieve(result.id).status == "ENQUEUED"
     assert "events are dropped" in caplog.text

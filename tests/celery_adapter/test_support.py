@@ -82,7 +82,7 @@ def test_the_system_check_reports_unsupported_queue_arguments(new_app, queues):
     assert "x-message-ttl of the queue 'mail'" in check()
 
 
-def test_the_settings_of_the_prefork_pool_are_reported_only_without_fork(app, monkeypatch):
+def test_the_system_check_reports_prefork_settings_only_if_the_platform_cannot_fork(app, monkeypatch):
     config = {"worker_pool": "prefork", "worker_concurrency": 2, "task_time_limit": 60}
     app.conf.update(config)
     assert check() == ""
@@ -123,7 +123,7 @@ def test_a_receiver_for_an_unsupported_signal_is_reported(name):
     assert f"{name} in {__name__}" in messages
 
 
-def test_a_second_app_with_the_transport_is_reported(new_app):
+def test_the_system_check_reports_a_second_celery_app_that_uses_the_durable_transport(new_app):
     new_app()
     new_app()
     assert "set_as_current=False" in check()
@@ -132,7 +132,9 @@ def test_a_second_app_with_the_transport_is_reported(new_app):
 @pytest.mark.parametrize(
     "name", ["broker_url", "broker_write_url", "CELERY_BROKER_URL", "CELERY_BROKER_WRITE_URL"]
 )
-def test_a_leftover_broker_url_is_refused_and_takes_no_task(new_app, monkeypatch, name):
+def test_a_broker_url_that_overrides_the_transport_fails_the_check_but_diverts_no_task(
+    new_app, monkeypatch, name
+):
     app = new_app()
     if name.isupper():
         monkeypatch.setenv(name, "memory+socket://")
@@ -153,7 +155,7 @@ def test_a_result_backend_from_the_environment_is_reported(monkeypatch):
     assert "(durable.W033) The environment variable CELERY_RESULT_BACKEND" in check()
 
 
-def test_the_adapter_is_silent_when_it_is_switched_off(app, settings):
+def test_the_system_check_reports_nothing_unless_the_durable_transport_is_configured(app, settings):
     app.conf.update(broker_transport=None, result_backend="cache+memory://", worker_direct=True)
     assert check() == ""
     settings.CELERY_BROKER_TRANSPORT = CONFIG["broker_transport"]  # which no app reads

@@ -142,7 +142,7 @@ def test_retries_are_attempts_of_one_run_and_call_the_hooks():
     assert calls == ["__call__", ("on_retry", ConnectionError)] * 2 + ["__call__", ("on_success", 2)]
 
 
-def test_the_last_error_fails_the_run_and_is_reported_once():
+def test_a_task_that_exhausts_its_retries_fails_with_its_error_and_calls_on_failure_once():
     result = flaky.delay(9)
     for _ in range(4):
         drain()
@@ -177,7 +177,7 @@ def test_a_task_that_rejects_or_exits_fails_unless_it_asks_to_be_requeued():
     assert retrieve(rejected.id).status == retrieve(left.id).status == "ERROR"
 
 
-def test_a_cancelled_coroutine_gives_a_worker_lost_error_result():
+def test_a_task_that_raises_asyncio_cancelled_error_fails_with_worker_lost_error():
     result = project.leave.delay(is_cancelled=True)
     drain()
     assert isinstance(result.result, WorkerLostError)
@@ -231,7 +231,7 @@ def test_a_deploy_can_change_the_rate_limit_of_a_task_that_is_retrying(monkeypat
 
 
 @pytest.mark.django_db(transaction=True)
-def test_progress_updates_ignore_result_and_forget_work():
+def test_progress_states_are_stored_and_ignored_or_forgotten_results_read_as_pending():
     project.report_progress.delay()
     ignored, forgotten = add.apply_async([1, 2], ignore_result=True), add.delay(1, 2)
     drain()
@@ -307,7 +307,7 @@ def test_a_revoked_task_does_not_run_until_an_operator_resumes_it():
     assert calls[-1] == "queued"
 
 
-def test_revoking_can_wait_for_a_reply(app):
+def test_revoke_supports_the_wait_and_reply_options(app):
     result = echo.delay(1)
     result.revoke(wait=True)
     assert result.state == "REVOKED"
@@ -331,7 +331,7 @@ def test_terminating_a_task_without_a_time_limit_warns_that_it_runs_on(app, capl
     assert "Give it a time_limit" in caplog.text
 
 
-def test_task_revoked_says_whether_the_task_was_running(app):
+def test_the_task_revoked_signal_says_whether_the_task_was_running(app):
     @app.task(name="interrupted", bind=True, shared=False)
     def interrupted(self):
         app.control.revoke(self.request.id, terminate=True)
@@ -355,7 +355,7 @@ def test_get_raises_task_revoked_after_the_run_is_cancelled():
         result.get()
 
 
-def test_an_unknown_task_waits_and_its_page_says_why(app, admin_client):
+def test_an_unregistered_task_waits_and_its_admin_page_says_why(app, admin_client):
     result = app.send_task("not.deployed.yet")
     drain()
     assert (result.state, retrieve(result.id).status) == ("PENDING", "DELAYED")
@@ -403,7 +403,7 @@ def test_arguments_are_unpickled_only_on_execution_and_only_if_pickle_is_accepte
     assert calls == ["unpickled", "parcel"]
 
 
-def test_eager_mode_needs_no_query(app, django_assert_num_queries):
+def test_task_always_eager_runs_a_task_without_a_database_query(app, django_assert_num_queries):
     app.conf.task_always_eager = True
     with django_assert_num_queries(0):
         assert add.delay(1, 2).get() == 3
@@ -510,7 +510,7 @@ def test_a_task_starts_with_the_default_time_zone_and_language(app, settings):
     assert calls == [(settings.TIME_ZONE, settings.LANGUAGE_CODE)] * 2
 
 
-def test_a_shadow_name_is_an_attribute_of_the_run():
+def test_the_shadow_option_is_stored_as_a_searchable_attribute_of_the_run():
     result = echo.apply_async([1], shadow="greeting")
     assert [run.id for run in control.list_workflows(attributes={"shadow": "greeting"})] == [result.id]
 
@@ -522,7 +522,7 @@ def test_drain_runs_a_task_with_a_time_limit_in_the_test_process():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_without_fork_a_time_limit_is_dropped_with_a_warning(monkeypatch, caplog):
+def test_a_time_limit_is_ignored_with_a_warning_if_the_platform_cannot_fork(monkeypatch, caplog):
     monkeypatch.setattr("django_durable.integration.can_fork", lambda: False)
     echo.apply_async([1], time_limit=61)
     call_command("run_queues", "--burst")

@@ -74,7 +74,9 @@ def test_a_burst_worker_waits_only_for_a_retry_with_a_short_countdown(monkeypatc
     assert result.state == state
 
 
-def test_preloaded_processes_are_replaced_and_end_with_their_parent(start, tmp_path):
+def test_with_preload_a_dead_worker_process_is_replaced_and_all_exit_when_the_parent_is_killed(
+    start, tmp_path
+):
     worker = start("--processes=2", "--slots=1", "--preload")
     members = [die_once.s(str(tmp_path), 1), add.s(1, 1), add.s(2, 2).set(time_limit=LONGEST)]
     assert chord(members, total.s()).delay().get(LONGEST) == 7

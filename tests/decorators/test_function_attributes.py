@@ -66,7 +66,7 @@ def test_a_decorator_keeps_the_attributes_of_a_function_unless_they_clash_with_i
     assert callable(made.enqueue)
 
 
-def test_a_step_wrapped_by_another_decorator_can_be_declared_again(declare):
+def test_a_step_wrapped_by_another_decorator_can_be_declared_as_a_new_step_or_workflow(declare):
     @step
     def charge(amount):
         return amount

@@ -60,7 +60,7 @@ def test_a_call_is_checked_against_the_signature(args, kwargs, fits):
         (lambda: None, False),
     ],
 )
-def test_a_step_gets_the_idempotency_key_if_it_can_take_it_by_name(function, wanted):
+def test_wants_idempotency_key_is_true_only_if_the_step_has_that_keyword_parameter(function, wanted):
     assert step(function).wants_idempotency_key is wanted
 
 
@@ -74,7 +74,7 @@ def test_a_step_gets_the_idempotency_key_if_it_can_take_it_by_name(function, wan
         (lambda a: None, (1,), {}, False),
     ],
 )
-def test_a_missing_idempotency_key_argument_is_detected(function, args, kwargs, lacks):
+def test_lacks_idempotency_key_is_true_if_a_call_omits_that_argument(function, args, kwargs, lacks):
     assert step(function).lacks_idempotency_key(args, kwargs) is lacks
 
 

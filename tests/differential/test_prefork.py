@@ -111,14 +111,16 @@ def test_a_task_process_is_reused_until_it_reaches_a_configured_limit(shop, sett
 
 
 @pytest.mark.parametrize(("options", "slots"), [([], [3]), (["--processes=2"], [1, 2]), (["--slots=2"], [2])])
-def test_worker_concurrency_is_the_total_for_the_command(shop, server, options, slots):
+def test_worker_concurrency_is_divided_among_the_processes_unless_slots_is_given(
+    shop, server, options, slots
+):
     shop.write("settings.py", "CELERY_WORKER_CONCURRENCY = 3")
     worker = shop.worker("--preload", *options)
     worker.until(lambda: server.value("SELECT count(*) FROM durable_executor") == len(slots))
     assert server.value("SELECT array_agg(slots ORDER BY slots) FROM durable_executor") == slots
 
 
-def test_terminating_kills_one_process_and_a_task_can_wait_for_another(shop):
+def test_terminate_kills_only_the_revoked_tasks_process_and_other_tasks_still_finish(shop):
     shop.send("wait.apply_async(['first'], task_id='first'); wait.delay('second')")
     shop.worker("--slots=3", "--preload")
     first, second = shop.wait_for("first"), shop.wait_for("second")

@@ -43,7 +43,9 @@ def show(tenant):
 @pytest.mark.parametrize(
     ("pool", "options"), [("prefork", {}), ("threads", {}), ("threads", {"pool": {"max_size": 20}})]
 )
-def test_receivers_see_the_tenant_that_task_prerun_has_chosen(project, server, tmp_path, pool, options):
+def test_a_task_uses_the_tenant_schema_selected_by_its_task_prerun_receivers(
+    project, server, tmp_path, pool, options
+):
     with closing(Project(tmp_path, server.url())) as shop:
         shop.write("settings.py", SETTINGS)
         shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")

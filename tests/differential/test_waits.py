@@ -69,7 +69,7 @@ def test_waiting_for_results_differs_from_celery_only_in_the_intended_ways(on_ce
     assert worker.stop() == 0
 
 
-def test_a_task_can_wait_with_another_result_backend(on_celery, shop):
+def test_waiting_for_results_inside_a_task_matches_celery_with_the_redis_result_backend(on_celery, shop):
     shop.write("settings.py", f"CELERY_RESULT_BACKEND = {start_redis(shop)!r}")
     shop.worker("--slots=1")
     names = ["task", "group", "nested", "failure"]
@@ -77,7 +77,7 @@ def test_a_task_can_wait_with_another_result_backend(on_celery, shop):
 
 
 @pytest.mark.parametrize("pool", ["prefork", "threads"])
-def test_more_waiting_tasks_than_slots_all_finish(shop, server, pool):
+def test_tasks_waiting_for_other_tasks_all_finish_even_if_they_outnumber_the_worker_slots(shop, server, pool):
     shop.write("settings.py", f"CELERY_WORKER_POOL = {pool!r}")
     run(shop, "for _ in range(10): wait.delay('group')")
     assert shop.worker("--slots=2", "--burst").wait() == 0

@@ -32,7 +32,7 @@ PAGES = [*(f"{name}.md" for name in PAGES_AT_TOP), *GUIDES]
 
 
 @pytest.mark.parametrize("name", [name for name in PAGES if not path_of_tests(name).exists()])
-def test_the_blocks_of_a_page_without_its_own_tests_run_in_order(name, load_page, monkeypatch):
+def test_code_blocks_run_without_error_on_each_docs_page_that_has_no_test_file(name, load_page, monkeypatch):
     monkeypatch.setattr("django.setup", lambda **options: None)  # it would configure logging again
     page = load_page(name)
     for snippet in snippets(name):
@@ -40,7 +40,7 @@ def test_the_blocks_of_a_page_without_its_own_tests_run_in_order(name, load_page
 
 
 @pytest.mark.parametrize("name", [name for name in PAGES if path_of_tests(name).exists()])
-def test_the_tests_of_a_page_load_it_and_run_each_snippet(name):
+def test_the_test_file_of_each_docs_page_runs_every_snippet_on_that_page(name):
     source = path_of_tests(name).read_text()
     texts = [
         node.args[0].value

@@ -97,7 +97,7 @@ def project_of_the_readme(transactional_db):
     write_file(Path(), re.sub(r"time\.sleep\(\d+\)", "pass", workflows))
 
 
-def test_the_database_url_for_the_demo_is_understood():
+def test_the_database_url_in_the_installation_guide_parses_into_database_settings():
     (line,) = commands_to_run("docs/installing.md")
     found = database(line.removeprefix("DATABASE_URL="))
     assert (found["USER"], found["HOST"], found["NAME"]) == ("user", "host", "name")
@@ -181,7 +181,7 @@ def without_ages(output):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_the_commands_for_runs_print_what_their_page_shows(request):
+def test_the_documented_commands_for_runs_print_the_output_shown_in_the_docs(request):
     @workflow(name="shop.report")
     def report(team, days):
         return [team, days]
@@ -202,7 +202,7 @@ def test_the_commands_for_runs_print_what_their_page_shows(request):
 
 
 @pytest.mark.django_db
-def test_the_commands_for_limits_print_what_their_page_shows():
+def test_the_documented_commands_for_limits_print_the_output_shown_in_the_docs():
     Limit.objects.set("github", max_running=5)
     WorkflowFactory.create_batch(3, status=Status.PENDING, limit_key="stripe")
     echo.using(limit_key="stripe").enqueue_many([((7,), {})] * 979)
@@ -213,7 +213,7 @@ def test_the_commands_for_limits_print_what_their_page_shows():
 
 
 @pytest.mark.django_db
-def test_the_command_for_a_provider_limits_its_rate():
+def test_the_documented_command_sets_a_rate_limit_for_a_model_provider():
     (line,) = commands_to_run("docs/agents.md")
     manage(line)
     limit = Limit.objects.get(key="openai")
@@ -221,7 +221,7 @@ def test_the_command_for_a_provider_limits_its_rate():
 
 
 @pytest.mark.django_db
-def test_the_command_for_a_run_that_does_not_start_names_the_reason():
+def test_the_documented_command_explains_why_a_run_has_not_started():
     (line,) = commands_to_run("docs/troubleshooting.md")
     control.pause("default")
     assert "paused" in manage(line.replace("ID", echo.enqueue(7).id))

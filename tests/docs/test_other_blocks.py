@@ -67,7 +67,7 @@ def needs_a_test(block):
     return block.page not in TESTED.get(block.language, ())
 
 
-def test_each_block_is_of_a_kind_that_a_test_covers():
+def test_no_code_block_in_the_docs_lacks_a_test():
     assert [block for block in BLOCKS if needs_a_test(block)] == []
 
 
@@ -98,7 +98,7 @@ def test_the_sentry_setup_example_runs(monkeypatch):
 
 
 @pytest.mark.django_db
-def test_the_template_shows_a_run_and_links_its_view_and_the_script(settings):
+def test_the_progress_guides_template_renders_the_status_with_valid_view_and_script_urls(settings):
     page = ModuleType("docs.progress")
     exec("".join(blocks("python", "docs/guides/progress.md")), vars(page))
     settings.ROOT_URLCONF = page
@@ -154,7 +154,7 @@ def test_the_settings_of_the_testing_guide_work(settings):
 
 
 @pytest.mark.django_db
-def test_the_settings_that_replace_those_of_celery_work(settings):
+def test_the_documented_replacements_for_celery_settings_work(settings):
     contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
     (block,) = blocks("py", "docs/coming-from.md")
     given = {}

@@ -64,7 +64,7 @@ def test_the_reference_lists_each_limit_of_a_queue_with_its_default():
     assert with_defaults("Limits of a queue") == own
 
 
-def test_the_reference_lists_each_limit_of_a_key():
+def test_the_reference_lists_each_option_of_a_limit_key():
     columns = {field.name for field in Limit._meta.concrete_fields if field.help_text}
     assert {LimitQuerySet.fields_by_option.get(name, name) for name in names("Limits of a key")} == columns
 
@@ -100,7 +100,7 @@ def test_the_reference_lists_each_function():
         ("`django_durable.control`", control),
     ],
 )
-def test_the_reference_lists_each_async_version_beside_its_call(section, place):
+def test_the_reference_lists_each_async_function_beside_its_sync_version(section, place):
     for name, twin, *_ in rows(section):
         call = re.findall(r"\w+", name)[0]
         exists = call == "fulfil" or (hasattr(place, f"a{call}") and call != "call")

@@ -145,7 +145,7 @@ def test_the_error_for_missing_postgres_says_what_to_install(tmp_path, monkeypat
         devdb.url(tmp_path)
 
 
-def test_a_url_becomes_settings_with_the_rest_of_its_query_as_options():
+def test_a_database_url_is_parsed_into_settings_with_its_query_parameters_as_options():
     assert database("postgresql://ann:p%40ss@db:5433/shop?sslmode=require") == {
         "ENGINE": "django.db.backends.postgresql",
         "NAME": "shop",

@@ -103,7 +103,7 @@ def test_the_demo_loses_and_duplicates_no_work(shop: Shop) -> None:
 
 
 @pytest.mark.skipif(not IS_THOROUGH, reason="two whole demos: run with THOROUGH=1")
-def test_a_second_demo_keeps_the_data_of_the_first(shop: Shop) -> None:
+def test_running_the_demo_again_keeps_the_data_from_the_first_time(shop: Shop) -> None:
     shop.run("demo", "--quick")
     again, output = shop.run("demo", "--quick")
     assert again == 0, output

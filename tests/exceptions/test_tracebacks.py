@@ -50,7 +50,7 @@ def test_the_error_that_result_raises_shows_the_line_that_failed():
     assert "# the line to find" in shown(gather, run)
 
 
-def test_a_step_with_retries_shows_the_line_of_its_last_error():
+def test_the_traceback_of_step_retries_exhausted_shows_the_line_that_raised_the_last_error():
     run = often.enqueue()
     drain()
     with pytest.raises(StepRetriesExhausted):

@@ -102,7 +102,7 @@ def broken():
 
 
 @pytest.mark.usefixtures("_runs")
-def test_unused_step_numbers_and_pending_waits_pass_the_health_check():
+def test_the_deep_check_accepts_waiting_runs_and_gaps_in_step_numbers_left_by_a_retry():
     assert problems(HOUR, deep=True) == []
     control.retry("parent")
     assert [row.number for row in control.steps("parent")] == [1, 2, 4]
@@ -137,7 +137,7 @@ def test_the_deep_check_names_the_damaged_run(execute, damage, expected):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_claim_over_a_limit_is_reported_but_lowering_the_limit_is_not(execute):
+def test_a_limit_that_is_exceeded_is_reported_unless_it_was_lowered_after_the_runs_started(execute):
     claimer = Claimer(ExecutorFactory().id, "default")
     Limit.objects.set("key", max_running=2)
     for name in "ab":
@@ -256,7 +256,7 @@ def test_an_unsuccessful_undo_is_reported_until_it_is_retried_or_deleted(reporte
     assert reported() == []
 
 
-def test_deferring_a_run_without_code_does_not_reset_its_age(reported, execute):
+def test_an_old_run_with_an_unknown_workflow_is_reported_even_after_being_deferred_again(reported, execute):
     enqueue_by_name("gone.away")
     drain()
     assert reported() == ["no_code"]
@@ -267,7 +267,7 @@ def test_deferring_a_run_without_code_does_not_reset_its_age(reported, execute):
     assert "code" in problem
 
 
-def test_a_run_without_code_is_reported_while_its_worker_skips_it(reported, execute):
+def test_a_run_with_an_unknown_workflow_is_still_reported_after_it_returns_to_the_queue(reported, execute):
     run = enqueue_by_name("gone.away")
     drain()
     shift(HOUR)
@@ -276,7 +276,9 @@ def test_a_run_without_code_is_reported_while_its_worker_skips_it(reported, exec
     assert (run.status, reported()) == ("ENQUEUED", ["no_code"])
 
 
-def test_a_run_that_a_bad_deploy_has_stopped_is_reported(reported, monkeypatch):
+def test_a_run_whose_history_does_not_match_the_deployed_code_is_reported_as_missing_code(
+    reported, monkeypatch
+):
     run = sale.enqueue()
     drain()
     monkeypatch.setitem(globals(), "charge", work)
@@ -366,7 +368,7 @@ def test_a_paused_queue_is_not_unhealthy(execute):
     assert problems(HOUR, deep=True) == []
 
 
-def test_all_triggers_of_the_migrations_are_checked():
+def test_the_health_check_knows_every_trigger_that_the_migrations_create():
     with connection.cursor() as cursor:
         cursor.execute("SELECT tgname, tgrelid::regclass::text FROM pg_trigger WHERE tgname LIKE 'durable%'")
         assert dict(cursor.fetchall()) == TRIGGERS

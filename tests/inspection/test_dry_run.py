@@ -154,7 +154,9 @@ def test_a_write_outside_a_step_is_reported_and_changes_nothing(body):
     Group.objects.create(name="the transaction around it goes on")
 
 
-def test_a_workflow_that_reads_the_database_is_replayed(django_capture_on_commit_callbacks):
+def test_a_dry_run_allows_database_reads_outside_a_step_and_runs_no_commit_callbacks(
+    django_capture_on_commit_callbacks,
+):
     told = []
 
     def reads():

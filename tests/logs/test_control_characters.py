@@ -111,7 +111,7 @@ def is_valid_in_sql(text):
 
 
 @pytest.mark.django_db
-def test_sql_and_python_accept_the_same_ids():
+def test_the_sql_and_python_validators_accept_the_same_ids():
     odd = [each for each in map(chr, range(1, 0x3100)) if each.isspace()]
     odd += "\x01\x7f\x80\x9f\xad\xe4\u0890\u180e\u200b\u2800\ufeff\U0001d173\U0001f600"
     texts = [form.format(each) for each in odd for form in ("{}", "{}a", "a{}", "a{}a")]
@@ -132,7 +132,7 @@ def test_the_admin_links_to_a_run_whose_id_is_a_dot_segment(admin_client, run_id
 
 
 @pytest.mark.django_db
-def test_sql_and_python_give_the_same_reason_for_an_invisible_id():
+def test_sql_and_python_reject_an_id_without_visible_characters_with_the_same_message():
     reason = "must contain a visible character"
     with pytest.raises(InvalidIdentifier, match=reason):
         check_identifier("id", "\u200b")

@@ -70,7 +70,7 @@ def test_discard_removes_all_pending_work_and_keeps_finished_runs(buy):
     assert drain() == 1
 
 
-def test_an_unfinished_backfill_stays_on_record_as_cancelled(buy):
+def test_discard_cancels_an_unfinished_backfill_run_instead_of_deleting_it(buy):
     run = buy.enqueue()
     drain()
     WorkflowStatus.objects.update(headers=run.record.headers | {BACKFILL_HEADER: True})

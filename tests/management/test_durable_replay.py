@@ -92,7 +92,7 @@ def test_the_replay_of_an_unfinished_run_names_its_next_call():
         (lambda: (set_event("stage", 1), sleep(0), 1 / (first() + second() - 3)), "replay raised"),
     ],
 )
-def test_the_first_divergence_is_reported(changed, told):
+def test_the_first_mismatch_between_the_code_and_the_history_is_reported(changed, told):
     run = recorded(whole)
     deploy(changed)
     with pytest.raises(CommandError, match=told):

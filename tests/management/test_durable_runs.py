@@ -72,7 +72,7 @@ def test_show_prints_the_steps_and_error_of_a_run(bill):
 def release_stock(): ...
 
 
-def test_show_lists_the_undos_and_handlers_and_a_retry_says_that_an_undo_prevents_it():
+def test_show_lists_undo_and_failure_handler_runs_and_retry_skips_a_run_that_was_undone():
     @step(undo=release_stock)
     def reserve_stock(): ...
 
@@ -303,14 +303,14 @@ def test_runs_are_selected_by_label_cause_and_end_time(bill):
     assert command("retry", "--error", "ConnectionError") == "1 retried\n"
 
 
-def test_values_of_one_attribute_are_alternatives_and_different_attributes_must_all_match(bill):
+def test_attribute_filters_match_any_value_of_one_name_and_require_all_different_names(bill):
     for name, shop in (("a", 1), ("b", 2), ("c", 3)):
         bill.using(id=name, attributes={"shop": shop, "paid": name == "a"}).enqueue(1)
     assert listed("--attribute", "shop=1", "--attribute", "shop=2") == ["a", "b"]
     assert listed("--attribute", "shop=1", "--attribute", "shop=2", "--attribute", "paid=false") == ["b"]
 
 
-def test_a_command_fails_if_its_ids_or_a_misspelt_name_select_nothing(bill):
+def test_retry_fails_if_all_its_ids_are_unknown_or_the_workflow_name_is_misspelt(bill):
     with pytest.raises(CommandError, match="2 skipped"):
         command("retry", "nosuch", "other")
     with pytest.raises(CommandError, match=r"did you mean 'shop\.bill'"):
@@ -318,7 +318,7 @@ def test_a_command_fails_if_its_ids_or_a_misspelt_name_select_nothing(bill):
     assert command("retry", "--name", "shop.bill") == "0 retried\n"
 
 
-def test_the_traceback_of_a_parent_ends_in_its_own_code(bill):
+def test_show_ends_the_traceback_of_a_failed_parent_run_at_the_line_in_its_workflow(bill):
     run = workflow(name="shop.parent")(lambda: bill.enqueue(9).result()).enqueue()
     drain()
     frames = [line for line in command("show", run.id).splitlines() if line.startswith("  File")]

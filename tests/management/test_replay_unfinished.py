@@ -75,7 +75,7 @@ def test_unchanged_code_matches_and_finished_runs_are_left_out():
     assert check() == {"checked": 4, "skipped": 0, "mismatches": []}
 
 
-def test_mismatches_are_grouped_across_pages_and_step_numbers(monkeypatch):
+def test_runs_with_the_same_mismatch_are_grouped_whatever_their_step_number_or_query_batch(monkeypatch):
     monkeypatch.setattr(dry_run, "PAGE_SIZE", 2)
     order = deploy(waits)
     ids = [order.enqueue(times).id for times in (1, 2, 3, 1)]
@@ -169,7 +169,7 @@ def holds():
 
 @pytest.mark.parametrize("is_cancelled", [False, True])
 @pytest.mark.parametrize("name", ["removed", "release_order"])
-def test_an_undo_that_this_code_cannot_call_is_a_mismatch(name, is_cancelled):
+def test_an_undo_that_the_current_code_cannot_call_is_reported_as_a_mismatch(name, is_cancelled):
     run = deploy(holds).enqueue()
     drain()
     if is_cancelled:
@@ -184,7 +184,7 @@ def test_an_undo_that_this_code_cannot_call_is_a_mismatch(name, is_cancelled):
 
 @pytest.mark.parametrize("changed", ["close", "alert"])
 @pytest.mark.parametrize("body", [None, lambda run, reason: None])
-def test_a_handler_that_this_code_cannot_call_is_a_mismatch(changed, body):
+def test_a_failure_handler_that_the_current_code_cannot_call_is_reported_as_a_mismatch(changed, body):
     handler = deploy(lambda run: None, "close", on_failure=deploy(lambda run: None, "alert"))
     deploy(waits, on_failure=handler).enqueue()
     assert causes() == []
@@ -223,7 +223,7 @@ def test_unchanged_undos_and_failure_handlers_cause_no_mismatch():
     assert causes() == []
 
 
-def test_names_select_workflows_with_their_aliases_and_typos_are_rejected():
+def test_the_name_option_includes_a_workflows_aliases_and_rejects_a_misspelt_name():
     deploy(waits, "old").enqueue()
     deploy(waits, "removed").enqueue()
     undeclare("old")

@@ -84,7 +84,7 @@ print(*sys.modules)
 
 
 @pytest.mark.slow
-def test_a_process_that_has_served_no_admin_page_finds_the_workflow_for_bulk_changes():
+def test_the_admins_bulk_action_workflow_is_registered_without_serving_an_admin_page():
     program = f"""
 import django
 from django.conf import settings

@@ -120,7 +120,7 @@ def test_no_statement_has_contradictory_planner_settings():
         assert not {"long-lived", "never prepared"} <= sql.load_planner(name), name
 
 
-def test_a_copy_of_a_statement_keeps_its_planner_settings(monkeypatch):
+def test_load_planner_returns_the_same_settings_for_a_statement_copied_under_a_new_name(monkeypatch):
     monkeypatch.setitem(sql.statements(), "copy", sql.statements()["update_outcomes"])
     assert sql.load_planner("copy") == {sql.PlannerSetting.NO_SORTS, sql.PlannerSetting.LONG_LIVED}
 

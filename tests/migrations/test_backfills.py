@@ -78,7 +78,7 @@ def test_a_backfill_skipped_for_an_empty_table_is_not_required_after_rows_are_ad
     assert not WorkflowStatus.objects.exists()
 
 
-def test_the_second_migration_says_what_to_do_until_the_backfill_has_succeeded(row):
+def test_require_backfill_fails_with_instructions_until_the_backfill_has_succeeded(row):
     with pytest.raises(CommandError, match=f"{RUN}: queued.*run_queues"):
         migrate()
     assert WorkflowStatus.objects.get(pk=RUN).priority == 3
@@ -94,7 +94,7 @@ def test_the_second_migration_says_what_to_do_until_the_backfill_has_succeeded(r
     assert Ledger.objects.get().amount == 1
 
 
-def test_a_backfill_that_succeeded_may_be_pruned(row):
+def test_require_backfill_passes_after_the_successful_backfill_run_was_pruned(row):
     migrate("0002")
     drain()
     shift(60)
@@ -109,7 +109,9 @@ def test_a_failed_migration_starts_no_backfill(row, write_migrations):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_reversing_deletes_the_run_so_that_it_can_start_again(row, django_capture_on_commit_callbacks):
+def test_reversing_start_backfill_deletes_its_run_so_that_the_migration_can_be_reapplied(
+    row, django_capture_on_commit_callbacks
+):
     for _ in range(2):
         migrate("0002")
         assert retrieve(RUN).status == Status.ENQUEUED
@@ -162,7 +164,7 @@ def test_require_backfill_needs_a_start_backfill_in_an_earlier_migration(row, wr
         migrate()
 
 
-def test_an_unknown_workflow_is_not_started(row, write_migrations):
+def test_start_backfill_raises_for_an_unknown_workflow(row, write_migrations):
     write_migrations(start=START.replace(".fill", ".fil"))
     with pytest.raises(UnknownWorkflow):
         migrate()
@@ -181,7 +183,7 @@ def migrate_package():
     return migrate_package
 
 
-def test_start_backfill_waits_for_the_package_tables_and_cannot_be_skipped(row, migrate_package):
+def test_a_backfill_is_postponed_until_the_durable_tables_exist_and_is_still_required(row, migrate_package):
     for _ in range(2):
         with pytest.raises(CommandError, match="migrate durable"):
             migrate()
@@ -205,7 +207,9 @@ def test_start_backfill_and_require_backfill_cannot_be_squashed_together():
         call_command("squashmigrations", "testapp", "0002", "0003", interactive=False, verbosity=0)
 
 
-def test_a_manually_squashed_backfill_says_which_migration_to_apply_first(row, tmp_path):
+def test_squashing_start_and_require_backfill_by_hand_raises_an_error_naming_what_to_apply_first(
+    row, tmp_path
+):
     replaces = '    replaces = [("testapp", "0002_start"), ("testapp", "0003_require")]'
     (tmp_path / "0002_both.py").write_text(SOURCE.format("0001_initial", f"{START}, {REQUIRE}") + replaces)
     with pytest.raises(CommandError, match="migrate testapp 0002_start"):
@@ -224,7 +228,7 @@ def test_sqlmigrate_starts_no_backfill(row):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_database_that_a_router_excludes_is_skipped(row, settings):
+def test_a_backfill_is_skipped_on_a_database_that_a_router_excludes(row, settings):
     class Elsewhere:
         def allow_migrate(self, db, app_label, **hints):
             return app_label != "testapp"

@@ -25,7 +25,7 @@ print(*connection.introspection.table_names())
 """
 
 
-def test_migrate_leaves_the_other_database_without_tables_of_workflows():
+def test_migrate_creates_no_durable_tables_in_a_database_other_than_postgresql():
     root = Path(__file__).parents[2]
     done = subprocess.run([sys.executable, "-c", PROJECT], capture_output=True, text=True, cwd=root)
     assert done.stdout.split() == ["django_content_type", "django_migrations"], done.stderr

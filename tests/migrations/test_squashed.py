@@ -20,7 +20,9 @@ UNION SELECT xmin::text FROM pg_proc WHERE proname = 'durable_server_id'
 
 
 @pytest.mark.parametrize("history", ["empty", "unsquashed"])
-def test_a_project_can_depend_on_a_replaced_migration(history, migrated, request, tmp_path, monkeypatch):
+def test_a_project_can_depend_on_a_migration_that_the_squashed_one_replaces(
+    history, migrated, request, tmp_path, monkeypatch
+):
     database = request.getfixturevalue(history)
     folder = tmp_path / "project_migrations"
     folder.mkdir()
@@ -37,7 +39,7 @@ def test_a_project_can_depend_on_a_replaced_migration(history, migrated, request
     assert database.read_schema() == migrated.read_schema()
 
 
-def test_the_history_is_recorded_in_the_transaction_that_creates_the_schema(migrated):
+def test_migrations_are_marked_as_applied_in_the_transaction_that_creates_the_schema(migrated):
     with migrated.connect() as connection:
         assert len(connection.execute(RECORDING_TRANSACTIONS).fetchall()) == 1
 

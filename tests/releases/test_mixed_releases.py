@@ -87,7 +87,7 @@ def require(run, format):
     WorkflowStatus.objects.filter(pk=run.id).update(headers={"min_format": format})
 
 
-def test_the_previous_release_and_this_one_take_turns_on_the_same_runs(worker, settings):
+def test_workers_of_the_previous_and_current_releases_can_continue_each_others_runs(worker, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.releases.mixed.tasks import hand_out
 
@@ -159,14 +159,14 @@ def test_a_worker_of_the_previous_release_skips_a_task_that_needs_a_reused_proce
     assert newer.result_now == TODAY
 
 
-def test_the_previous_release_finishes_the_celery_retries_chains_and_chords_of_this_one(tmp_path):
+def test_the_previous_release_finishes_celery_retries_chains_and_chords_from_the_current_one(tmp_path):
     old = old_code.extract(tmp_path)
     with new_database():
         play("begin")
         check_finished(play("finish", old))
 
 
-def test_an_unregistered_worker_does_not_postpone_runs_that_need_the_current_format():
+def test_a_worker_without_an_executor_row_leaves_runs_that_need_the_current_format_queued():
     woken = waits.enqueue()
     drain()
     send(woken, None)
@@ -196,7 +196,7 @@ def test_a_fork_requires_the_same_worker_format_version_as_its_original():
     assert {run.status, retrieve(fork).status} == {"DELAYED"}
 
 
-def test_workers_warn_about_a_worker_of_the_first_release_and_about_no_other(worker):
+def test_workers_warn_about_a_live_0_1_0_worker_but_not_about_one_of_the_previous_release(worker):
     ExecutorFactory.create(format=1)
     with worker(PREVIOUS), worker(TODAY) as log:
         assert sorted(Executor.objects.values_list("format", flat=True)) == [1, 5, formats.current()]
@@ -221,7 +221,9 @@ def test_ordered_runs_keep_their_order_across_workers_of_both_releases(worker):
 
 
 @pytest.mark.parametrize(("buyer", "undoer"), [(TODAY, PREVIOUS), (PREVIOUS, TODAY)])
-def test_one_release_undoes_and_handles_a_run_that_the_other_executed(worker, buyer, undoer):
+def test_either_release_runs_the_undo_and_failure_handler_of_a_run_that_the_other_started(
+    worker, buyer, undoer
+):
     run = buy.enqueue()
     with worker(buyer):
         until(lambda: run.status == "WAITING")

@@ -281,7 +281,7 @@ def test_stored_batches_and_selections_change_each_row_once(effects):
 
 
 @since_0_3
-def test_an_async_run_and_a_snoozed_step_continue(effects):
+def test_a_stored_async_run_and_a_stored_snoozed_step_finish_after_the_upgrade(effects):
     send("async", 2, "b")
     shift(HOUR)
     work()
@@ -306,7 +306,7 @@ def test_stored_tasks_keep_their_retries_queued_duplicates_and_failure_handlers(
 
 
 @since_0_4
-def test_stored_runs_are_found_by_their_rows_and_load_them(effects):
+def test_stored_runs_are_found_by_their_model_instance_and_can_load_it_as_an_argument(effects):
     assert Customer.objects.get().runs.count() == 4
     for model, pk in (Order, 1), (RushOrder, 2), (Place, 1), (Restaurant, 2):
         row, run = model.objects.get(pk=pk), retrieve(f"about {model.__name__}")

@@ -112,7 +112,7 @@ def test_updating_a_schedule_keeps_the_options_and_arguments_that_are_not_given(
     assert "ops" in row.input
 
 
-def test_args_and_kwargs_each_stay_when_only_the_other_is_given(drain):
+def test_updating_a_schedules_args_keeps_its_kwargs_and_vice_versa(drain):
     report = workflow(name="test.team_report", schedulable=True)(lambda team="all", days=1: [team, days])
     schedules.set("weekly", report, every=60, args=["ops"])
     found = []
@@ -173,7 +173,7 @@ def test_setting_or_resuming_a_schedule_notifies_workers(report, monkeypatch):
         assert [text for text in texts(sent) if "pg_notify" in text]
 
 
-def test_workers_pick_up_a_direct_update_of_the_times_of_a_schedule(report):
+def test_the_scheduler_recomputes_the_next_run_time_after_a_queryset_update_of_the_cron(report):
     schedules.set("nightly", report, cron=HOURLY)
     Scheduler("default").run_once()
     Schedule.objects.filter(pk="nightly").update(cron="0 0 1 1 *", zone="Asia/Tokyo")

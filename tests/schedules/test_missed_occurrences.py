@@ -47,12 +47,12 @@ def paused():
 
 
 @pytest.mark.parametrize(("catch_up", "runs"), [("all", 3), ("latest", 1), ("none", 0)])
-def test_the_first_worker_catches_up_on_a_new_schedule(report, catch_up, runs):
+def test_occurrences_missed_before_any_worker_started_follow_the_catch_up_option(report, catch_up, runs):
     schedules.set("daily", report, every=DAY, catch_up=catch_up)
     assert fire_after(3 * DAY) == runs
 
 
-def test_the_first_worker_catches_up_on_a_declared_schedule(report):
+def test_a_schedule_declared_in_code_catches_up_on_occurrences_missed_since_migrate(report):
     schedule(every=DAY, catch_up="all")(report)
     migrate()
     assert fire_after(3 * DAY) == 3
@@ -68,14 +68,14 @@ def test_the_first_worker_catches_up_on_a_declared_schedule(report):
     ],
     ids=["set", "update", "resume", "arguments"],
 )
-def test_a_schedule_catches_up_from_the_last_change_of_its_timing(report, change, runs):
+def test_catch_up_covers_only_occurrences_since_the_schedules_timing_last_changed(report, change, runs):
     schedules.set("daily", report, every=DAY / 2, catch_up="all")
     Schedule.objects.update(starts_after=F("starts_after") - 10 * DAY)
     change()
     assert fire_after(2 * DAY) == runs
 
 
-def test_migrate_from_another_service_keeps_a_schedule_paused(report):
+def test_a_schedule_stays_paused_after_migrate_runs_from_code_that_does_not_declare_it(report):
     schedule(every=DAY)(report)
     schedules.pause("shop.report")
     declared.clear()
@@ -85,7 +85,7 @@ def test_migrate_from_another_service_keeps_a_schedule_paused(report):
     assert paused() == {"shop.report": True}
 
 
-def test_a_renamed_workflow_keeps_the_state_of_its_latest_schedule():
+def test_a_renamed_workflows_schedule_inherits_the_paused_state_of_its_most_recent_name():
     def deploy(name, *aliases):
         declared.clear()
         schedule(every=DAY * (1 + len(aliases)))(workflow(name=name, aliases=aliases)(remind))

@@ -65,7 +65,7 @@ def test_a_time_repeated_by_dst_fires_once(start, expression, expected):
     assert after(start, expression, "Europe/Berlin", 2) == expected
 
 
-def test_a_schedule_for_every_hour_follows_elapsed_time_when_clocks_change():
+def test_a_cron_that_covers_every_hour_keeps_even_intervals_across_dst_changes():
     through_the_long_night = ["10-31 00:00", "10-31 00:30", "10-31 01:00", "10-31 01:30", "10-31 02:00"]
     assert after("2027-10-30T23:45", "*/30 * * * *", "Europe/Berlin", 5) == through_the_long_night
     assert after("2027-03-28T00:15", "30 * * * *", "Europe/Berlin", 2) == ["03-28 00:30", "03-28 01:30"]
@@ -73,13 +73,13 @@ def test_a_schedule_for_every_hour_follows_elapsed_time_when_clocks_change():
 
 @pytest.mark.parametrize("zone", ["America/Santiago", "America/Havana", "Europe/Berlin"])
 @pytest.mark.parametrize(("step", "hours"), [("*/24", "0"), ("*/2", "0-22/2")])
-def test_an_hour_step_is_equivalent_to_listing_the_hours(zone, step, hours):
+def test_a_cron_hour_wildcard_with_a_step_fires_at_the_same_times_as_the_explicit_hours(zone, step, hours):
     year = at("2026-01-01T00:00"), at("2027-01-01T00:00")
     stepped, listed = (list(between(Cron(f"0 {each} * * *", zone), *year)) for each in (step, hours))
     assert stepped == listed
 
 
-def test_a_time_of_day_stays_the_same_all_year():
+def test_a_daily_cron_fires_at_the_same_local_time_all_year_despite_dst():
     zone = ZoneInfo("Europe/Berlin")
     year = islice(between(Cron("0 6 * * *", zone.key), at("2027-01-01T00:00"), at("2028-01-01T00:00")), 400)
     assert {(each.astimezone(zone).hour, each.astimezone(zone).minute) for each in year} == {(6, 0)}

@@ -14,7 +14,7 @@ from tests.testapp.models import Customer, Order
 pytestmark = pytest.mark.django_db(databases=["default", "second"])
 
 
-def test_runs_in_another_database_are_shown_and_are_cancelled_when_the_delete_commits(
+def test_an_instances_runs_in_another_database_are_listed_and_cancelled_when_its_delete_commits(
     admin_client, django_capture_on_commit_callbacks
 ):
     order = Order.objects.create(customer=Customer.objects.create())

@@ -39,7 +39,7 @@ def post_targets(html, url):
         "executor/?",
     ],
 )
-def test_a_page_shows_its_database_and_each_of_its_forms_names_it(admin_client, page):
+def test_each_admin_page_marks_the_selected_database_and_its_forms_post_to_that_database(admin_client, page):
     listener.using(id="far").enqueue()
     drain()
     double.enqueue(1)
@@ -62,7 +62,7 @@ def test_a_button_acts_on_the_database_of_its_page_after_another_tab_has_switche
     assert (near.status, far.status) == ("ENQUEUED", "CANCELLED")
 
 
-def test_a_change_of_many_runs_is_carried_out_in_the_database_that_was_shown(admin_client, monkeypatch):
+def test_a_bulk_action_changes_runs_only_in_the_selected_database(admin_client, monkeypatch):
     monkeypatch.setattr("django_durable.admin.runs.bulk.AT_ONCE", 0)
     near, far = (double.using(delay=3600, queue=queue).enqueue(1) for queue in ("mail", "bulk"))
     url = f"{RUNS}ask/cancel/?status=DELAYED&database=second"
@@ -78,7 +78,7 @@ def test_a_link_without_a_database_uses_the_database_of_the_referring_page(admin
     assert admin_client.get(RUNS).url == f"{RUNS}?database=second"
 
 
-def test_a_link_to_a_run_finds_its_database(admin_client):
+def test_a_run_url_without_a_database_redirects_to_the_database_that_has_the_run(admin_client):
     assert admin_client.get(f"{RUNS}{double.enqueue(1).id}/change/").url.endswith("?database=second")
 
 
@@ -87,7 +87,7 @@ def test_an_unknown_database_returns_404_and_anonymous_users_must_log_in(admin_c
     assert client.get(f"{RUNS}?database=third").url.startswith("/admin/login/")
 
 
-def test_a_key_is_unique_within_the_database_that_is_shown(admin_client):
+def test_the_limit_form_requires_a_key_to_be_unique_only_within_the_selected_database(admin_client):
     Limit.objects.set("stripe", max_running=1)
     url = f"{ADMIN}limit/add/?database=second"
     admin_client.post(url, {"key": "stripe", "max_running": 2})
@@ -95,13 +95,13 @@ def test_a_key_is_unique_within_the_database_that_is_shown(admin_client):
     assert [Limit.objects.using(alias).get().max_running for alias in ("default", "second")] == [1, 2]
 
 
-def test_a_queue_cannot_be_added_to_another_database_than_its_own(admin_client):
+def test_the_admin_refuses_to_add_a_queue_to_a_database_that_it_is_not_routed_to(admin_client):
     page = admin_client.post(f"{ADMIN}queue/add/?database=default", {"name": "bulk-2"})
     assert "routed to the database second" in page.text
     assert not Queue.objects.filter(pk="bulk-2").exists()
 
 
-def test_running_again_leads_to_the_database_that_the_queue_has_moved_to(admin_client, settings):
+def test_run_again_redirects_to_the_new_database_of_a_queue_that_has_moved(admin_client, settings):
     double.using(id="old").enqueue(1)
     drain()
     settings.DATABASE_ROUTERS = []

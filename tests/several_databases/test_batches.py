@@ -48,7 +48,7 @@ def test_a_non_atomic_step_can_change_rows_in_another_database():
     assert Ledger.objects.get().amount == 2
 
 
-def test_batch_keys_are_not_read_from_a_replica(settings):
+def test_in_batches_does_not_read_primary_keys_from_a_replica(settings):
     class Replica:
         def db_for_read(self, model, **hints):
             return "second" if model is Ledger else None

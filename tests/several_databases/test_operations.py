@@ -70,7 +70,7 @@ def test_a_step_that_enqueues_in_another_database_logs_no_warning(caplog):
 
 
 @committed
-def test_start_holds_a_lease_in_each_database():
+def test_start_creates_an_executor_row_in_the_database_of_each_run():
     both_run = Barrier(2)
 
     @step
@@ -114,7 +114,7 @@ def test_a_declared_schedule_exists_and_fires_only_in_the_database_of_its_queue(
     assert names(Queue) == [["default", "mail"], ["bulk"]]
 
 
-def test_a_pause_follows_a_declared_schedule_to_another_database(settings):
+def test_a_declared_schedule_stays_paused_when_its_queue_moves_to_another_database(settings):
     @schedule(every=3600)
     @workflow(name="hourly", queue="bulk")
     def hourly(): ...

@@ -29,13 +29,13 @@ def test_the_admin_pauses_a_workflow_whichever_database_it_shows(admin_client):
     assert drain() == 2
 
 
-def test_the_command_can_be_limited_to_one_database():
+def test_durable_workflows_resume_can_be_limited_to_one_database():
     assert control.pause_workflows(NAME) == 1
     call_command("durable_workflows", "resume", NAME, "--database=second")
     assert drain() == 1
 
 
-def test_a_worker_in_any_database_prevents_the_discard():
+def test_durable_discard_is_refused_while_any_database_has_a_live_worker():
     worker = ExecutorFactory.build()
     worker.save(using="second")
     with pytest.raises(CommandError, match="alive"):

@@ -28,7 +28,7 @@ def ids_in(alias):
     return set(WorkflowStatus.objects.using(alias).values_list("pk", flat=True))
 
 
-def test_each_way_to_enqueue_follows_the_router():
+def test_every_enqueue_method_stores_the_run_in_the_database_of_its_queue():
     near = in_main.enqueue(1)
     far = [double.enqueue(1), *double.enqueue_many([((1,), {})]), double.debounce("key", 600).enqueue(1)]
     with control.use_database("default"):
@@ -55,7 +55,9 @@ def test_a_handle_queries_only_the_database_of_its_run(django_assert_num_queries
         assert run.status == "CANCELLED"
 
 
-def test_with_one_database_an_id_needs_no_lookup(settings, django_assert_num_queries):
+def test_with_one_database_control_handle_makes_no_query_to_locate_the_run(
+    settings, django_assert_num_queries
+):
     settings.DURABLE = {}
     with django_assert_num_queries(2):
         assert control.handle(in_main.enqueue(1).id).status == "ENQUEUED"
@@ -100,7 +102,9 @@ def test_a_task_result_is_found_in_any_database(settings, monkeypatch):
     assert (result.return_value, ids_in("second")) == (3, {result.id})
 
 
-def test_the_duplicate_of_a_task_is_found_from_another_database(settings, monkeypatch):
+def test_a_unique_task_is_deduplicated_even_while_use_database_selects_another_database(
+    settings, monkeypatch
+):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend", "QUEUES": []}}
     monkeypatch.setitem(globals(), "add", task(queue_name="bulk", unique=True)(add))
     with control.use_database("default"):
@@ -115,7 +119,7 @@ def test_handles_with_the_same_id_in_different_databases_are_distinct():
     assert durable.gather(far, near, "same") == [2, 4, 4]
 
 
-def test_wait_first_compares_all_databases():
+def test_wait_first_returns_the_run_that_finished_first_across_databases():
     near, far = in_main.enqueue(1), double.enqueue(1)
     drain("bulk")
     assert durable.wait_first(near.id, far.id) == far
@@ -123,7 +127,7 @@ def test_wait_first_compares_all_databases():
     assert durable.wait_first(near.id, far.id) == far
 
 
-def test_a_control_function_for_runs_of_two_databases_skips_those_that_it_cannot_change():
+def test_cancel_and_resume_accept_runs_from_two_databases_and_return_only_the_changed_ids():
     near, far = in_main.enqueue(1), double.enqueue(1)
     near.cancel()
     assert control.cancel([near.id, far.id]) == [far.id]
@@ -134,7 +138,7 @@ def test_a_control_function_for_runs_of_two_databases_skips_those_that_it_cannot
         far.resume(queue="mail")
 
 
-def test_no_database_gets_a_message_if_one_receiver_is_missing():
+def test_send_many_sends_nothing_in_any_database_if_one_target_run_is_missing():
     near, gone = in_main.enqueue(1), double.enqueue(1)
     gone.cancel()
     gone.delete()

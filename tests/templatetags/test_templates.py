@@ -35,14 +35,14 @@ def test_a_template_cannot_modify_a_run(call):
     assert control.counts() == {"ENQUEUED": 1}
 
 
-def test_a_template_shows_the_result_if_it_is_there():
+def test_result_now_renders_as_none_until_the_run_succeeds_and_then_as_its_result():
     run = double.enqueue(2)
     assert render("{{ run.status }} {{ run.result_now }}", run=run) == "ENQUEUED None"
     drain()
     assert render("{{ run.status }} {{ run.result_now }}", run=run) == "SUCCESS 4"
 
 
-def test_a_template_calls_no_function_and_pauses_no_queue():
+def test_rendering_a_template_cannot_call_a_workflow_or_step_or_pause_a_queue():
     text = "{{ double }}{{ double.enqueue }}{{ double.start }}{{ double.call }}{{ note }}{{ queues.pause }}"
     render(text, double=double, note=note, queues=Queue.objects.all())
     assert control.counts() == {}

@@ -172,7 +172,7 @@ def test_an_operator_lifts_the_hold_on_a_limit_key_and_sets_a_new_one(hands):
     hands.sees("On hold until")
 
 
-def test_a_list_reloads_by_itself_and_keeps_its_position_after_a_retry(hands):
+def test_the_run_list_reloads_by_itself_and_keeps_its_scroll_position_after_a_retry(hands):
     hands.page.clock.install()
     hands.open("/admin/durable/workflowstatus/?status=ERROR&refresh=60").sees("56 runs")
     control.retry("import-spring")

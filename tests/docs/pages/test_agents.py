@@ -94,7 +94,7 @@ def test_a_tool_can_have_its_own_number_of_attempts(page):
     assert "one cup" in run.result()
 
 
-def test_the_view_streams_only_the_runs_of_the_session(page):
+def test_the_example_view_streams_a_run_only_if_its_id_is_in_the_users_session(page):
     page.run_snippet("write_to")
     run = ask(page)
     response = page.agent_events(Mock(session={"runs": [run.id]}), run.id)

@@ -19,7 +19,7 @@ def page(load_page):
         yield load_page("guides/arguments.md")
 
 
-def test_a_job_sees_the_row_as_it_is_when_it_runs(page, mailoutbox):
+def test_a_model_argument_is_reloaded_from_the_database_when_the_run_executes(page, mailoutbox):
     user = User.objects.create(username="ada", first_name="Ada", email="ada@example.org")
     user.first_name = "Unsaved"
     page.welcome.enqueue(user)
@@ -28,7 +28,7 @@ def test_a_job_sees_the_row_as_it_is_when_it_runs(page, mailoutbox):
     assert mailoutbox[0].body == "Hello, Augusta!"
 
 
-def test_a_deleted_row_fails_the_run(page):
+def test_a_run_fails_if_the_row_of_its_model_argument_was_deleted(page):
     run = page.welcome.enqueue(User.objects.create(username="ada"))
     User.objects.all().delete()
     drain()
@@ -42,14 +42,14 @@ def test_unsaved_instances_querysets_and_uploads_are_rejected(page):
             page.welcome.enqueue(value)
 
 
-def test_an_upload_is_passed_by_its_name(page, settings, tmp_path):
+def test_the_upload_example_saves_the_file_and_passes_its_name_to_the_workflow(page, settings, tmp_path):
     settings.MEDIA_ROOT = tmp_path
     run = page.start_import(SimpleUploadedFile("rows.csv", b"a\nb\n"))
     drain()
     assert run.result() == 2
 
 
-def test_a_registered_type_is_restored(page):
+def test_an_argument_of_a_registered_custom_type_is_restored(page):
     @workflow
     def double(number):
         return 2 * number

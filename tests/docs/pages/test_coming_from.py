@@ -35,7 +35,7 @@ def test_a_ported_task_gets_its_id_and_cleans_up_at_the_soft_limit(page):
     assert result.status == "FAILED"
 
 
-def test_a_chord_continues_after_all_its_children(page):
+def test_the_ported_chord_example_sends_its_report_after_all_child_runs_finish(page):
     page.crm.stale_customer_ids.return_value = [1, 2]
     page.sync_all.enqueue()
     drain()
@@ -47,7 +47,7 @@ def deadlines():
     return [run.deadline for run in control.list_workflows()]
 
 
-def test_a_workflow_that_enqueues_itself_shares_its_deadline(db):
+def test_a_run_enqueued_by_a_workflow_inherits_its_deadline_despite_a_longer_timeout(db):
     @workflow(timeout=60)
     def repeat(left):
         if left:

@@ -24,7 +24,7 @@ def test_a_task_runs_and_has_a_result(page, mailoutbox):
     assert (page.result.return_value, mailoutbox[0].to) == (1, ["ada@example.org"])
 
 
-def test_a_queue_has_to_be_declared_and_is_created_on_first_use(page):
+def test_a_task_rejects_an_undeclared_queue_and_creates_a_declared_one_on_first_use(page):
     with pytest.raises(InvalidTask, match="reports"):
         page.send_welcome.using(queue_name="reports")
     page.run_snippet("queue_name")
@@ -50,7 +50,7 @@ def test_task_call_runs_the_task_directly(page):
     assert page.send_welcome.call("ada@example.org") == 1
 
 
-def test_the_test_assertions_accept_a_task(page):
+def test_assert_enqueued_and_assert_not_enqueued_accept_a_django_task(page):
     assert_not_enqueued(page.bill)
     page.bill.enqueue(7)
     assert_enqueued(page.bill, 7)

@@ -141,7 +141,9 @@ def test_encrypted_errors_are_restored_intact(drain):
         run.result()
 
 
-def test_the_admin_and_the_commands_decode_for_those_who_may_see_payloads(pay, drain, client):
+def test_durable_runs_decrypts_payloads_and_the_admin_does_so_only_with_the_payload_permission(
+    pay, drain, client
+):
     run, output = pay.enqueue("secret-card"), StringIO()
     send(run, "secret-message", "go")
     send(run, "secret-pending", "other")
@@ -216,7 +218,7 @@ def test_a_server_without_the_key_still_shows_the_error_class(pay, drain, admin_
         run.result()
 
 
-def test_a_run_waits_for_a_worker_that_can_read_its_error(drain, settings):
+def test_a_run_is_delayed_until_a_worker_has_the_key_to_decrypt_its_recorded_step_error(drain, settings):
     @step
     def charge():
         settings.PAYLOAD_KEYS = [NEW_KEY, OLD_KEY]

@@ -23,7 +23,7 @@ def test_an_import_reports_its_progress(page, tmp_path):
     assert (get_event(run.id, "progress"), User.objects.count()) == (1, 2)
 
 
-def test_the_view_shows_only_the_runs_of_the_session(page, client, settings):
+def test_the_example_view_shows_a_run_only_if_its_id_is_in_the_users_session(page, client, settings):
     settings.ROOT_URLCONF = "shop.urls"
     own, other = page.import_rows.enqueue("a.csv"), page.import_rows.enqueue("b.csv")
     session = client.session

@@ -57,7 +57,7 @@ def test_each_request_gets_its_own_reply_despite_crashes(page, crashes):
     assert sorted(run.result() for run in runs) == [1, 2, 3]
 
 
-def test_a_message_that_starts_a_run_is_received_although_another_run_is_in_progress(page):
+def test_the_refund_recipe_handles_a_second_request_sent_while_the_first_is_in_progress(page):
     page.request_refund(1)
     drain()
     page.request_refund(2)

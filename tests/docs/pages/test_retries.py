@@ -52,7 +52,7 @@ def test_a_workflow_can_catch_step_retries_exhausted(page):
     assert handled.result() == "invoiced"
 
 
-def test_a_run_continues_from_the_failed_step_automatically_and_by_hand(page):
+def test_automatic_and_manual_retries_both_continue_from_the_failed_step(page):
     with fail_step(page.ship, OSError, times=3):
         run = page.fulfil.enqueue(7)
         drain()
@@ -64,7 +64,7 @@ def test_a_run_continues_from_the_failed_step_automatically_and_by_hand(page):
     assert (run.result(), page.warehouse.reserve.call_count) == ("shipped", 1)
 
 
-def test_a_handled_failure_stays_recorded(page):
+def test_retrying_a_run_does_not_repeat_a_failed_step_whose_error_the_workflow_caught(page):
     @workflow
     def sell():
         return page.pay_or_invoice.call(7), page.ship(7)
@@ -79,7 +79,7 @@ def test_a_handled_failure_stays_recorded(page):
     assert (page.payments.charge.call_count, page.payments.invoice.call_count) == (4, 1)
 
 
-def test_a_retry_starts_a_new_child_and_keeps_the_old_one(page):
+def test_a_retry_replaces_a_child_started_after_the_failure_and_keeps_the_old_child_run(page):
     @workflow(max_attempts=2, backoff=lambda attempt, error: 0)
     def sell():
         try:

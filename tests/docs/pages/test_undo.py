@@ -23,7 +23,7 @@ def test_a_failed_charge_is_refunded_and_the_stock_released(page, shop):
     assert shop.mock_calls[2:] == [call.payments.refund_if_charged(7), call.warehouse.release(7)]
 
 
-def test_the_handler_closes_the_order_after_the_undo(page, shop):
+def test_the_example_failure_handler_closes_the_order_after_the_steps_are_undone(page, shop):
     page.fulfil.enqueue(order_id=7)
     drain()
     assert shop.mock_calls[-2:] == [call.warehouse.release(7), call.orders.mark_failed(7)]

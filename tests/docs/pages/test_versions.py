@@ -31,7 +31,7 @@ def finish(*runs):
     return {run.status for run in runs}
 
 
-def test_a_replay_finds_the_added_step(page, old_run, capsys):
+def test_replay_reports_a_mismatch_when_new_code_inserts_a_step(page, old_run, capsys):
     page.run_snippet("control.replay", run_id=old_run.id)
     assert page.replay.fits
     page.run_snippet("# Breaks", __name__="shop.workflows")
@@ -42,7 +42,7 @@ def test_a_replay_finds_the_added_step(page, old_run, capsys):
     assert finish(old_run) == {"ERROR"}
 
 
-def test_the_command_prints_what_the_page_shows(page, capsys):
+def test_durable_replay_prints_the_output_shown_in_the_guide(page, capsys):
     for number in range(1, 6):
         page.fulfil.using(id=f"order-{number}").enqueue(number)
     drain()
@@ -63,7 +63,7 @@ def test_a_patch_applies_to_new_runs_only(page, old_run):
     page.fraud.check.assert_called_once_with(2)
 
 
-def test_a_run_waits_for_its_version_until_it_is_forked_to_another(page, old_run):
+def test_a_run_stays_unfinished_on_its_old_app_version_and_a_fork_moves_it_to_the_new_one(page, old_run):
     finish(old_run)
     page.run_snippet("control.replay", run_id=old_run.id)  # imports control
     run = page.fulfil.using(app_version="1.4").enqueue(2)
@@ -75,7 +75,7 @@ def test_a_run_waits_for_its_version_until_it_is_forked_to_another(page, old_run
     assert page.unfinished == {"1.5": 1}
 
 
-def test_an_alias_continues_the_runs_of_the_old_name(page, old_run):
+def test_runs_enqueued_under_a_workflows_old_name_continue_through_its_alias(page, old_run):
     undeclare("shop.workflows.fulfil")
     page.run_snippet("aliases=", __name__="shop.workflows")
     assert finish(old_run) == {"SUCCESS"}
