@@ -71,7 +71,9 @@ def peer() -> psycopg.Connection[Any]:
 
 
 @pytest.mark.parametrize("ends_first", [True, False])
-def test_a_run_committed_while_the_limit_frees_is_claimed_by_the_next_poll(ends_first: bool) -> None:
+def test_a_run_whose_enqueue_commits_just_as_its_limit_gains_capacity_is_claimed_by_the_next_poll(
+    ends_first: bool,
+) -> None:
     Limit.objects.create(key="one", max_running=1)
     worker = claimer()
     for _ in range(size(5, thorough=20)):
@@ -267,7 +269,7 @@ def test_runs_of_other_workers_do_not_count_against_the_concurrency_of_this_work
 
 
 @pytest.mark.parametrize("fair", [True, False])
-def test_groups_enqueued_in_one_transaction_each_keep_to_their_own_limit_and_order(fair: bool) -> None:
+def test_runs_of_several_limit_keys_enqueued_together_follow_each_keys_limit_and_order(fair: bool) -> None:
     Queue.objects.filter(name="default").update(fair=fair)
     Limit.objects.bulk_create([Limit(key=f"g{group}", max_running=2) for group in range(5)])
     with transaction.atomic():
@@ -282,7 +284,7 @@ def test_groups_enqueued_in_one_transaction_each_keep_to_their_own_limit_and_ord
     assert claimed(worker, 50) == [runs[3][2]]
 
 
-def test_partitions_that_look_alike_are_different_and_each_keeps_its_limit() -> None:
+def test_similar_partition_keys_such_as_upper_and_lower_case_are_limited_separately() -> None:
     Queue.objects.filter(name="default").update(partition_concurrency=1)
     keys = ["None", "none", "a", "A", "0", "False", "\u00e9", "e\u0301", "x" * 200, None]
     runs = [[echo.using(partition_key=key).enqueue(number).id for key in keys] for number in range(2)]

@@ -202,7 +202,7 @@ SHAPES = {
 
 @pytest.mark.parametrize("limits", SHAPES.values(), ids=SHAPES)
 @pytest.mark.usefixtures("new_tables")
-def test_only_the_first_claims_read_the_dead_rows(limits):
+def test_claims_under_a_limit_stop_reading_dead_rows_after_the_first_three_claims(limits):
     with graveyard(limits), override_settings(DURABLE=ALWAYS):
         touched = buffers_of_claims()
     assert max(touched[3:]) < FEW < max(touched[:3]), touched

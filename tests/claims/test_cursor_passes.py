@@ -53,7 +53,7 @@ def poll(monkeypatch: pytest.MonkeyPatch) -> Iterator[Poll]:
         yield polls
 
 
-def test_no_full_scan_is_repeated_while_polls_find_all_new_arrivals(poll):
+def test_polls_that_find_newly_enqueued_runs_do_not_trigger_another_full_scan(poll):
     for number in range(20):
         run = echo.enqueue(number)
         assert poll(INTERVAL) == [run.id]
@@ -141,7 +141,7 @@ def test_a_claim_reads_no_runs_of_a_queue_that_it_knows_to_be_paused():
     assert [claimed.id for claimed in claimer.claim("default", 1).runs] == [run.id]
 
 
-def test_becoming_the_latest_version_triggers_a_full_scan(poll):
+def test_a_worker_does_a_full_scan_when_its_app_version_becomes_the_latest(poll):
     def identity(*, newest: bool) -> WorkerIdentity:
         return WorkerIdentity(poll.claimer.identity.executor, "a", newest)
 

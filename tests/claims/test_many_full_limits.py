@@ -88,7 +88,7 @@ class TestKeys:
         QueueWorld(keys={"a": {"max_running": 1}}).load()
         assert full_keys() == []
 
-    def test_the_full_keys_query_caches_the_oldest_claim_of_a_key_and_counts_from_it(self):
+    def test_the_query_for_full_keys_caches_each_keys_oldest_claim_number_and_counts_runs_from_there(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
@@ -112,7 +112,9 @@ class TestKeys:
         assert full_keys() == names[:20]
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
-    def test_the_full_keys_query_limits_how_many_cached_keys_it_sends(self, monkeypatch):
+    def test_the_query_for_full_keys_sends_cached_claim_numbers_for_a_bounded_number_of_keys(
+        self, monkeypatch
+    ):
         monkeypatch.setattr(usage, "MAX_LIMITS", 2)
         QueueWorld([running("b", 1)], keys={key: {"max_running": 1} for key in "abc"}).load()
         known = OldestInFlight()
@@ -169,7 +171,7 @@ class TestPartitions:
             QueueLimits(partition_concurrency=1), build_count_params(HERE, ME, OldestInFlight()), "default"
         ) == [None]
 
-    def test_a_partition_is_full_by_its_limit_for_all_workers_or_for_this_worker(self):
+    def test_a_partition_is_full_when_it_reaches_its_global_or_its_per_worker_concurrency(self):
         load_rows(
             [
                 running("mine", 1, of_key=False, executor=ME),

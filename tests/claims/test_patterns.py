@@ -71,7 +71,7 @@ def test_start_rejects_a_key_limited_by_a_pattern_and_hold_rejects_a_pattern():
         Limit.objects.hold("c:*", 60)
 
 
-def test_starts_under_a_pattern_rate_limit_are_kept_until_the_window_ends():
+def test_pruning_keeps_the_records_of_a_pattern_rate_limit_until_their_window_ends():
     Limit.objects.set("c:*", max_starts=1, per=3600, pattern=True)
     enqueue("c:1", "c:2")
     assert drain() == 2

@@ -62,7 +62,7 @@ def test_claiming_woken_and_queued_runs_takes_the_expected_round_trips(
     assert claim(claimer, 10) == (4, round_trips)
 
 
-def test_only_the_first_claim_restarts_its_planning_while_a_run_is_locked():
+def test_a_locked_run_costs_the_first_claim_more_round_trips_than_later_claims():
     Queue.objects.set("default", concurrency=99)
     first, *_ = [echo.enqueue(number).id for number in range(9)]
     claimer = Claimer(uuid4(), "default")

@@ -48,7 +48,7 @@ def enqueue(queue, count=1, limit_key="partner", **options):
 
 
 @pytest.mark.parametrize("partition", [None, "customer"])
-def test_a_higher_priority_in_another_queue_goes_first(work, partition):
+def test_a_shared_limit_goes_first_to_the_queue_whose_runs_have_the_higher_priority(work, partition):
     enqueue("other", 3, priority=1, partition_key=partition)
     assert [(work("bulk"), work("other")) for _ in range(4)] == [(0, 1)] * 3 + [(1, 0)]
 
@@ -73,7 +73,7 @@ def test_a_queue_that_claims_promptly_keeps_its_share_of_a_shared_limit(work, cl
         clock.now += PATIENCE / 5
 
 
-def test_a_run_is_found_behind_the_backlog_of_another_key(work):
+def test_a_claim_yields_to_a_higher_priority_run_in_another_queue_even_behind_unrelated_runs(work):
     enqueue("other", 50, limit_key="unrelated", priority=1)
     enqueue("other", priority=1)
     assert work("bulk") == 0

@@ -66,7 +66,7 @@ def test_each_partition_has_its_own_capacity_per_worker_including_the_null_parti
 
 
 @pytest.mark.parametrize("slots", [1, 2])
-def test_a_run_does_not_wait_behind_those_of_a_full_partition(worker, slots):
+def test_a_woken_run_is_claimed_even_if_earlier_woken_runs_are_in_a_full_partition(worker, slots):
     Queue.objects.set("woken", partition_worker_concurrency=1)
     for number in range(4):
         put(f"a{number}", "a", seconds_ago=50 - number)
@@ -76,7 +76,9 @@ def test_a_run_does_not_wait_behind_those_of_a_full_partition(worker, slots):
 
 
 @pytest.mark.parametrize(("ahead", "is_seen"), [(9_999, True), (10_000, False)])
-def test_a_claim_reads_at_most_10000_woken_runs_to_find_one_that_fits(worker, execute, ahead, is_seen):
+def test_a_claim_reads_at_most_10000_woken_runs_to_find_one_whose_partition_has_capacity(
+    worker, execute, ahead, is_seen
+):
     Queue.objects.set("woken", partition_worker_concurrency=1)
     put("running", "a", status=Status.PENDING, executor_id=worker.executor, wake_at=None)
     put("a", "a", seconds_ago=50)

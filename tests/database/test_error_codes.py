@@ -90,7 +90,7 @@ def test_an_error_that_ends_the_session_is_not_blamed_on_the_statement(code, sev
 
 
 @pytest.mark.django_db
-def test_a_stored_error_is_classified_by_its_code():
+def test_a_serialized_and_restored_database_error_is_still_classified_by_its_sqlstate():
     with pytest.raises(DataError) as caught, connection.cursor() as cursor:
         cursor.execute("SELECT 1 / 0")
     stored = serializer.decode_error(serializer.encode_error(caught.value), in_body=True)

@@ -150,7 +150,9 @@ def test_notifications_are_throttled_separately_for_each_database(subjects, thro
     assert subjects() == {TIMERS}
 
 
-def test_a_transaction_sends_only_one_notification(received, django_assert_num_queries):
+def test_many_enqueues_to_one_queue_in_a_transaction_send_one_notification(
+    received, django_assert_num_queries
+):
     with django_assert_num_queries(33), transaction.atomic():  # with BEGIN, COMMIT and the notification
         for _ in range(30):
             echo.enqueue()
@@ -159,7 +161,7 @@ def test_a_transaction_sends_only_one_notification(received, django_assert_num_q
     assert received() == 1
 
 
-def test_an_open_transaction_neither_holds_back_nor_swallows_other_notifications(received):
+def test_an_open_transaction_does_not_delay_or_suppress_notifications_from_other_connections(received):
     def enqueue_in_a_transaction():
         with transaction.atomic():
             echo.enqueue()
@@ -207,7 +209,9 @@ def test_a_transaction_with_autocommit_off_notifies_on_commit(received):
 
 
 @pytest.mark.django_db
-def test_a_test_case_captures_no_commit_hook_of_an_enqueue(django_capture_on_commit_callbacks):
+def test_an_enqueue_adds_no_callback_to_djangos_capture_on_commit_callbacks(
+    django_capture_on_commit_callbacks,
+):
     with django_capture_on_commit_callbacks() as callbacks:
         echo.enqueue()
     assert callbacks == []

@@ -42,7 +42,7 @@ def test_an_error_of_user_code_is_not_an_outage_even_before_the_thread_has_conne
 @pytest.mark.parametrize(
     "error", [ValueError(), DatabaseError(), psycopg.OperationalError(), KeyboardInterrupt()]
 )
-def test_an_error_of_another_type_is_not_an_outage(error):
+def test_generic_exceptions_are_not_outages_even_on_a_thread_without_a_connection(error):
     assert not judged_by_a_thread_without_a_connection(error)
 
 
@@ -106,7 +106,7 @@ def test_an_error_of_another_database_is_not_an_outage_on_a_threads_first_connec
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_replaced_connection_counts_as_an_outage_until_the_work_starts_over():
+def test_errors_after_a_reconnect_count_as_an_outage_until_forget_losses_is_called():
     def judge():
         for _ in range(2):
             connections["default"].close()
@@ -200,7 +200,7 @@ def test_a_refusal_by_another_database_is_not_an_outage_even_if_the_thread_is_no
 @pytest.mark.parametrize(
     "statement", ["SELECT pg_terminate_backend(pg_backend_pid())", "DO $$ BEGIN RAISE disk_full; END $$"]
 )
-def test_an_error_belongs_to_the_database_that_raised_it(db, statement):
+def test_an_error_on_another_alias_is_an_outage_only_if_the_alias_points_to_the_queue_database(db, statement):
     assert not judged_by_a_thread_without_a_connection(fail_on_another_alias(statement, NAME="postgres"))
     assert judged_by_a_thread_without_a_connection(fail_on_another_alias(statement))
 

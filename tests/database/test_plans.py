@@ -58,7 +58,7 @@ def plans_of(server: str) -> dict[str, dict[str, dict[str, Any]]]:
 
 @pytest.mark.parametrize("state", STATES)
 @pytest.mark.parametrize("statement", EXPECTED)
-def test_a_statement_uses_only_the_indexes_that_its_header_names(plans, state, statement):
+def test_a_statement_uses_only_the_indexes_listed_in_the_header_of_its_sql_file(plans, state, statement):
     for facts in (plans[state][statement + how] for how in HOW):
         assert facts["indexes"] or EXPECTED[statement].inserts, facts["plan"]
         assert set(facts["indexes"]) <= promised(statement), facts["plan"]

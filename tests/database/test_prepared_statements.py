@@ -97,7 +97,7 @@ class TestPlansAreKept:
         limits_of("mail")
         assert planning() == before
 
-    def test_a_plan_is_kept_in_a_read_only_transaction(self, clock):
+    def test_a_repeated_statement_is_prepared_even_in_a_read_only_transaction(self, clock):
         with transaction.atomic(), connection.cursor() as cursor:
             cursor.execute("SET TRANSACTION READ ONLY")
             limits_of("mail"), limits_of("mail")
@@ -128,7 +128,7 @@ class TestPlansAreKept:
                     statements.fetch_all([("select_time", {})] * 2, "default") == [[("read committed",)]] * 2
                 )
 
-    def test_a_claim_sets_the_planner_once_and_restores_its_settings(self, clock):
+    def test_a_claim_changes_the_postgres_planner_settings_once_and_restores_them(self, clock):
         Queue.objects.set("default", concurrency=5)
         echo.enqueue(1)
         claimer, before = Claimer(uuid4(), "default"), planning()
@@ -230,7 +230,9 @@ class TestLostPlans:
 
 
 @pytest.mark.django_db(transaction=True)
-def test_nothing_is_prepared_if_the_server_process_differs_from_the_one_that_connected(clock, monkeypatch):
+def test_nothing_is_prepared_if_the_backend_pid_differs_from_the_one_reported_on_connecting(
+    clock, monkeypatch
+):
     in_sql("select_server_process", "pg_backend_pid()", "pg_backend_pid() + 1")(monkeypatch)
     assert [limits_of("mail") for _ in range(3)] == [[], [], []]
     assert kept() == {}

@@ -58,6 +58,6 @@ def test_a_rollback_does_not_reset_the_interval_style():
         connection.settings_dict["AUTOCOMMIT"] = True
 
 
-def test_the_sessions_of_other_databases_are_left_as_they_are(settings, style):
+def test_the_interval_style_is_not_changed_on_a_database_that_the_package_does_not_use(settings, style):
     settings.DURABLE = {"DATABASE": "another"}
     assert session_style() == style

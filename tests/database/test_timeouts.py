@@ -39,7 +39,7 @@ def of_users(limit, transactional_db):
     connection.close()
 
 
-def test_a_short_statement_timeout_is_raised_only_for_package_statements(own, of_users):
+def test_a_short_statement_timeout_is_increased_only_for_the_packages_own_statements(own, of_users):
     of_users("5200ms")
     for _ in range(3):  # sent whole, then by a plan
         assert own() in ("10s", "1min")

@@ -55,7 +55,7 @@ class TestCausesThatNeedAnOperator:
     @pytest.mark.parametrize(
         "columns", [None, {"lost": True}, {"queues": ["other"]}, {"excluded_queues": ["default"]}], ids=str
     )
-    def test_no_worker_is_reported_if_all_workers_are_dead_or_exclude_the_queue(self, columns):
+    def test_the_wait_reason_is_no_worker_if_all_workers_are_dead_or_exclude_the_queue(self, columns):
         if columns is not None:
             ExecutorFactory.create(**columns)
         assert causes(queued())[0] == Cause.NO_WORKER
@@ -97,7 +97,7 @@ class TestCausesThatNeedAnOperator:
 
 @pytest.mark.usefixtures("worker")
 class TestLimits:
-    def test_a_full_queue_is_reported_with_its_numbers_and_its_running_runs_oldest_first(self):
+    def test_why_waiting_reports_a_full_queues_usage_limit_and_running_runs_oldest_first(self):
         queue = QueueFactory.create(concurrency=2)
         running = [
             run_in(Status.PENDING, queue=queue.name, executor_id=Executor.objects.get().pk) for _ in range(2)

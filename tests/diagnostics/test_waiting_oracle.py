@@ -38,7 +38,7 @@ def a_world(dice):
 
 
 @pytest.mark.parametrize("seed", range(size(3, thorough=8)))
-def test_a_worker_claims_the_runs_reported_as_next_and_the_others_report_a_full_limit(seed):
+def test_a_worker_claims_exactly_the_runs_that_why_waiting_reports_as_next(seed):
     queue = a_world(random.Random(seed))
     worker = ExecutorFactory.create()
     waiting = list(WorkflowStatus.objects.filter(status=Status.ENQUEUED).values_list("pk", flat=True))

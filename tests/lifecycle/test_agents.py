@@ -12,7 +12,7 @@ from tests.testapp.lifecycle_workflows import run_agent
 from tests.testapp.models import Probe
 
 
-def test_another_worker_repeats_only_the_tool_that_was_in_progress(start):
+def test_after_a_worker_is_killed_its_agent_repeats_only_the_interrupted_tool_call(start):
     run = run_agent.enqueue()
     victim = start()
     until(lambda: Probe.objects.filter(step="second").exists())

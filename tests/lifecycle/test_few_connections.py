@@ -84,7 +84,7 @@ def test_a_connection_that_the_code_returns_to_the_pool_is_reset(start):
         assert cursor.fetchone() == (True,)
 
 
-def test_a_slot_keeps_a_connection_on_which_its_workflow_still_iterates(start):
+def test_a_slot_keeps_its_pooled_connection_while_the_workflow_iterates_over_a_query(start):
     for name in "abc":
         Probe.note("", name)
     run = iterates_and_awaits.enqueue()
@@ -155,7 +155,9 @@ def test_a_step_whose_thread_got_no_connection_is_repeated_once_one_is_available
 
 
 @pytest.mark.parametrize("url", [50], indirect=True)
-def test_the_wait_before_a_workflow_is_repeated_is_reported_and_ends_at_a_cancel(start, url, tmp_path):
+def test_a_workflow_waiting_for_a_connection_shows_in_the_health_check_and_can_be_cancelled(
+    start, url, tmp_path
+):
     start("--no-listen", "--no-maintenance", DATABASE_URL=url)
     echo.enqueue().result(timeout=MINUTE)
     allow_connections(0)
@@ -182,7 +184,9 @@ def test_a_connection_shortage_does_not_close_a_connection_with_an_open_iterator
 
 
 @pytest.mark.parametrize("url", [10], indirect=True)
-def test_code_whose_threads_need_more_connections_than_exist_fails_in_the_end(start, url, tmp_path):
+def test_a_run_whose_threads_need_more_connections_than_allowed_fails_without_affecting_the_next(
+    start, url, tmp_path
+):
     start("--no-listen", "--no-maintenance", DATABASE_URL=url)
     with pytest.raises(OperationalError, match="too many connections"):
         call.enqueue("count_on_too_many_threads", str(tmp_path / "marks")).result(timeout=MINUTE)

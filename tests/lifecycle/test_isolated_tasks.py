@@ -47,7 +47,9 @@ def count_sleeping_queries():
         return cursor.fetchone()[0]
 
 
-def test_a_task_is_stopped_at_its_limits_and_can_clean_up(start, jobs):
+def test_an_isolated_task_stops_at_its_time_or_memory_limit_and_can_clean_up_after_a_soft_timeout(
+    start, jobs
+):
     in_transaction, in_autocommit = jobs.clean_up.enqueue(True), jobs.clean_up.enqueue(False)
     in_coroutine, stubborn = jobs.clean_up_async.enqueue(), jobs.ignore_soft_timeout.enqueue()
     retried = jobs.hang_once.using(timeout=3).enqueue()
@@ -103,7 +105,7 @@ def test_a_cancel_kills_an_isolated_task_its_subprocesses_and_its_query(start, j
     assert wait_for(jobs.get_pid.enqueue()).status == "SUCCESSFUL"
 
 
-def test_a_task_whose_program_dies_in_a_restart_of_the_service_is_left_to_the_next_worker(
+def test_sigterm_to_a_worker_and_its_tasks_subprocesses_requeues_the_task_without_using_an_attempt(
     start, jobs, tmp_path
 ):
     result = jobs.convert.enqueue(str(tmp_path / "done"))
@@ -118,7 +120,7 @@ def test_a_task_whose_program_dies_in_a_restart_of_the_service_is_left_to_the_ne
     assert (get_errors(result), result.status) == ([], "SUCCESSFUL")
 
 
-def test_tasks_can_share_a_process_which_ends_with_a_killed_worker(start, jobs):
+def test_isolated_tasks_reuse_one_process_which_exits_when_the_worker_is_killed(start, jobs):
     worker = start("--slots=1")
     results = [jobs.get_reused_pid.enqueue(), jobs.get_reused_pid.using(timeout=60).enqueue()]
     (pid,) = {wait_for(result).return_value for result in results}

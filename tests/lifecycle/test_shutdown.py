@@ -102,7 +102,7 @@ def test_a_burst_worker_ends_when_every_queue_is_paused(start):
     assert run.status == Status.ENQUEUED
 
 
-def test_a_worker_whose_slots_are_all_stuck_exits_with_an_error_and_frees_their_limit(start):
+def test_a_worker_whose_slots_are_all_stuck_in_cancelled_runs_exits_and_frees_the_queues_capacity(start):
     Queue.objects.set("default", concurrency=2)
     *stuck, waiting = gated.enqueue_many([(("never",), {}), (("never",), {}), (("g",), {})])
     worker = start("--slots=2", "--shutdown-timeout=0")
@@ -129,7 +129,7 @@ def test_sigquit_logs_the_stack_of_every_thread_and_stops_nothing(start):
 
 
 @pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT, signal.SIGHUP], ids=lambda s: s.name)
-def test_a_stop_signal_at_any_moment_of_the_start_ends_the_worker(start, number):
+def test_a_stop_signal_at_any_point_during_startup_ends_the_worker(start, number):
     """Before the command runs, the signal ends the interpreter by its default; then it is the worker's."""
     gated.enqueue("g")
     workers = []

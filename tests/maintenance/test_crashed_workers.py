@@ -63,7 +63,7 @@ def test_recovery_requeues_a_dead_workers_runs_in_position_and_deletes_its_row(r
         assert (run.claim_token, run.executor_id, run.claim_seq, run.started_at) == (None, None, None, None)
 
 
-def test_a_dead_worker_is_listed_for_a_day_and_recorded_in_the_activity_of_its_runs(db):
+def test_recovery_lists_a_dead_worker_as_lost_for_a_day_and_names_it_in_its_runs_activity_logs(db):
     worker = ExecutorFactory.create(lost=True, hostname="web-1", pid=7)
     runs = running(3, worker)
     done = Recovery("default", LEASE, batch=2).run_once()

@@ -42,7 +42,7 @@ def ago(seconds: float) -> CombinedExpression:
 
 class TestDeadlines:
     @pytest.mark.parametrize("status", sorted(ACTIVE))
-    def test_a_run_past_its_deadline_is_cancelled_whatever_it_does(self, db, status):
+    def test_a_run_past_its_deadline_is_cancelled_in_any_unfinished_status(self, db, status):
         run = WorkflowFactory.create(status=status, deadline=ago(1), deduplication_id="k")
         assert cancel_overdue("default").timed_out == (run.id,)
         run.refresh_from_db()
@@ -96,7 +96,7 @@ class TestDeadlines:
             cursor.execute("SHOW idle_in_transaction_session_timeout")
             assert cursor.fetchone() == ("0",)
 
-    def test_a_process_that_is_frozen_between_two_statements_loses_its_locks(self, transactional_db):
+    def test_bounded_transaction_sets_a_one_minute_idle_in_transaction_timeout(self, transactional_db):
         with bounded_transaction("default"), connection.cursor() as cursor:
             cursor.execute("SHOW idle_in_transaction_session_timeout")
             assert cursor.fetchone() == ("1min",)

@@ -46,7 +46,7 @@ def test_due_runs_are_queued_in_the_order_of_their_due_times(db):
     assert (later.status, later.line) == (Status.DELAYED, None)
 
 
-def test_a_delayed_run_that_had_a_position_gets_it_back(db):
+def test_a_previously_queued_run_returns_to_its_old_queue_position_after_a_delay(db):
     first = echo.enqueue(1)
     returned = delayed(-1, seq=first.record.seq - 1)
     enqueue_delayed("default")

@@ -25,7 +25,7 @@ def let_expire():
     cancel_overdue("default")
 
 
-def test_a_run_whose_worker_died_continues_after_its_expiry(drain, die_once):
+def test_a_started_run_does_not_expire_after_it_is_recovered_from_a_dead_worker(drain, die_once):
     @workflow(name="dies")
     def body():
         die_once()
@@ -41,7 +41,7 @@ def test_a_run_whose_worker_died_continues_after_its_expiry(drain, die_once):
 
 
 @pytest.mark.parametrize("end", [ValueError("again"), Snooze(1)], ids=["a retry", "a snooze"])
-def test_a_run_that_is_retried_later_continues_after_its_expiry(drain, end):
+def test_a_started_run_does_not_expire_while_it_waits_for_a_retry(drain, end):
     ends = [end]
 
     @workflow(name="tries", max_attempts=2)
@@ -59,7 +59,7 @@ def test_a_run_that_is_retried_later_continues_after_its_expiry(drain, end):
     assert run.result() == "done"
 
 
-def test_a_run_that_waited_and_was_recovered_continues_after_its_expiry(drain):
+def test_a_run_that_slept_and_was_then_recovered_from_a_dead_worker_does_not_expire(drain):
     @workflow(name="waits")
     def body():
         sleep(3600)

@@ -149,7 +149,7 @@ def test_a_lease_far_in_the_future_is_cut_to_one_lease_period(set_clock_back):
     assert len(Recovery("default", 30).run_once().executors) == 1
 
 
-def test_the_deep_check_names_a_run_whose_timer_was_set_in_the_future(set_clock_back):
+def test_the_deep_health_check_reports_a_run_that_was_delayed_before_the_clock_was_set_back(set_clock_back):
     late = echo.using(delay=60).enqueue()
     set_clock_back(YEAR)
     intended = echo.using(delay=YEAR).enqueue()
@@ -186,7 +186,7 @@ def test_a_worker_gives_others_time_to_renew_their_leases_after_system_sleep():
 
 
 @pytest.mark.slow
-def test_a_worker_that_was_presumed_dead_does_not_overlap_its_own_step(worker):
+def test_a_worker_presumed_dead_repeats_a_step_only_after_its_earlier_call_has_returned(worker):
     events = []
     may_end = threading.Event()
 

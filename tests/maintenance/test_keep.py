@@ -49,7 +49,7 @@ def test_the_keep_option_sets_the_retention_period_of_each_run(drain, periods):
     assert stored() == {young.id, long.id, ordinary.id}
 
 
-def test_keep_does_not_apply_to_a_failed_run_but_does_to_its_successful_handler(drain):
+def test_the_keep_option_applies_to_a_successful_failure_handler_but_not_to_the_failed_run(drain):
     @workflow(keep=HOUR)
     def notify(run):
         pass

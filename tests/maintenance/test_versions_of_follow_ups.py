@@ -53,7 +53,7 @@ def shop(settings):
     return SimpleNamespace(run=run, log=log, work=work)
 
 
-def test_undos_and_handlers_wait_for_a_worker_of_their_version_while_there_is_one(shop):
+def test_undos_and_failure_handlers_are_left_to_a_live_worker_of_their_runs_app_version(shop):
     ExecutorFactory.create(app_version="1")
     control.cancel(shop.run.id)
     shop.work("2")
@@ -80,7 +80,7 @@ def test_undos_and_handlers_return_to_their_version_when_its_worker_restarts(sho
     assert shop.log == ["refund on 1", "close on 1"]
 
 
-def test_a_handler_stays_on_the_version_that_recorded_its_steps(shop):
+def test_a_failure_handler_that_has_started_continues_only_on_the_same_app_version(shop):
     control.cancel(shop.run.id)
     shop.work("1")
     handler = shop.run.follow_ups()[-1]

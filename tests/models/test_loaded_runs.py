@@ -55,7 +55,7 @@ def empty_the_tables():
 
 
 @pytest.mark.parametrize("format", ["json", "xml", "json of 0.3.0"])
-def test_a_run_that_waits_for_two_things_continues_after_loaddata(tmp_path, format):
+def test_a_run_that_waits_for_messages_on_two_topics_continues_after_loaddata(tmp_path, format):
     @workflow
     async def sign():
         return await asyncio.gather(arecv("first"), arecv("second"))

@@ -54,7 +54,7 @@ def test_a_queue_removed_from_settings_is_kept_and_becomes_editable(declare):
     assert (queue.concurrency, queue.code_owned) == (5, False)
 
 
-def test_the_default_queue_can_be_declared_too(declare):
+def test_the_settings_can_declare_limits_for_the_default_queue(declare):
     declare(default={"concurrency": 2})
     assert Queue.objects.get().concurrency == 2
 
@@ -125,7 +125,7 @@ def test_an_invalid_queue_setting_is_reported_with_its_key_and_creates_no_queue(
     assert Queue.objects.count() == 1
 
 
-def test_an_unconfigured_database_gets_queues_from_migrate_but_not_from_flush(settings):
+def test_a_database_other_than_the_configured_one_gets_queues_from_migrate_but_not_from_flush(settings):
     settings.DURABLE = {"DATABASE": "primary", "QUEUES": {"mail": {}}}
     emit_post_migrate_signal(verbosity=0, interactive=False, db="default")  # as flush does
     assert not Queue.objects.using("default").filter(name="mail").exists()

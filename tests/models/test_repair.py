@@ -76,7 +76,9 @@ def test_messages_keep_their_order_after_a_repair(repair, collect, restart_seque
     assert run.result(timeout=0) == ["before", "after"]
 
 
-def test_a_collision_of_primary_keys_is_not_mistaken_for_a_duplicate(collect, restart_sequences, execute):
+def test_send_fails_on_a_primary_key_collision_instead_of_dropping_the_message_as_a_duplicate(
+    collect, restart_sequences, execute
+):
     run = collect.enqueue()
     for number in range(20):
         send(run.id, number)
@@ -110,7 +112,9 @@ def test_a_lagging_sequence_is_repaired_even_behind_many_newer_runs(kind, collec
     assert echo.enqueue().record.seq > 5001
 
 
-def test_a_lag_is_found_after_the_application_has_written_to_a_replica(restart_sequences, execute):
+def test_a_lagging_sequence_is_detected_and_repaired_even_after_new_runs_were_enqueued_with_it(
+    restart_sequences, execute
+):
     echo.enqueue()
     execute("SELECT setval('durable_line_seq', 5000)")
     echo.using(delay=60, limit_key="account", ordered=True).enqueue()
@@ -151,7 +155,7 @@ def test_a_sequence_keeps_increasing_during_concurrent_repairs(execute):
     assert list_lags() == []
 
 
-def test_only_the_transaction_ids_of_another_server_are_replaced(execute):
+def test_repair_replaces_only_the_transaction_ids_that_came_from_another_server(execute):
     own = echo.enqueue().record
     echo.enqueue_many([((), {})] * 1100)
     WorkflowStatus.objects.exclude(pk=own.pk).update(enqueued_xid=10**12)
@@ -172,7 +176,9 @@ def limited_role(execute):
     execute(f"RESET ROLE; DROP OWNED BY {role}; DROP ROLE {role}")
 
 
-def test_a_role_can_send_from_sql_without_reading_messages(collect, limited_role, execute):
+def test_a_role_can_call_durable_send_without_select_permission_on_the_message_table(
+    collect, limited_role, execute
+):
     run = collect.enqueue()
     execute(f"REVOKE SELECT ON durable_message FROM {limited_role}; SET ROLE {limited_role}")
     sent = [execute("SELECT durable_send(%s, '1', '', %s)", run.id, key) for key in (None, "once", "once")]
@@ -196,7 +202,7 @@ def test_a_role_without_permission_to_repair_gets_instructions(
 
 @pytest.mark.slow
 @pytest.mark.parametrize("is_analyzed", [True, False])
-def test_a_large_healthy_database_is_not_scanned(is_analyzed, new_tables, execute):
+def test_repair_reads_few_rows_of_a_large_database_that_needs_no_repair(is_analyzed, new_tables, execute):
     for options in ({}, {"delay": 3600}, {"limit_key": "account", "ordered": True}):
         echo.using(**options).enqueue_many([((), {})] * 5000)
     if is_analyzed:

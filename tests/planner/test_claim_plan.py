@@ -41,19 +41,19 @@ class TestFinalPlan:
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w1"])
 
-    def test_a_full_fair_plan_is_final_if_no_group_is_picked_twice(self):
+    def test_a_fair_plan_is_final_once_its_slots_are_filled_from_distinct_groups(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w2"])
 
-    def test_a_full_fair_plan_is_not_final_while_an_idle_group_may_be_unread(self):
+    def test_a_fair_plan_that_picks_a_group_twice_is_not_final_while_an_idle_group_may_be_unread(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a"), ended=False)
         assert not planner.is_final
         planner.read([row(9, "b")], ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w9"])
 
-    def test_a_full_plan_is_final_once_reading_reaches_a_lower_priority(self):
+    def test_a_fair_plan_with_all_slots_filled_is_final_once_a_lower_priority_row_is_read(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read([row(1, "a", rank=-1), row(2, "a", rank=-1), row(3, "a")], ended=False)
         assert planner.is_final
@@ -76,12 +76,12 @@ class TestExclusions:
     def test_a_full_limit_key_is_excluded_from_the_first_read(self):
         assert Planner(FreeCapacity(1, keys={"a": 0, "b": 1})).exclusions == (["a"], [], [])
 
-    def test_a_limit_key_that_the_plan_fills_is_excluded_in_default_order(self):
+    def test_without_fairness_a_limit_key_that_the_plan_fills_is_excluded_from_later_reads(self):
         planner = Planner(FreeCapacity(3, keys={"a": 1}))
         planner.read(rows_of("a", "a"), ended=False)
         assert planner.exclusions.keys == ["a"]
 
-    def test_a_limit_key_filled_by_a_busy_group_is_not_excluded_in_fair_order(self):
+    def test_with_fairness_a_filled_limit_key_is_still_read_in_case_a_less_busy_group_needs_it(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"p:a": 1})
         planner.read([row(1, "k", "a")], ended=False)
         assert planner.exclusions.keys == []
@@ -93,7 +93,7 @@ class TestExclusions:
         planner.read(rows_of("k", "k"), ended=False)
         assert planner.exclusions == ([], [], ["k:k"])
 
-    def test_a_full_null_partition_is_excluded_as_none(self):
+    def test_exclusions_list_none_when_rows_without_a_partition_key_reach_the_partition_limit(self):
         planner = Planner(FreeCapacity(3, partition=PartitionCapacity(1)))
         planner.read([row(1), row(2, "k"), row(3, None, "a")], ended=False)
         assert (planned(planner), planner.exclusions.partitions) == (["w1", "w3"], [None, "a"])
@@ -113,7 +113,7 @@ class TestExclusions:
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
         assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
 
-    def test_a_read_requested_before_a_restart_does_not_move_the_cursor(self):
+    def test_a_read_requested_before_a_recount_reset_the_cursor_does_not_advance_it(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
         assert planner.cursor == (0, 5)
@@ -226,7 +226,7 @@ class TestGroupListing:
         planner.read_group("", [row(3)], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2", "w3"])
 
-    def test_a_stale_read_does_not_advance_a_group_that_is_being_reread(self):
+    def test_a_read_requested_before_a_recount_does_not_advance_the_position_of_its_group(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
         planner.directory({"p:a": (0, 1)}, complete=True)
         seek = planner.next_groups[0]

@@ -74,7 +74,7 @@ def test_picked_rows_are_in_strictly_increasing_rank_order(block):
 
 
 @pytest.mark.parametrize("block", range(3))
-def test_a_plan_stays_open_only_if_another_row_could_change_it(block):
+def test_a_plan_that_is_not_final_could_still_be_changed_by_an_unread_row(block):
     for seed in worlds(block):
         world = random_world(seed)
         if world.capacity.partition is not None and world.capacity.partition.is_full:

@@ -69,7 +69,7 @@ def by_formula(rows: list[Candidate], capacity: FreeCapacity, busy: dict[str, in
 
 
 @pytest.mark.parametrize("fair", [False, True])
-def test_the_reference_implementation_matches_a_formula_for_rows_with_one_key(fair):
+def test_the_reference_implementation_matches_a_closed_formula_for_rows_without_partitions(fair):
     for seed in range(500):
         rng = random.Random(seed)
         keys = [None, *"abcde"[: rng.randint(1, 5)]]

@@ -230,7 +230,7 @@ def test_starting_a_child_and_suspending_for_its_result_is_one_round_trip(bench,
 
 
 @pytest.mark.parametrize("order", [("w", "sender"), ("sender", "w")], ids=" ".join)
-def test_a_message_reaches_a_run_that_would_suspend_in_the_same_batch(bench, order):
+def test_a_message_is_received_if_the_send_and_the_recipients_suspend_are_written_in_one_batch(bench, order):
     runs = {"w": bench.claim(lambda: recv()), "sender": bench.claim(lambda: send("w", "hello"), "sender")}
     for run_id in order:
         bench.execute(runs[run_id], writes=2 if run_id == "w" else 1)
@@ -289,7 +289,7 @@ def test_a_run_that_gets_no_quick_reply_is_suspended_and_woken_by_a_later_one(be
     assert continue_run() == Completed("2")
 
 
-def test_a_locked_receiver_delays_only_its_sender_and_is_woken_afterwards(race, bench):
+def test_a_send_to_a_locked_run_delays_only_the_sender_and_wakes_the_recipient_after_the_unlock(race, bench):
     execute_claimed(bench.claim(lambda: recv()))
     with race.holding(lock, "w"):
         bench.start(lambda: send("w", "hello"), "sender")
@@ -303,7 +303,7 @@ def test_a_locked_receiver_delays_only_its_sender_and_is_woken_afterwards(race, 
 @pytest.mark.parametrize(
     "wait", [lambda run: run.result(), lambda run: get_event(run, "stage")], ids=["result", "event"]
 )
-def test_a_locked_run_delays_only_the_run_that_waits_for_it_and_still_wakes_it(race, bench, wait):
+def test_waiting_for_a_locked_run_delays_only_the_waiter_which_is_still_woken_later(race, bench, wait):
     awaited = bench.claim(lambda: set_event("stage", 1) or 1, "awaited")
     handle = control.handle("awaited")
     with race.holding(lock, "awaited"):
@@ -359,7 +359,9 @@ def test_a_batch_that_is_repeated_after_a_lost_response_takes_effect_once(bench,
 
 
 @pytest.mark.parametrize("messages", [["first"], ["first", "second"]], ids=len)
-def test_a_repeated_batch_returns_the_message_that_it_received_and_does_not_suspend(bench, messages):
+def test_recv_consumes_one_message_and_does_not_suspend_if_its_batch_is_resent_after_a_lost_response(
+    bench, messages
+):
     run = bench.claim(lambda: recv())
     for message in messages:
         send("w", message)
@@ -409,7 +411,7 @@ def test_a_commit_hook_of_a_receiver_that_raises_affects_no_other_run(bench, lis
 
 
 @pytest.mark.parametrize("waker", ["message", "result", "child"])
-def test_a_worker_claims_the_run_that_its_batch_made_ready_without_a_notification(bench, waker):
+def test_a_worker_needs_no_notification_to_claim_a_run_that_its_own_writes_woke_or_enqueued(bench, waker):
     wake, wait = {
         "message": (lambda: send("waiter", "hello"), lambda: recv()),
         "result": (lambda: None, lambda: gather("w")),

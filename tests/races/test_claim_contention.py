@@ -97,7 +97,7 @@ def test_a_claim_with_woken_runs_does_not_wait_for_other_workers(peer):
     assert ids(claimer.claim(HERE, 2)) == [woken.id, "w1"]
 
 
-def test_waiting_leaves_the_users_own_lock_timeout_in_force(transactional_db):
+def test_waiting_for_other_workers_claims_does_not_change_the_transactions_lock_timeout(transactional_db):
     with transaction.atomic(), connection.cursor() as cursor:
         cursor.execute("SET LOCAL lock_timeout = '7s'")
         wait_for_peers()
@@ -105,7 +105,7 @@ def test_waiting_leaves_the_users_own_lock_timeout_in_force(transactional_db):
         assert cursor.fetchone()[0] == "7s"
 
 
-def test_a_lock_timeout_outside_the_wait_for_another_worker_is_raised(monkeypatch):
+def test_a_claim_raises_lock_errors_that_do_not_come_from_waiting_for_another_worker(monkeypatch):
     line("k", queue="there", first=9)
     QueueFactory(name="there")
     claimer = Claimer(uuid4(), "default")

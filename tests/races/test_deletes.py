@@ -33,7 +33,7 @@ def test_a_send_to_a_run_that_is_being_deleted_raises_workflow_not_found(race):
     assert not Message.objects.exists()
 
 
-def test_a_delete_that_waits_for_a_retry_leaves_the_run_alone(race):
+def test_a_delete_blocked_by_a_concurrent_retry_does_not_delete_the_retried_run(race):
     run = WorkflowFactory.create(status=Status.ERROR).id
     with race.holding(control.retry, [run]):
         deletion = race.blocked(control.delete, [run, "another"])

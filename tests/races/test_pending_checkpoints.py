@@ -156,7 +156,7 @@ def test_an_execution_superseded_before_its_last_step_and_outcome_are_written_wr
     assert (slot.told, status(), steps()) == ([False], Status.PENDING, [])
 
 
-def test_a_cancel_between_the_last_step_and_the_outcome_is_kept(slot):
+def test_a_run_cancelled_before_its_last_step_and_outcome_are_written_stays_cancelled(slot):
     slot.begin(lambda: plain())
     slot.await_writes(2)
     cancel()
@@ -191,7 +191,7 @@ def test_a_workflow_that_catches_superseded_cannot_run_more_steps(slot):
     assert [type(error) for error in raised] == [Superseded] * 3
 
 
-def test_the_outcome_waits_with_the_checkpoint_for_a_row_that_is_locked(race, slot):
+def test_neither_the_last_checkpoint_nor_the_outcome_is_written_until_the_runs_row_is_unlocked(race, slot):
     slot.begin(lambda: plain())
     slot.await_writes(2)
     with race.holding(lock, "w"):
@@ -202,7 +202,7 @@ def test_the_outcome_waits_with_the_checkpoint_for_a_row_that_is_locked(race, sl
     assert (slot.told, status(), steps()) == ([True], Status.SUCCESS, [1])
 
 
-def test_a_failed_step_is_recorded_before_a_retry_of_the_run_drops_it(served):
+def test_an_automatic_retry_of_a_run_keeps_its_successful_step_and_discards_the_failed_one(served):
     def body() -> None:
         plain()
         broken()

@@ -69,7 +69,7 @@ def test_start_executes_the_run_on_another_thread_of_the_same_process():
     assert thread.startswith("durable-start")
 
 
-def test_nothing_starts_before_the_commit_or_after_a_rollback():
+def test_start_in_a_transaction_executes_the_run_only_if_and_when_the_transaction_commits():
     with transaction.atomic():
         run = echo.start(1)
         assert run.status == Status.ENQUEUED
@@ -100,7 +100,7 @@ def test_a_started_run_stays_queued_if_its_queue_or_limit_changes_before_the_com
     assert run.status == Status.ENQUEUED
 
 
-def test_start_registers_the_process_only_while_a_run_is_executing():
+def test_start_keeps_an_executor_row_only_while_its_run_executes():
     held, go = threading.Event(), threading.Event()
 
     @step
@@ -177,7 +177,7 @@ def test_start_registers_the_process_again_after_it_was_presumed_dead(frozen, ca
     assert not Executor.objects.exists()
 
 
-def test_a_process_gets_a_new_lease_if_its_lease_cannot_be_renewed(frozen):
+def test_a_process_that_called_start_registers_a_new_executor_if_its_lease_was_lost(frozen):
     frozen.process._renew_at = 0.0
     frozen.process.tick()
     assert Executor.objects.get().id == frozen.process._heartbeat.executor != frozen.lost
@@ -185,7 +185,9 @@ def test_a_process_gets_a_new_lease_if_its_lease_cannot_be_renewed(frozen):
     assert not Executor.objects.exists()
 
 
-def test_a_process_drops_its_registration_even_if_the_row_cannot_be_deleted(monkeypatch, caplog):
+def test_start_forgets_its_executor_after_the_run_even_if_the_executor_row_cannot_be_deleted(
+    monkeypatch, caplog
+):
     @declare
     def returns():
         return 1
@@ -211,7 +213,7 @@ def test_a_started_run_is_suspended_during_a_long_sleep():
     assert (run.status, run.record.executor_id) == (Status.WAITING, None)
 
 
-def test_a_workflow_gets_its_arguments_as_they_were_given_once_the_database_is_back():
+def test_a_replay_after_an_outage_gets_the_original_arguments_even_if_the_workflow_mutated_them():
     cuts = []
 
     @declare
@@ -241,7 +243,7 @@ def test_an_execution_that_crashes_is_logged_and_its_run_is_deferred_for_a_worke
 
 
 @pytest.mark.parametrize("limits", [{"concurrency": 1}, {"worker_concurrency": 2}])
-def test_start_refuses_a_limited_or_missing_queue_a_limit_key_and_a_delay(limits):
+def test_start_rejects_a_delay_a_missing_queue_and_a_queue_or_key_that_has_limits(limits):
     Queue.objects.create(name="tight", **limits)
     Limit.objects.create(key="limited", max_running=1)
     for options in ({"queue": "tight"}, {"queue": "not there"}, {"limit_key": "limited"}, {"delay": 1}):

@@ -51,7 +51,7 @@ def test_a_claim_skips_a_limit_key_that_a_step_has_locked(sides):
     assert (ids(claims), claims.peer_at_work, ids(claim())) == ([], True, [])
 
 
-def test_a_hold_that_is_lifted_in_an_open_transaction_wakes_a_run_that_suspends_meanwhile(race, monkeypatch):
+def test_lifting_a_hold_on_a_limit_key_wakes_a_run_that_suspends_before_the_lift_commits(race, monkeypatch):
     call = step(name="call", limit_key="k")(lambda: None)
     run = workflow(name="test.held")(lambda: call()).enqueue()
     Limit.objects.hold("k", 3600)

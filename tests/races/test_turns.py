@@ -36,7 +36,9 @@ def take_snapshot(level="REPEATABLE READ"):
 
 @pytest.mark.parametrize("level", ["READ COMMITTED", "REPEATABLE READ"])
 @pytest.mark.parametrize("function", [ordered, follow])
-def test_a_run_starts_although_the_one_ahead_ended_before_its_enqueue_committed(race, level, function):
+def test_an_ordered_run_starts_even_if_its_predecessor_ended_before_the_enqueue_committed(
+    race, level, function
+):
     running, caller = claim_only(function.enqueue()), race.side()
     caller.begin()
     caller.do(take_snapshot, level)
@@ -47,7 +49,7 @@ def test_a_run_starts_although_the_one_ahead_ended_before_its_enqueue_committed(
     claim_only(second)
 
 
-def test_cancelling_an_ordered_run_unblocks_one_enqueued_after_the_cancel_snapshot(race):
+def test_cancelling_an_ordered_run_unblocks_a_successor_that_the_cancelling_transaction_cannot_see(race):
     first, canceller = ordered.using(delay=60).enqueue(), race.side()
     assert claim() == []
     canceller.begin()
@@ -60,7 +62,7 @@ def test_cancelling_an_ordered_run_unblocks_one_enqueued_after_the_cancel_snapsh
     claim_only(second)
 
 
-def test_transactions_that_enqueue_keys_in_opposite_orders_do_not_wait(race):
+def test_transactions_that_enqueue_ordered_runs_for_two_keys_in_opposite_orders_do_not_block(race):
     one, other = race.side(), race.side()
     one.begin()
     other.begin()
@@ -136,7 +138,7 @@ def test_on_duplicate_follow_creates_a_new_run_if_the_first_started_after_the_sn
     assert caller.do(follow.enqueue, 2) != run
 
 
-def test_a_caller_keeps_no_lock_on_a_run_that_started_while_it_waited(race):
+def test_a_duplicate_enqueue_keeps_no_lock_on_the_existing_run_if_a_worker_claims_it_first(race):
     first, worker, caller = follow.enqueue(1), race.side(), race.side()
     pass_turns("default")
     enqueue_delayed("default")

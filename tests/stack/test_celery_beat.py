@@ -100,7 +100,7 @@ def test_an_imported_task_keeps_its_times_arguments_and_options(project, run):
     assert found["rows"]["cron"][2:] == ["30 9 * mar mon,fri", "Asia/Tokyo"]
 
 
-def test_a_task_whose_meaning_would_change_stays_enabled_and_blocks_no_other(run):
+def test_import_beat_leaves_tasks_that_it_cannot_convert_enabled_in_beat_and_imports_the_rest(run):
     said, found = run("""
         now = datetime.now(UTC)
         add("good")
@@ -139,7 +139,7 @@ def test_a_task_whose_meaning_would_change_stays_enabled_and_blocks_no_other(run
 
 
 @pytest.mark.parametrize("use_tz", [False, True])
-def test_without_time_zones_a_task_keeps_the_times_that_beat_gives_it(project, run, use_tz):
+def test_import_beat_keeps_a_tasks_run_times_when_beat_is_not_time_zone_aware(project, run, use_tz):
     project.write("settings.py", f"USE_TZ, TIME_ZONE = {use_tz}, 'Asia/Shanghai'")
     project.write("settings.py", "DJANGO_CELERY_BEAT_TZ_AWARE = False")
     _, found = run("""

@@ -45,7 +45,7 @@ def shop(project):
     return add_celery(project)
 
 
-def test_celerys_command_and_django_health_check_see_a_worker_until_it_ends(shop):
+def test_celery_inspect_and_django_health_check_see_a_worker_only_while_it_is_alive(shop):
     def celery(*arguments):
         process = shop.start("-m", "celery", "-A", "app", *arguments)
         return process.output if process.wait() == 0 else None
@@ -154,7 +154,7 @@ def test_sentrys_cron_monitors_get_check_ins(shop):
     worker.says("hourly is ok")
 
 
-def test_celery_once_is_reported_and_works_if_tasks_are_sent_on_commit(shop):
+def test_celery_once_triggers_a_check_message_and_works_if_tasks_are_sent_on_commit(shop):
     tasks = """
         from celery_once import QueueOnce
         from app import app

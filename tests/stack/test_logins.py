@@ -163,7 +163,9 @@ def test_a_celery_task_is_left_to_a_worker_with_the_new_password(shop, postgres,
 
 
 @pytest.mark.parametrize("pool", [False, {"max_size": 22, "timeout": 2}], ids=["direct", "pool"])
-def test_a_worker_without_connections_fails_its_probe_until_it_can_log_in(shop, postgres, project, pool):
+def test_a_worker_that_cannot_log_in_to_the_database_fails_its_health_probe_until_it_can(
+    shop, postgres, project, pool
+):
     project.write("settings.py", f"DATABASES['default'].update(OPTIONS={{'pool': {pool}}}, CONN_MAX_AGE=0)")
     worker = shop.start_worker()
     postgres.query("ALTER ROLE shop NOLOGIN")
@@ -176,7 +178,9 @@ def test_a_worker_without_connections_fails_its_probe_until_it_can_log_in(shop, 
     worker.until(lambda: shop.list_runs("SUCCESS") and not shop.fails_probe())
 
 
-def test_a_worker_that_fetches_tokens_claims_again_once_it_gets_a_valid_one(shop, postgres, project):
+def test_a_worker_that_logs_in_with_tokens_resumes_claiming_once_it_gets_a_valid_token(
+    shop, postgres, project
+):
     project.write("tokens/base.py", TOKEN_BACKEND)
     project.write("settings.py", "DATABASES['default']['ENGINE'] = 'tokens'")
     (project.folder / "token").write_text("old")

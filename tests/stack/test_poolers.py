@@ -36,7 +36,7 @@ def test_idle_connections_of_the_pooler_do_not_keep_a_worker_from_starting(
 
 
 @pytest.mark.parametrize(("mode", "listens"), [("transaction", False), ("session", True)])
-def test_listen_is_sent_only_if_the_pooler_keeps_the_session(
+def test_the_listener_sends_listen_only_if_pgbouncer_is_in_session_mode(
     postgres, project, start_pgbouncer, mode, listens
 ):
     postgres.set("log_statement", "all")

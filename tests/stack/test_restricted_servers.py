@@ -31,7 +31,9 @@ def test_a_worker_claims_without_cursors_if_a_function_they_need_is_denied(postg
     assert output.count("pg_control_checkpoint") == 1
 
 
-def test_a_worker_counts_the_connections_of_other_roles(postgres, shop, cleanup):
+def test_the_warning_about_missing_connections_accounts_for_those_used_by_other_roles(
+    postgres, shop, cleanup
+):
     postgres.query("ALTER DATABASE shop CONNECTION LIMIT 20")
     for _ in range(12):
         cleanup.enter_context(psycopg.connect(postgres.url("shop")))

@@ -3,7 +3,9 @@
 from __future__ import annotations
 
 
-def test_a_replica_that_was_held_back_loses_the_later_commits(postgres, replica, start_pgbouncer):
+def test_promoting_a_replica_loses_the_commits_made_after_its_replication_was_stopped(
+    postgres, replica, start_pgbouncer
+):
     pooler = start_pgbouncer()
     pooler.query("CREATE TABLE numbers AS SELECT 1 AS n")
     replica.hold_back()

@@ -184,7 +184,9 @@ def project(project, postgres):
 
 
 @pytest.mark.parametrize("setup", SETTINGS)
-def test_jobs_see_the_same_sessions_as_on_new_connections(project, postgres, start_pgbouncer, setup):
+def test_a_job_sees_the_same_session_state_in_a_worker_as_on_a_new_django_connection(
+    project, postgres, start_pgbouncer, setup
+):
     project.write("settings.py", SETTINGS[setup])
     project.write("app/models.py", RECEIVER)
     if setup == "tenants":

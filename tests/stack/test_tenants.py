@@ -335,7 +335,7 @@ report([handle.result(timeout=120), control.replay(handle.id).divergence])
 
 
 @pytest.mark.parametrize("execute", ["worker", "drain"])
-def test_a_workflow_can_visit_other_tenants(shop, execute):
+def test_a_workflow_can_enter_another_tenants_schema_and_then_returns_to_its_own(shop, execute):
     source = f"""
 with schema_context("red"):
     runs = [sync_visit.enqueue("blue"), async_visits.enqueue(["blue", "public"])]
@@ -359,7 +359,7 @@ with schema_context("blue"):
     assert run(shop, source, LIMIT_SET_CALLS="1") == ["blue", None, "public", None, "public"]
 
 
-def test_runs_of_different_tenants_share_a_connection_and_enter_each_hook_once(shop):
+def test_runs_of_different_tenants_share_a_connection_and_enter_each_context_hook_once(shop):
     source = f"""
 runs = []
 for schema in {SCHEMAS} * 4:
@@ -385,7 +385,7 @@ with schema_context("red"):
     assert run(shop, f"drain(); report(retrieve({run_id!r}).result(timeout=0))") == "red"
 
 
-def test_a_run_keeps_its_schema_on_a_worker_that_still_has_the_copy_of_the_hook(shop):
+def test_a_run_keeps_its_schema_on_a_worker_that_still_uses_a_custom_tenant_hook(shop):
     source = """
 with schema_context("red"):
     report(sync_child.enqueue().id)
@@ -396,7 +396,7 @@ with schema_context("red"):
     assert run(shop, source, HOOK="shop.context.Tenant") == "red"
 
 
-def test_releases_without_the_hook_may_not_claim_a_run_of_a_tenant(shop):
+def test_a_tenants_run_sets_min_format_to_exclude_releases_without_the_tenant_hook(shop):
     source = """
 from django.db import transaction
 
@@ -413,7 +413,7 @@ with schema_context("red"), transaction.atomic():
     assert run(shop, source) == [6, 6, 6]
 
 
-def test_a_workflow_can_switch_between_tenants(shop):
+def test_a_workflow_enqueued_without_a_tenant_can_work_in_each_tenants_schema_in_turn(shop):
     source = f"""
 from shop.workflows import report_on_all
 run = report_on_all.enqueue({SCHEMAS})

@@ -94,7 +94,7 @@ def get(port):
 
 
 @pytest.mark.parametrize("name", SERVERS)
-def test_the_worker_executes_runs_and_drains_when_the_server_stops(site, postgres, name):
+def test_a_worker_in_a_web_server_finishes_its_current_run_when_the_server_gets_sigterm(site, postgres, name):
     site.python("""
         from django.core.management import call_command
         from app.workflows import invoice

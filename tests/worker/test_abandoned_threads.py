@@ -58,7 +58,9 @@ def wait_until_the_function_has_ended(worker):
 
 @pytest.mark.parametrize("way", WAYS)
 @pytest.mark.parametrize("is_async", [False, True])
-def test_a_cancelled_run_is_undone_only_after_its_call_has_returned(worker, provider, way, is_async):
+def test_the_undo_of_a_cancelled_run_starts_only_after_the_steps_thread_has_returned(
+    worker, provider, way, is_async
+):
     refunds = []
 
     @step
@@ -119,7 +121,7 @@ def test_a_run_is_not_suspended_while_a_step_that_timed_out_still_has_a_thread(w
     assert run.status == Status.WAITING
 
 
-def test_a_thread_that_outlives_a_failed_branch_is_reported_until_it_returns(
+def test_a_run_is_reported_as_stuck_while_a_steps_thread_outlives_the_failed_workflow(
     worker,
     provider,
     monkeypatch,

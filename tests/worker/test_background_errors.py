@@ -89,7 +89,7 @@ def _log_everything(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
         yield
 
 
-def test_each_kind_of_error_is_logged_once_and_so_is_the_recovery(run, caplog):
+def test_a_service_logs_each_type_of_error_once_and_logs_when_it_works_again(run, caplog):
     run(fail(ValueError()), fail(ValueError()), fail(KeyError()), ask)
     assert told(caplog) == [("failure", "ERROR"), ("failure", "ERROR"), ("recovered", "INFO")]
     assert "after 3 failures" in caplog.text
@@ -158,7 +158,7 @@ def test_a_failing_service_does_not_block_other_services_on_its_thread():
     assert service_thread.stop(LONGEST)
 
 
-def test_a_wake_does_not_shorten_the_pause_after_a_failure(monkeypatch):
+def test_waking_a_failed_service_does_not_shorten_its_pause_before_the_retry(monkeypatch):
     clock = StillClock(monkeypatch, "worker.services.base")
     failures = threading.Semaphore(0)
 
@@ -223,7 +223,7 @@ def test_cutting_the_connection_frees_a_service_that_is_stuck_in_a_query(caplog)
             pass
 
 
-def test_an_error_in_the_finish_of_one_service_does_not_keep_the_next_from_finishing(caplog):
+def test_an_error_in_one_services_finish_method_does_not_skip_that_of_the_next_service(caplog):
     class Clumsy(Script):
         def finish(self) -> None:
             raise ValueError("too late")

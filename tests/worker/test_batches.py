@@ -95,7 +95,7 @@ def test_a_batch_whose_commit_gets_no_response_takes_effect_once(worker, is_comm
     assert amounts() == [1] * 6
 
 
-def test_retried_batches_are_not_mistaken_for_a_lost_commit(worker):
+def test_retrying_a_batch_in_ain_batches_does_not_cause_a_replay_of_the_workflow(worker):
     calls, executions = [], []
 
     @step(atomic=True, max_attempts=2, interval=0)

@@ -73,7 +73,7 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
         assert cursor.rowcount == 1
 
 
-def test_slots_freed_during_a_batch_write_are_available_to_its_claim():
+def test_a_claim_sent_with_a_batch_of_writes_counts_slots_that_were_freed_at_the_last_moment():
     Queue.objects.set("default", fair=True)
     ready(12)
     worker = Worker()
@@ -136,7 +136,7 @@ def test_a_claim_takes_woken_runs_first_and_fills_the_remaining_slots_with_queue
 
 
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
-def test_a_claim_with_a_batch_leaves_the_commit_synchronous(limits):
+def test_a_claim_sent_with_a_batch_of_writes_does_not_turn_off_synchronous_commit(limits):
     Queue.objects.set("default", **limits)
     ready(1)
     claimer = Claimer(ExecutorFactory.create().id, "default")
@@ -153,7 +153,9 @@ def test_a_claim_with_a_batch_leaves_the_commit_synchronous(limits):
 @pytest.mark.parametrize("cursors", ["never", "always"])
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 9}], ids=["unplanned", "planned"])
 @pytest.mark.parametrize("is_empty", [False, True])
-def test_runs_that_a_batch_enqueues_are_claimed_without_a_poll(settings, cursors, limits, is_empty):
+def test_a_run_requeued_by_a_batch_of_writes_is_claimed_without_another_poll(
+    settings, cursors, limits, is_empty
+):
     """A released run, like a child, has the id of the claim's own transaction, and lies before the cursor."""
     settings.DURABLE = {"CURSORS": cursors}
     Queue.objects.set("default", **limits)

@@ -157,7 +157,7 @@ def test_an_invalid_option_is_refused_with_a_short_message_that_names_it(argumen
     assert len(told) < 300
 
 
-def test_a_queue_that_is_named_twice_counts_once():
+def test_a_queue_given_twice_on_the_command_line_is_listed_once_in_the_options():
     assert build_options(parse("--queue=a", "--queue=a")).queues == ("a",)
 
 
@@ -395,7 +395,7 @@ def test_a_memory_limit_is_rejected_if_memory_cannot_be_measured(monkeypatch, ca
 
 
 @pytest.mark.django_db(transaction=True)
-def test_call_command_accepts_timedeltas_and_logs_a_single_slot(capsys):
+def test_run_queues_accepts_timedelta_options_and_logs_1_slot_in_the_singular(capsys):
     run = run_in(Status.ENQUEUED)
     durations = {"shutdown_timeout": timedelta(seconds=5), "poll_interval": timedelta(seconds=0.05)}
     call_command("run_queues", burst=True, slots=1, format="text", verbosity=1, **durations)

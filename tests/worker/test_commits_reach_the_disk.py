@@ -39,7 +39,7 @@ def write_in_every_way():
     set_event("stage", 1)
 
 
-def test_run_writes_commit_synchronously_even_if_the_session_disables_it():
+def test_a_runs_writes_commit_synchronously_even_if_the_session_turns_off_synchronous_commit():
     write_in_every_way.enqueue()
     with connection.cursor() as cursor:
         cursor.execute(f"{RECORD_COMMITS} SET synchronous_commit = off")

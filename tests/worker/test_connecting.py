@@ -146,7 +146,7 @@ def test_a_permanent_connection_error_is_also_reported_with_a_connection_pool(re
     assert connect(HOST="127.0.0.1", PORT=refusers[0].port, OPTIONS={"pool": True})
 
 
-def test_an_unreachable_server_is_an_outage(connect):
+def test_an_unreachable_server_is_not_treated_as_a_permanent_connection_error(connect):
     with socket.create_server(("127.0.0.1", 0)) as closed:
         port = closed.getsockname()[1]
     assert connect(HOST="127.0.0.1", PORT=port) is None

@@ -47,7 +47,7 @@ def test_a_pool_that_is_too_small_logs_how_many_connections_are_missing(pool, ca
     assert f"{needed - MIN_CONNECTIONS_TO_LISTEN} are missing" in record.message
 
 
-def test_a_pool_of_the_default_size_turns_listening_off(pool):
+def test_a_worker_does_not_listen_for_notifications_with_a_connection_pool_of_the_default_size(pool):
     pool(True)
     assert fit_to_connections(OPTIONS).listens is False
 
@@ -61,7 +61,7 @@ def test_a_pool_that_leaves_no_connection_for_a_run_is_refused(pool):
         fit_to_connections(OPTIONS)
 
 
-def test_the_processes_of_isolated_steps_are_counted_once_such_a_step_is_declared(monkeypatch):
+def test_count_connections_adds_a_connection_per_slot_once_an_isolated_step_is_declared(monkeypatch):
     declared: set[str] = set()
     for module in ("registry", "worker.startup"):
         monkeypatch.setattr(f"django_durable.{module}.isolated_steps", declared)

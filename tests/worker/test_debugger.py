@@ -126,13 +126,13 @@ def test_a_reload_and_ctrl_c_at_the_prompt_leave_the_terminal_usable(project):
         assert termios.tcgetattr(terminal.device)[3] & termios.ECHO
 
 
-def test_several_processes_skip_breakpoints_and_say_how_to_get_a_prompt(project):
+def test_a_worker_with_several_processes_skips_breakpoints_and_says_how_to_get_a_debugger_prompt(project):
     with closing(Terminal(project, "--processes=2")) as terminal:
         terminal.expect(b"without --processes")
         terminal.expect(b"succeeded")
 
 
-def test_a_worker_without_input_says_how_to_get_a_prompt(project, server):
+def test_a_worker_without_a_terminal_skips_breakpoints_and_says_how_to_get_a_debugger_prompt(project, server):
     output = project.manage("run_queues", "--burst")
     assert output.count("in a terminal") == 4
     assert server.value("SELECT status FROM durable_workflow_status") == "SUCCESS"

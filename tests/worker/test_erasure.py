@@ -27,7 +27,7 @@ def customers(transactional_db):
     return [Customer.objects.create() for _ in range(5)]
 
 
-def test_only_the_erased_customers_are_refunded_and_each_of_them_once(customers):
+def test_erasing_customers_undoes_each_of_their_runs_once_and_leaves_other_customers_runs_alone(customers):
     charged, refunded = [], []
 
     @step

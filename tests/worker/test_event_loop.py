@@ -124,7 +124,7 @@ def server_process():
         return cursor.fetchone()[0]
 
 
-def test_a_context_variable_that_a_workflow_sets_stays_with_its_run(worker):
+def test_a_context_variable_set_by_a_workflow_is_visible_to_its_steps_but_not_to_other_runs(worker):
     @step
     async def name():
         return tenant.get()
@@ -215,7 +215,7 @@ def test_an_async_run_interrupted_by_shutdown_gets_no_outcome(worker):
     assert (handle.status, ended) == (Status.PENDING, [True])
 
 
-def test_a_run_that_was_cancelled_is_stopped_where_it_awaits(worker):
+def test_a_cancelled_async_run_gets_cancelled_error_at_its_current_await(worker):
     entered, seen = threading.Event(), []
 
     @workflow
@@ -315,7 +315,7 @@ def test_a_call_that_blocks_the_loop_is_reported_once_with_its_run_and_line(work
     assert "let_go.wait(LONGEST)" in record.getMessage()
 
 
-def test_async_steps_of_a_blocking_workflow_run_on_the_same_loop(worker):
+def test_async_steps_of_a_sync_workflow_run_on_the_workers_event_loop(worker):
     @step
     async def where():
         await sync_to_async(server_process)()
@@ -406,7 +406,7 @@ def test_a_cancel_reaches_a_step_that_the_workflow_does_not_await_itself(worker,
     worker.await_ends(1)
 
 
-def test_hundreds_of_runs_that_only_wait_all_run_at_once():
+def test_a_worker_executes_hundreds_of_awaiting_async_runs_concurrently():
     count = 400
     barrier = asyncio.Barrier(count)
 

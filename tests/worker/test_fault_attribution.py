@@ -56,7 +56,7 @@ def test_a_connection_error_swallowed_by_a_step_does_not_fail_the_next_call(work
 
 
 @pytest.mark.parametrize(("ends_all", "status"), [(True, Status.SUCCESS), (False, Status.ERROR)])
-def test_a_step_is_blamed_for_lost_connections_only_if_it_alone_loses_them(
+def test_repeated_connection_losses_fail_a_step_only_if_the_workers_other_connections_survive(
     worker, monkeypatch, ends_all, status
 ):
     monkeypatch.setattr(retry, "LOSS_BACKOFF", Backoff(0.02, 5.0))
@@ -106,7 +106,7 @@ def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings,
     assert [run.result(timeout=30) for run in runs] == ["alone"] * 3
 
 
-def test_other_runs_suspected_of_crashing_are_requeued_before_one_starts(worker, settings):
+def test_of_two_runs_suspected_of_crashing_workers_one_is_requeued_before_the_other_starts(worker, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
 
     @workflow(name="test.suspect")

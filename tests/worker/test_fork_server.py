@@ -91,7 +91,7 @@ def test_a_project_with_a_connection_pool_is_loaded_once(project, enqueue):
     assert output.count("loading the project") == 1
 
 
-def test_isolated_code_sees_what_a_thread_of_the_project_has_refreshed(project, enqueue):
+def test_isolated_code_sees_a_setting_that_a_background_thread_of_the_project_has_updated(project, enqueue):
     project.write("app/workflows.py", THREAD + "def work(): print('the flag is', settings.FLAG)")
     worker = project.worker("--format=json").says('"event": "start"')
     assert worker.output.count("loading the project") == 2
@@ -104,13 +104,13 @@ def test_isolated_code_sees_what_a_thread_of_the_project_has_refreshed(project, 
     until(lambda: all(is_gone(each.pid) for each in descendants))
 
 
-def test_a_project_with_a_thread_is_forked_if_it_cannot_be_loaded_twice(project, enqueue):
+def test_isolated_code_still_runs_if_the_project_starts_a_thread_and_cannot_be_loaded_twice(project, enqueue):
     project.write("app/workflows.py", f"port = socket.create_server(('127.0.0.1', {free_port()})){THREAD}")
     enqueue()
     assert "succeeded" in project.manage("run_queues", "--burst")
 
 
-def test_a_new_interpreter_knows_the_celery_tasks_of_its_worker(project):
+def test_an_isolated_process_can_run_a_celery_task_that_only_the_workers_script_imported(project):
     project.write("settings.py", SETTINGS)
     project.write("app/__init__.py", "from tests.differential.tasks import app")
     project.write("exports.py", "from app import app\n@app.task\ndef export(): print('exported')")
@@ -118,7 +118,7 @@ def test_a_new_interpreter_knows_the_celery_tasks_of_its_worker(project):
     assert "exported" in project.python(f"import exports; exports.export.delay(); {CALL_COMMAND.format('')}")
 
 
-def test_a_worker_on_macos_names_the_remedy_for_crashing_forks_once(project, server, enqueue):
+def test_a_worker_on_macos_mentions_the_objc_fork_safety_variable_once(project, server, enqueue):
     project.write("app/workflows.py", "import django_durable.worker.worker, urllib.request")
     project.write("app/workflows.py", "sys.platform = 'darwin'")
     enqueue(2)
@@ -134,7 +134,7 @@ def test_a_worker_on_macos_names_the_remedy_for_crashing_forks_once(project, ser
         "-m shop --outbox=own --processes=2",
     ],
 )
-def test_children_start_through_the_projects_own_command(project, enqueue, command):
+def test_child_processes_get_the_settings_made_by_the_projects_custom_entry_script(project, enqueue, command):
     project.write(
         "shop.py",
         """
@@ -162,7 +162,7 @@ def test_child_processes_of_call_command_do_not_rerun_the_calling_script(project
     assert script.output.count("the script runs") == 1
 
 
-def test_a_parent_fails_if_its_children_cannot_start(project):
+def test_the_parent_process_fails_if_its_child_processes_cannot_start(project):
     project.write("settings.py", f"import socket; port = socket.create_server(('127.0.0.1', {free_port()}))")
     parent = project.worker("--processes=2", "--heartbeat-file=beat")
     assert parent.wait() == 1
@@ -171,7 +171,7 @@ def test_a_parent_fails_if_its_children_cannot_start(project):
     assert not (project.folder / "beat").exists()
 
 
-def test_a_parent_is_unhealthy_until_it_can_replace_its_children_again(project):
+def test_the_parent_process_removes_its_heartbeat_file_while_it_cannot_restart_its_children(project):
     project.write("settings.py", "assert not os.path.exists('broken')")
     parent = project.worker("--processes=2", "--heartbeat-file=beat")
     heartbeat = project.folder / "beat"
@@ -185,7 +185,7 @@ def test_a_parent_is_unhealthy_until_it_can_replace_its_children_again(project):
 
 
 @pytest.mark.parametrize("host", ["command line", "call_command"])
-def test_each_kind_of_handler_gets_each_line_once_even_if_the_process_is_killed(project, enqueue, host):
+def test_log_handlers_get_each_line_of_an_isolated_process_once_even_if_it_is_killed(project, enqueue, host):
     project.write("settings.py", "DEBUG = True")
     project.write(
         "app/workflows.py",
@@ -231,7 +231,7 @@ def test_each_kind_of_handler_gets_each_line_once_even_if_the_process_is_killed(
     assert output.count("shown by Django") == 3
 
 
-def test_handlers_that_are_subclassed_or_changed_in_a_process_get_each_line_once(project, enqueue):
+def test_log_handlers_that_are_subclassed_or_changed_by_isolated_code_get_each_line_once(project, enqueue):
     project.write(
         "app/workflows.py",
         """
@@ -287,7 +287,9 @@ def test_a_log_filter_added_on_process_start_sees_the_thread_state_of_the_job(pr
     assert [json.loads(line)["customer"] for line in output.splitlines() if "charged" in line] == ["acme"]
 
 
-def test_each_metrics_port_has_the_counters_of_all_processes_and_its_own_runs(project, enqueue):
+def test_a_workers_metrics_port_reports_project_counters_of_all_processes_but_only_its_own_runs(
+    project, enqueue
+):
     project.write("app/workflows.py", "from prometheus_client import Counter")
     project.write("app/workflows.py", "work = Counter('orders', 'Orders taken').inc")
     project.environment["PROMETHEUS_MULTIPROC_DIR"] = str(project.folder)

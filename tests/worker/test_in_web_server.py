@@ -29,7 +29,7 @@ def test_a_background_worker_executes_runs_between_start_and_stop():
     assert not Executor.objects.exists()
 
 
-def test_a_worker_sends_its_signals_before_and_after_its_runs_even_if_a_receiver_raises():
+def test_a_worker_sends_process_started_and_process_stopping_even_if_a_receiver_raises():
     Queue.objects.get_or_create(name="default")
     run, seen = echo.enqueue("here"), []
 

@@ -51,7 +51,7 @@ def test_the_worker_row_stores_the_hostname_version_and_queues(db):
     assert row.started_at <= row.heartbeat_at
 
 
-def test_a_version_is_registered_once_and_is_not_promoted_again(db):
+def test_a_second_worker_with_the_same_app_version_does_not_change_its_promotion_time(db):
     Heartbeat(registration(app_version="v1")).tick()
     first = AppVersion.objects.get()
     Heartbeat(registration(app_version="v1")).tick()
@@ -65,7 +65,7 @@ def test_each_start_registers_a_new_worker_row(db):
     assert one.executor != other.executor
 
 
-def test_the_heartbeat_renews_three_times_per_lease_and_earlier_the_first_time(heartbeat):
+def test_the_lease_is_first_renewed_after_a_sixth_of_its_length_and_then_every_third(heartbeat):
     assert 490 < heartbeat.tick() <= 500
     assert 990 < heartbeat.tick() <= 1000
 

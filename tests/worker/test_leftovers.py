@@ -49,7 +49,7 @@ def list_records(caplog, event):
     return [record for record in caplog.records if getattr(record, "event", None) == event]
 
 
-def test_a_loop_that_is_left_running_serves_later_runs_and_does_not_affect_the_engine(
+def test_an_event_loop_that_a_step_leaves_running_is_logged_once_and_stays_usable_for_later_runs(
     start_worker, use_browser, caplog
 ):
     errors = [ConnectionError()]
@@ -106,7 +106,9 @@ def test_queries_under_a_loop_that_is_left_running_leak_no_connection(start_work
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_queries_in_asyncio_run_share_a_session_and_survive_its_loss(start_worker, is_async):
+def test_a_steps_queries_in_asyncio_run_share_one_connection_and_are_retried_if_it_is_lost(
+    start_worker, is_async
+):
     losses = ["SELECT pg_terminate_backend(pg_backend_pid())"]
 
     @step
@@ -148,7 +150,9 @@ def test_the_event_loop_continues_after_a_run_has_stopped_it(start_worker):
     assert stop_loop.enqueue().result(timeout=LONGEST) == "continued"
 
 
-def test_a_run_that_a_blocked_loop_does_not_start_is_released(start_worker, monkeypatch, caplog):
+def test_an_async_run_is_requeued_if_the_event_loop_is_too_blocked_to_start_it(
+    start_worker, monkeypatch, caplog
+):
     monkeypatch.setattr("django_durable.worker.services.monitors.SLOT_STUCK_AFTER", 0.1)
     is_blocked, may_continue = threading.Event(), threading.Event()
 

@@ -80,7 +80,7 @@ def test_the_listener_is_not_notified_of_a_rolled_back_enqueue(ear):
     assert ear.hears_nothing
 
 
-def test_a_burst_of_notifications_is_followed_by_one_more_poll():
+def test_the_listener_triggers_an_extra_poll_after_a_burst_of_notifications():
     """Its sender may have dropped the notifications of later enqueues."""
     calls = []
     listener = Listener("default", lambda subject: calls.append("poll"))
@@ -93,7 +93,7 @@ def test_a_burst_of_notifications_is_followed_by_one_more_poll():
     listener.finish()
 
 
-def test_a_connect_is_followed_by_one_more_poll():
+def test_the_listener_triggers_an_extra_poll_shortly_after_it_connects():
     """A sender may still be dropping notifications after a burst that the listener didn't hear."""
     calls = []
     listener = Listener("default", lambda subject: calls.append("poll"))

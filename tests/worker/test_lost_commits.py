@@ -158,7 +158,7 @@ def test_a_checkpoint_invisible_to_an_older_snapshot_is_not_treated_as_lost():
     assert len(begun) == 1
 
 
-def test_a_run_whose_outcome_was_lost_runs_again_while_others_of_its_claim_are_running():
+def test_a_run_whose_outcome_a_failover_lost_is_repeated_without_waiting_for_runs_claimed_with_it():
     may_end, claims = threading.Event(), {}
 
     @workflow(name="test.pair")

@@ -151,7 +151,7 @@ class SlowCommit:
         raise AssertionError(f"nobody waited for {what}")
 
 
-def test_a_commit_that_is_still_in_progress_when_its_client_tries_again_is_not_doubled(db):
+def test_a_send_retried_while_its_first_commit_is_still_in_progress_stores_one_message(db):
     @workflow(name="test.tell")
     def tell(other: str) -> str:
         send(other, "once")

@@ -99,7 +99,7 @@ def test_the_timer_reacts_to_a_notification_immediately_after_a_quiet_period(db,
     assert answer_notification(maintenance_timer, clock) == 0
 
 
-def test_earlier_polls_do_not_make_the_timer_late(db, clock):
+def test_repeated_polls_do_not_make_the_timer_sleep_past_the_next_due_run(db, clock):
     maintenance_timer = MaintenanceTimer("default")
     delayed(0.5)
     for _ in range(8):

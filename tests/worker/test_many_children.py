@@ -92,7 +92,7 @@ def test_a_parent_is_suspended_when_its_worker_stops(endless_patience, family):
     stopping.join()
 
 
-def test_a_cancel_ends_a_parent_that_has_kept_its_slot(endless_patience, family):
+def test_cancelling_a_parent_that_waits_for_children_in_its_slot_frees_the_slot(endless_patience, family):
     family.finish_children(2)
     control.cancel(family.parent, cascade=False)
     until(lambda: family.parent.record.claim_seq is None)

@@ -266,7 +266,7 @@ def test_a_schedule_whose_deduplication_id_is_locked_does_not_stop_the_others():
 
 
 @pytest.mark.parametrize("age", [0, 3600])
-def test_two_transactions_can_enqueue_the_same_run_and_then_change_it(age):
+def test_two_transactions_can_enqueue_the_same_run_id_and_then_update_the_run_without_deadlock(age):
     once, both_have_enqueued = echo.using(id="once"), threading.Barrier(2)
     once.enqueue(1)
     WorkflowStatus.objects.update(updated_at=timezone.now() - timedelta(seconds=age))

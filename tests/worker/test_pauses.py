@@ -138,7 +138,7 @@ def test_start_leaves_a_paused_run_in_its_queue(monkeypatch):
     assert echo.start(1).status == Status.SUCCESS
 
 
-def test_a_run_of_start_stops_retrying():
+def test_pausing_a_workflow_suspends_a_run_begun_with_start_between_step_retries():
     has_begun = threading.Event()
     is_repaired = threading.Event()
 
@@ -158,7 +158,7 @@ def test_a_run_of_start_stops_retrying():
         until(lambda: not Executor.objects.exists())
 
 
-def test_a_branch_stops_retrying_while_another_is_executing(worker):
+def test_pausing_a_workflow_stops_a_steps_retries_even_while_a_concurrent_step_is_executing(worker):
     calls = []
     is_repaired = False
 

@@ -141,7 +141,7 @@ def test_a_run_that_was_locked_at_its_notification_is_found_by_one_extra_poll(cl
     assert fleet.starts
 
 
-def test_a_sender_that_waits_for_each_result_is_served_within_milliseconds(clock):
+def test_runs_enqueued_one_after_another_in_a_burst_each_start_within_milliseconds(clock):
     fleet = Fleet(clock)
     (worker,) = fleet.due
     worker.listener.is_in_burst = True

@@ -449,7 +449,7 @@ def test_a_waiting_run_is_claimed_when_it_wakes(clock):
     assert watch.taken == ["default"]
 
 
-def test_a_run_that_suspends_here_wakes_on_time_despite_a_long_poll_interval(monkeypatch):
+def test_the_poller_shortens_its_wait_to_the_wake_time_of_a_run_that_its_worker_suspended(monkeypatch):
     monkeypatch.setattr("django_durable.worker.services.poller.LEARN_WAKES", 0.0)
     watch = Watch(slots=1, interval=100.0)
     watch.tick()
@@ -512,7 +512,7 @@ def test_a_queue_whose_runs_a_receiver_rejects_does_not_block_other_queues(caplo
     assert WorkflowStatus.objects.filter(queue="bad", status=Status.DELAYED, claims=0).count() == 2
 
 
-def test_a_full_poll_records_whether_it_found_work():
+def test_poll_all_records_whether_any_queue_had_work():
     ready(1)
     watch = Watch(slots=2)
     number = watch.poller.poll_all()
@@ -523,7 +523,7 @@ def test_a_full_poll_records_whether_it_found_work():
     assert watch.poller.last_full_poll == (number, False)
 
 
-def test_a_full_poll_is_not_recorded_before_the_queue_list_is_loaded():
+def test_poll_all_is_not_recorded_as_complete_before_the_queue_list_is_loaded():
     watch = Watch(slots=2)
     watch.served_queues.is_read = False
     watch.poller.poll_all()

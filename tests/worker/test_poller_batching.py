@@ -119,7 +119,9 @@ def test_runs_are_prefetched_from_a_fair_queue_until_it_gets_a_limit(monkeypatch
 
 
 @pytest.mark.parametrize("sender", [WorkflowStatus, None])
-def test_a_receiver_does_not_keep_the_worker_from_prefetching(full, monkeypatch, clock, sender):
+def test_a_transition_signal_receiver_does_not_keep_the_worker_from_prefetching(
+    full, monkeypatch, clock, sender
+):
     def receiver(**_):
         pass
 
@@ -151,7 +153,9 @@ def test_runs_that_were_prefetched_are_released_if_no_run_ends(full, given_back,
     assert len(full.taken) == SLOTS
 
 
-def test_a_run_that_is_claimed_right_after_a_release_is_not_released_too(full, given_back, clock):
+def test_after_releasing_stalled_prefetched_runs_the_worker_keeps_the_next_run_that_it_claims(
+    full, given_back, clock
+):
     """Or the worker would claim and release for ever, each time before a slot could begin the run."""
     clock.now += 2 * STALLED
     full.tick()

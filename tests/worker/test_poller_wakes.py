@@ -55,7 +55,7 @@ def test_a_woken_run_that_a_worker_limit_holds_back_causes_no_extra_polls(full, 
     assert len(full.taken) == 1
 
 
-def test_a_held_back_woken_run_is_claimed_as_soon_as_a_run_of_its_queue_ends_here(full):
+def test_a_woken_run_blocked_by_a_per_worker_limit_is_claimed_as_soon_as_the_worker_ends_a_run(full):
     cool(full)
     full.wakes = 0
     full.pool.end(full.pool.owned[0])
@@ -65,7 +65,7 @@ def test_a_held_back_woken_run_is_claimed_as_soon_as_a_run_of_its_queue_ends_her
     assert not WorkflowStatus.objects.filter(status=Status.WAITING).exists()
 
 
-def test_a_held_back_woken_run_does_not_delay_woken_runs_of_other_queues(full):
+def test_a_woken_run_blocked_by_a_limit_does_not_delay_woken_runs_of_other_queues(full):
     QueueFactory.create(name="other")
     full.served_queues.tick()
     cool(full)
@@ -78,7 +78,7 @@ def test_a_held_back_woken_run_does_not_delay_woken_runs_of_other_queues(full):
     assert cool(full) > 90
 
 
-def test_a_run_that_wakes_behind_a_run_of_a_full_partition_is_claimed_when_it_wakes():
+def test_a_woken_run_in_a_full_partition_does_not_delay_one_that_wakes_later_in_another_partition():
     Queue.objects.update(partition_worker_concurrency=1)
     ready(1, partition_key="p")
     watch = Watch(slots=5, interval=100.0)

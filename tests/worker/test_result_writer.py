@@ -84,7 +84,7 @@ def test_all_waiting_outcomes_are_written_in_one_statement(desk, django_assert_n
     assert {held for _, held in desk.told} == {True}
 
 
-def test_a_busy_worker_collects_outcomes_while_workflows_wait_for_their_checkpoints(desk, monkeypatch):
+def test_a_busy_writer_postpones_outcomes_while_a_workflow_is_waiting_for_a_checkpoint(desk, monkeypatch):
     monkeypatch.setattr("django_durable.worker.services.writer.OUTCOME_INTERVAL", LONGEST)
     stepping, ended = claimed(2)
     desk.writer.write()
@@ -163,7 +163,7 @@ def test_a_checkpoint_that_cannot_be_stored_fails_only_its_own_caller(desk):
     assert [row[0] for row in steps()] == [good.id]
 
 
-def test_an_outcome_that_cannot_be_stored_ends_in_an_error_that_says_so(desk):
+def test_a_run_whose_result_cannot_be_stored_fails_with_an_error_that_gives_the_reason(desk):
     good, bad = claimed(2)
     desk.end(good)
     desk.end(bad, Completed("a\x00b"))

@@ -142,11 +142,11 @@ def test_a_process_serves_many_calls_and_ends_with_its_worker(call, worker):
     assert not is_running(pid)
 
 
-def test_a_call_gets_the_same_connection_but_no_session_state_context_or_alarm(call):
+def test_a_reused_process_keeps_its_connection_but_resets_session_context_and_alarm_between_calls(call):
     assert call("leave_state") == call("leave_state")
 
 
-def test_a_fork_does_not_share_the_connection_of_an_earlier_call(call):
+def test_a_fork_of_a_reused_process_opens_its_own_database_connection(call):
     backend = call("get_backend")
     assert call("get_backend_in_fork") != backend
     assert call("get_backend") == backend
@@ -163,7 +163,7 @@ def test_a_soft_timeout_interrupts_code_that_sets_its_own_alarm(call):
         call("nap_with_own_alarm", soft_timeout=0.2)
 
 
-def test_a_process_is_replaced_after_a_limit_or_a_crash(call):
+def test_a_reused_process_is_ended_after_a_timeout_a_memory_overrun_or_a_crash(call):
     for arguments, options, error in [
         (["nap"], {"timeout": 0.1}, StepTimeout),
         (["nap"], {"soft_timeout": 0.1}, StepTimeout),
@@ -188,7 +188,7 @@ def test_the_death_of_an_idle_process_fails_no_call(call):
     assert call("get_pid") != pid
 
 
-def test_a_cancel_kills_the_process(job, call, tmp_path):
+def test_cancelling_a_run_kills_the_reused_process_that_executes_its_step(job, call, tmp_path):
     run = job.enqueue("report_progress", str(tmp_path / "marks"))
     (pid,) = until(lambda: read_marks(tmp_path / "marks"))
     run.cancel()

@@ -142,7 +142,9 @@ def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
         ("SET SESSION AUTHORIZATION pg_monitor; SET search_path = acme", False),
     ],
 )
-def test_the_package_works_under_a_changed_role_or_search_path_and_preserves_them(in_slot, change, atomic):
+def test_enqueue_and_progress_work_after_a_step_changes_its_role_or_search_path_and_keep_the_change(
+    in_slot, change, atomic
+):
     def use_package():
         ask(change)
         look = partial(ask, "SELECT current_user::text, session_user::text, current_setting('search_path')")
@@ -184,7 +186,7 @@ def as_tenant(settings, add_receiver):
 
 @without_persistence
 @pytest.mark.parametrize("seed", range(2))
-def test_runs_see_the_same_sessions_as_on_new_connections(as_tenant, in_slot, seed):
+def test_a_run_sees_the_same_session_state_on_a_reused_connection_as_on_a_new_one(as_tenant, in_slot, seed):
     changes = [
         *(change for change in CHANGES if not callable(change)),
         "BEGIN; SET LOCAL app.user_id = 7; COMMIT",
@@ -216,7 +218,9 @@ def test_runs_see_the_same_sessions_as_on_new_connections(as_tenant, in_slot, se
 
 @without_persistence
 @pytest.mark.parametrize("is_async", [False, True])
-def test_receivers_see_the_context_of_a_run_that_wakes_up(as_tenant, in_slot, is_async):
+def test_connection_created_receivers_see_the_runs_tenant_before_and_after_a_sleep(
+    as_tenant, in_slot, is_async
+):
     def show_path():
         return ask("SHOW search_path")
 

@@ -76,7 +76,7 @@ def test_histories_are_loaded_in_one_query_unless_they_are_long_or_large(body, s
     assert (sent["select_steps_of_runs"], sent["select_steps"]) == (1, 2)
 
 
-def test_a_queued_run_is_executed_along_with_many_woken_runs():
+def test_a_burst_worker_finishes_a_queued_run_and_many_woken_runs_without_repeating_steps():
     each = [[number] for number in range(45)]
     runs = [*due(sleeps, each), echo.enqueue("queued")]
     burst()

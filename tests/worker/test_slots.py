@@ -149,7 +149,7 @@ def own() -> None:
     raise Own
 
 
-def test_each_outcome_is_counted_under_its_label(house):
+def test_the_slot_totals_count_succeeded_failed_deferred_suspended_and_superseded_runs(house):
     house.run(lambda: None, lambda: 1 / 0, snooze, lambda: sleep(60), cancel_itself)
     labels = ["succeeded", "failed", "deferred", "suspended", "superseded"]
     assert house.pool.active.totals == {"claimed": 5, **dict.fromkeys(labels, 1)}
@@ -344,7 +344,7 @@ def test_without_conn_max_age_a_slot_keeps_its_connection_until_it_is_idle(house
 
 
 @slots
-def test_only_the_slot_that_ran_last_keeps_its_connection_and_takes_the_next_runs(house, monkeypatch):
+def test_only_one_idle_slot_keeps_its_connection_and_later_runs_reuse_it(house, monkeypatch):
     monkeypatch.setattr(pool_threads, "IDLE_CHECK_INTERVAL", 0.01)
     monkeypatch.setattr("django_durable.database.kept.MAX_IDLE", 10 * LONGEST)
     both, seen = threading.Barrier(2, timeout=LONGEST), []
@@ -399,7 +399,7 @@ def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
     assert house.pool.active.totals == {"claimed": 2, "released": 1, "succeeded": 1}
 
 
-def test_one_claim_fills_only_some_of_the_async_slots(house):
+def test_the_capacity_offered_to_one_claim_is_less_than_the_number_of_free_async_slots(house):
     @workflow(name="test.pool.async")
     async def flow(): ...
 
@@ -454,7 +454,7 @@ class TestThreadExhaustion:
         house.await_idle()
         assert house.pool.active.totals["succeeded"] == 4
 
-    def test_a_run_is_refused_if_no_thread_can_be_started(self, house):
+    def test_submit_returns_false_and_frees_the_slot_if_no_thread_can_be_started(self, house):
         house, started = house
         started.append(None)
         echo.enqueue()

@@ -85,7 +85,7 @@ def test_a_run_that_appears_behind_the_cursor_is_found_by_the_next_full_scan(wor
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_run_that_was_locked_needs_no_full_scan(work, kind):
+def test_a_due_run_skipped_while_locked_is_found_after_the_unlock_without_a_full_scan(work, kind):
     run = create_due(kind, is_old=True)
     with held("SELECT FROM durable_workflow_status FOR UPDATE"):
         work(), work()
@@ -94,7 +94,7 @@ def test_a_run_that_was_locked_needs_no_full_scan(work, kind):
     assert was_handled(run)
 
 
-def test_a_run_that_woke_during_a_pause_needs_no_full_scan(work):
+def test_a_run_that_woke_in_a_paused_queue_is_found_after_the_unpause_without_a_full_scan(work):
     control.pause("default")
     run = create_due("wake-up", is_old=True)
     work(), work()
@@ -114,7 +114,7 @@ def test_timers_work_if_the_vacuum_lag_cannot_be_read(work, settings, monkeypatc
 
 @pytest.mark.slow
 @pytest.mark.parametrize("queue", ["default", "idle"])
-def test_dead_rows_are_skipped_with_the_default_settings(work, settings, monkeypatch, queue):
+def test_queries_for_due_runs_skip_dead_rows_with_the_default_settings(work, settings, monkeypatch, queue):
     settings.DURABLE = {}
     monkeypatch.setattr(cursors, "MANY_DEAD_ROWS", 5)
     with old_horizon(), connection.cursor() as cursor:

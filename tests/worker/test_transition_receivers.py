@@ -171,7 +171,7 @@ def test_drain_raises_refused_when_a_receiver_refuses_an_outcome(drain, listen):
 
 
 @pytest.mark.parametrize("rejected", [{0}, {2}, {4}, {1, 3}, {0, 1, 2, 3, 4}], ids=str)
-def test_a_rejected_claim_undoes_only_the_receivers_writes_for_that_run(rejected):
+def test_a_receiver_that_rejects_the_claim_of_a_run_loses_only_its_writes_for_that_run(rejected):
     Queue.objects.set("default")
     ids = [echo.enqueue(number).id for number in range(5)]
 

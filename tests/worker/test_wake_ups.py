@@ -93,7 +93,7 @@ def test_an_enqueued_run_starts_without_polling(done, job, options):
 @pytest.mark.parametrize(
     "options", [{"limit_key": "one"}, {"limit_key": "key", "ordered": True}], ids=["limit", "turn"]
 )
-def test_a_run_starts_when_the_one_before_it_has_ended(done, job, options):
+def test_a_run_blocked_by_an_earlier_run_starts_without_polling_when_that_run_ends(done, job, options):
     Limit.objects.set("one", max_running=1)
     job.using(**options).enqueue_many([((), {})] * ROUNDS)
     repeat(done)
@@ -155,7 +155,7 @@ def test_a_snoozed_run_starts_again_without_polling(done):
     repeat(done)
 
 
-def test_a_message_wakes_its_receiver(done):
+def test_a_message_wakes_the_run_that_waits_for_it(done):
     runs = workflow(name="receiver")(lambda: done.put(recv())).enqueue_many([((), {})] * ROUNDS)
     until(lambda: runs[-1].status == Status.WAITING)
     repeat(done, lambda number: send(runs[number], True))
@@ -184,7 +184,7 @@ def test_a_run_starts_when_its_queue_is_unpaused(done, job):
 
 
 @pytest.mark.parametrize("scope", ["queue", "key", "step"])
-def test_a_run_proceeds_when_a_rate_allows_it(done, job, scope):
+def test_a_rate_limited_run_or_step_proceeds_without_polling_when_the_window_reopens(done, job, scope):
     for model in (Queue, Limit):
         model.objects.set("rated", rate_limit=1, rate_period=2 * MOMENT)
     call = step(name="call", limit_key="rated")(lambda: done.put(True))
@@ -197,7 +197,9 @@ def test_a_run_proceeds_when_a_rate_allows_it(done, job, scope):
     repeat(done)
 
 
-def test_a_run_starts_if_the_rate_window_reopens_during_the_query_for_its_next_start(done, job, monkeypatch):
+def test_a_run_starts_if_its_rate_window_reopens_while_the_worker_queries_the_reopening_time(
+    done, job, monkeypatch
+):
     def fetch_over_slow_network(name, *args, fetch=statements.fetch, **kwargs):
         if name == "select_next_start_time":
             time.sleep(0.2)

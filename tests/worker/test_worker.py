@@ -89,7 +89,7 @@ def test_a_burst_worker_executes_the_runs_that_its_runs_enqueue():
     assert WorkflowStatus.objects.filter(status=Status.SUCCESS).count() == 6
 
 
-def test_a_burst_worker_polls_again_after_a_run_started_and_ended_between_two_checks():
+def test_a_burst_worker_polls_again_before_exiting_if_a_run_ended_during_its_last_poll():
     supervisor = Worker(WorkerOptions(using="default", burst=True, maintains=False), StopRequests())
     poller, active = supervisor.threads.poller, supervisor.threads.slots.active
     echo.enqueue(1)
@@ -317,7 +317,7 @@ def test_an_outcome_is_logged_after_its_commit(caplog):
     assert committed == [Status.SUCCESS] * 5
 
 
-def test_a_poll_interval_that_is_not_below_the_lease_is_reported(caplog):
+def test_a_worker_warns_if_its_poll_interval_is_at_least_as_long_as_its_lease(caplog):
     with caplog.at_level(logging.WARNING, "django_durable"):
         burst("--poll-interval=30")
         assert events(caplog) == ["seldom"]
@@ -414,7 +414,7 @@ def events(caplog: pytest.LogCaptureFixture) -> list[str]:
     return [record.event for record in caplog.records if hasattr(record, "event")]
 
 
-def test_the_event_loop_survives_a_task_that_exits():
+def test_the_event_loop_survives_an_asyncio_task_that_calls_sys_exit():
     async def exits():
         sys.exit(2)
 
