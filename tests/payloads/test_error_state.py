@@ -75,7 +75,7 @@ def test_a_workflow_can_read_form_errors_attached_to_a_step_exception():
     assert run.result() == [list(errors["email"]), errors.get_json_data(), str(errors)]
 
 
-def test_a_stored_error_cannot_choose_the_template_of_form_errors():
+def test_restoring_form_errors_from_a_stored_exception_ignores_their_custom_template_name():
     errors = SignUp({}).errors
     expected = str(errors)
     errors.template_name = "admin/login.html"
@@ -106,7 +106,7 @@ def test_an_error_containing_an_unserializable_object_keeps_its_message(error):
 
 
 @pytest.mark.parametrize("name", ["Authorization", "_cookies"])
-def test_the_text_of_an_object_does_not_reveal_a_masked_credential(name):
+def test_a_stored_error_does_not_leak_a_credential_through_the_text_of_an_attached_object(name):
     error = ValueError("refused")
     error.client = Client(name, {"session": "hunter2"} if name == "_cookies" else "hunter2")
     assert "hunter2" not in json.dumps(json.loads(encode_error(error))["whole"])

@@ -45,7 +45,7 @@ def red(module):
     ],
     ids=["module", "guarded", "functional", "moved", "package", "namespace"],
 )
-def test_a_class_outside_installed_apps_is_imported(project, module, files):
+def test_decoding_imports_a_class_from_outside_the_installed_apps(project, module, files):
     project(files)
     assert red(module).name == "RED"
 

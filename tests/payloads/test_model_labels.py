@@ -97,7 +97,7 @@ def test_an_unstarted_run_with_a_renamed_model_is_delayed(order, settings):
     assert run.status == Status.DELAYED
 
 
-def test_a_run_waits_for_a_database_that_was_removed(order):
+def test_a_run_is_delayed_if_its_model_argument_belongs_to_an_unconfigured_database(order):
     order._state.db = "archive"
     run = workflow(name="read")(lambda order: order.pk).enqueue(order)
     assert "'archive'" in check_deploy()
@@ -106,7 +106,7 @@ def test_a_run_waits_for_a_database_that_was_removed(order):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_worker_that_predates_the_migration_leaves_the_run_alone(order, execute):
+def test_a_run_is_delayed_while_the_table_of_its_model_argument_is_missing(order, execute):
     run = workflow(name="read")(lambda order: order.pk).enqueue(order)
     execute("ALTER TABLE testapp_order RENAME TO testapp_purchase")
     try:
@@ -172,7 +172,7 @@ def test_continue_as_new_with_another_instance_drops_the_link_to_the_renamed_mod
     "renamed",
     [["a.B"], {"B": "testapp.Order"}, {"a.B": "a.C", "a.C": "a.B"}, {"testapp.Customer": "testapp.Order"}],
 )
-def test_the_system_check_reports_mistakes_in_the_setting(settings, renamed):
+def test_the_system_check_reports_an_invalid_renamed_models_setting(settings, renamed):
     settings.DURABLE = {"RENAMED_MODELS": renamed}
     [error] = check_settings()
     settings.DURABLE = {}

@@ -67,7 +67,7 @@ def test_a_workflow_takes_and_returns_instances(drain) -> None:
     assert run.result() == 8
 
 
-def test_safe_text_stays_safe_and_lazy_text_becomes_text() -> None:
+def test_a_safestring_is_restored_as_a_safestring_and_a_lazy_translation_as_translated_text() -> None:
     assert isinstance(passed(mark_safe("<b>")), SafeString)
     assert passed(lazystr("x")) == "x"
     assert isinstance(passed(mark_safe(gettext_lazy("<b>"))), SafeString)

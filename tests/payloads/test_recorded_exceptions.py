@@ -144,7 +144,7 @@ def test_an_exception_argument_with_a_broken_repr_is_reported_by_its_type():
     assert again(ValueError(local_and_quiet())).args == ("a value of type Local",)
 
 
-def test_an_attribute_that_cannot_be_stored_is_absent_and_reported():
+def test_an_unserializable_exception_attribute_is_dropped_and_named_in_a_note():
     error = broken.Declined(402, "no money")
     vars(error)["detail"] = map(str, [])
     back = again(error)
@@ -178,7 +178,9 @@ def test_the_fail_exception_is_restored_as_step_failed_even_in_a_workflow():
     assert type(restore(describe(Fail("enough")), in_body=True)) is StepFailed
 
 
-def test_a_class_that_is_not_loaded_is_not_imported(monkeypatch, tmp_path):
+def test_restoring_an_error_from_an_unloaded_module_gives_step_failed_without_importing_it(
+    monkeypatch, tmp_path
+):
     (tmp_path / "late_errors.py").write_text("class Late(Exception):\n    pass\n")
     monkeypatch.syspath_prepend(tmp_path)
     late_errors = importlib.import_module("late_errors")
@@ -260,7 +262,7 @@ def test_an_oversized_exception_group_is_restored_as_step_failed():
     assert type(interrupted) is StepFailed
 
 
-def test_the_errors_of_all_attempts_are_restored():
+def test_step_retries_exhausted_is_restored_with_the_errors_of_all_attempts():
     errors = [caught(broken.Declined(n, "no")) for n in range(100)]
     back = again(StepRetriesExhausted("charge", errors))
     assert type(back) is StepRetriesExhausted
@@ -327,13 +329,13 @@ def test_a_huge_message_is_truncated_in_the_middle_and_the_error_keeps_its_type(
     assert type(restore(text)) is ValueError
 
 
-def test_an_argument_that_is_too_large_is_cut_and_reported():
+def test_an_oversized_exception_argument_is_truncated_and_named_in_a_note():
     back = again(ValueError(["a" * 10**8]))
     assert (type(back), len(back.args[0][0]) < TRACEBACK + 100) == (ValueError, True)
     assert "part of args[0] (list)" in back.__notes__[0]
 
 
-def test_an_attribute_after_a_dropped_one_is_not_reported_as_incomplete():
+def test_the_note_on_a_restored_error_names_an_oversized_attribute_that_precedes_a_small_one():
     error = ValueError()
     error.large, error.small = [str(number) * 10**6 for number in range(200)], 1
     assert "large (list)" in again(error).__notes__[0]
@@ -344,7 +346,7 @@ def test_credentials_in_a_list_of_headers_are_not_stored():
     assert back.args[0] == [("Authorization", "********"), ("Accept", "*/*"), ("bad token", "}")]
 
 
-def test_an_attribute_that_is_too_large_is_absent_and_reported():
+def test_an_oversized_exception_attribute_is_named_in_a_note_on_the_restored_error():
     error = broken.Declined(1, "x")
     error.detail = "a" * 10**6
     assert "detail (str)" in again(error).__notes__[0]
@@ -369,7 +371,7 @@ def test_an_exception_that_raises_on_inspection_is_stored_as_its_type_and_messag
     assert type(restore(text)) is StepFailed
 
 
-def test_a_traceback_that_cannot_be_rendered_is_reported(monkeypatch):
+def test_a_traceback_that_cannot_be_rendered_is_stored_as_a_placeholder_naming_the_failure(monkeypatch):
     monkeypatch.setattr("traceback.TracebackException.format", lambda self: 1 / 0)
     assert (
         summary(describe(ValueError("why"))).traceback
@@ -433,14 +435,14 @@ def test_a_chain_of_ten_thousand_causes_can_be_stored():
     assert len(list(causes(back))) == DEPTH
 
 
-def test_a_restored_error_that_fails_the_workflow_shows_where_it_first_came_from():
+def test_a_restored_error_that_is_raised_again_is_stored_with_both_tracebacks():
     first = describe(caught(ValueError("why")))
     second = describe(caught(restore(first)))
     assert summary(second).traceback.startswith(summary(first).traceback)
     assert "raised again" in summary(second).traceback
 
 
-def test_a_restored_error_that_is_only_passed_on_keeps_its_traceback():
+def test_a_restored_error_that_is_stored_again_without_being_raised_keeps_its_traceback():
     first = describe(caught(ValueError("why")))
     assert summary(describe(restore(first))).traceback == summary(first).traceback
 
@@ -466,7 +468,7 @@ def test_error_text_in_an_unknown_format_is_restored_as_step_failed(text):
     assert type(restore(text)) is StepFailed
 
 
-def test_plain_error_text_is_used_as_the_message():
+def test_a_stored_error_that_is_not_json_is_restored_with_its_text_as_the_message():
     assert summary("disk full") == ("unknown", "disk full", "")
     assert str(restore("disk full")) == "unknown: disk full"
 

@@ -67,7 +67,7 @@ def page(client, run):
 
 
 @pytest.mark.parametrize("fails", ["", "fails"])
-def test_no_page_shows_what_is_redacted(admin_client, redacting, fails):
+def test_the_admin_run_page_hides_secrets_even_if_the_redact_function_raises(admin_client, redacting, fails):
     run = pays(SECRET, fails)
     html = page(admin_client, run)
     assert SECRET not in html

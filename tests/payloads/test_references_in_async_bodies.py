@@ -90,7 +90,7 @@ def test_an_async_workflow_can_read_a_row_that_it_received_in_a_message(drain, e
     assert run.result() == 4
 
 
-def test_async_code_outside_of_runs_reads_results_and_streams_with_their_rows(drain, entry):
+def test_aresult_and_aread_stream_return_loaded_model_instances_outside_a_workflow(drain, entry):
     @workflow(name="rows.streamed")
     def body(entry):
         write_stream("rows", entry)

@@ -145,7 +145,7 @@ class Basket(list):  # type: ignore[type-arg]
     ],
     ids=lambda value: type(value).__name__,
 )
-def test_a_value_that_cannot_round_trip_is_rejected_with_an_alternative(value, hint):
+def test_the_error_for_an_unsupported_type_suggests_what_to_pass_instead(value, hint):
     error = refusal([1, {"k": value}])
     assert error.path == "value[1]['k']"
     assert error.where == "the result"
@@ -178,13 +178,13 @@ class Noon(tzinfo):
         return "noon"
 
 
-def test_a_datetime_of_an_unknown_zone_is_refused():
+def test_a_datetime_with_a_custom_tzinfo_class_is_rejected_with_a_hint_to_use_zoneinfo():
     error = refusal({"at": datetime(2026, 1, 1, tzinfo=Noon())})
     assert error.path == "value['at']"
     assert "zoneinfo" in error.hint
 
 
-def test_the_path_of_an_error_shows_keys_without_calling_their_repr():
+def test_a_serialization_error_shows_dict_keys_in_its_path_without_calling_a_custom_repr():
     class Key(stored.Quiet):
         pass
 
@@ -230,7 +230,7 @@ def test_a_value_nested_too_deeply_for_the_remaining_stack_is_refused():
     assert "nested too deeply" in str(from_below(sys.getrecursionlimit() - 400))
 
 
-def test_a_value_whose_shared_parts_expand_to_too_many_items_is_refused(monkeypatch):
+def test_a_value_is_rejected_if_repeated_references_expand_it_beyond_the_item_limit(monkeypatch):
     monkeypatch.setattr("django_durable.payloads.values.MAX_VALUES", 20_000)
     tangle: list[object] = []
     for _ in range(60):
@@ -239,7 +239,7 @@ def test_a_value_whose_shared_parts_expand_to_too_many_items_is_refused(monkeypa
         assert "more than" in str(refusal(value))
 
 
-def test_the_size_limit_counts_bytes(at_most):
+def test_the_payload_size_limit_counts_bytes_instead_of_characters(at_most):
     text = "é" * 100
     at_most(202)
     assert write(text) == f'"{text}"'
@@ -359,7 +359,7 @@ def test_a_serializer_error_not_caused_by_one_argument_refers_to_all_arguments(u
     assert caught.value.where == "the arguments"
 
 
-def test_a_serializer_error_means_an_unreadable_payload_but_a_connection_error_does_not(use):
+def test_decode_wraps_serializer_errors_in_payload_unreadable_except_for_connection_errors(use):
     use(Foreign(fault=ValueError("bad")))
     with pytest.raises(PayloadUnreadable, match="'foreign' failed"):
         decode("x", "foreign")
@@ -368,7 +368,7 @@ def test_a_serializer_error_means_an_unreadable_payload_but_a_connection_error_d
         decode("x", "foreign")
 
 
-def test_the_default_serializer_uses_a_default_name_for_an_unnamed_value():
+def test_a_json_serializer_error_calls_the_object_value_if_the_caller_gave_no_description():
     with pytest.raises(NotSerializable) as caught:
         json_serializer.dumps(object())
     assert caught.value.where == "value"
@@ -393,7 +393,9 @@ def test_objects_common_in_views_get_a_specific_serialization_hint(value, hint):
     ["x" * 10**6, b"x" * 10**6, 1 << 4 * 10**6, {"x" * 10**6: 1}, Decimal("1" * 10**6)],
     ids=["str", "bytes", "int", "key", "decimal"],
 )
-def test_references_to_a_large_value_are_refused_without_being_expanded(container, member):
+def test_many_references_to_one_large_value_raise_payload_too_large_without_using_much_memory(
+    container, member
+):
     tracemalloc.start()
     try:
         with pytest.raises(PayloadTooLarge, match="the result"):

@@ -47,7 +47,7 @@ def unreadable(text):
     return str(caught.value)
 
 
-def test_a_dataclass_is_read_without_its_constructor():
+def test_decoding_a_dataclass_does_not_call_its_constructor():
     kept = Frozen("x")
     object.__setattr__(kept, "key", "never")
     assert decode(write(kept), "json") == kept
@@ -90,7 +90,7 @@ def test_a_field_removed_from_a_slots_dataclass_is_reported_when_decoding():
     assert "gone" in unreadable(f'{{"$":"dataclass","v":["{HERE}:Frozen",{{"key":1,"gone":2}}]}}')
 
 
-def test_a_field_that_was_never_set_is_refused():
+def test_a_dataclass_with_an_unset_field_cannot_be_serialized():
     money = Money(1)
     del money.amount
     assert "not set" in refusal([money])
@@ -112,7 +112,7 @@ def test_the_error_path_includes_the_named_tuple_field():
     assert caught.value.path == "value.y"
 
 
-def test_a_named_tuple_takes_the_default_of_a_field_it_has_gained():
+def test_decoding_a_named_tuple_fills_a_newly_added_field_with_its_default():
     assert decode(f'{{"$":"namedtuple","v":["{HERE}:Point",{{"x":1}}]}}', "json") == Point(1, 0)
 
 
@@ -121,7 +121,7 @@ def test_a_named_tuple_whose_fields_changed_cannot_be_read(values):
     assert "has the fields ['x', 'y']" in unreadable(f'{{"$":"namedtuple","v":["{HERE}:Point",{values}]}}')
 
 
-def test_a_named_tuple_with_attributes_is_refused():
+def test_a_named_tuple_with_extra_instance_attributes_cannot_be_serialized():
     more = Tagged(1, 2)
     assert decode(write(more), "json") == more
     vars(more)["note"] = 1
@@ -166,16 +166,16 @@ def test_decoding_fails_if_the_class_is_no_longer_of_the_stored_kind(tag, kind):
     "path", [f"{HERE}:Gone", f"{HERE}:Money.Gone", f"{HERE}:MAX_BYTES.x", "os:system", "os"]
 )
 @pytest.mark.parametrize("tag", ["enum", "dataclass", "namedtuple"])
-def test_a_path_that_leads_to_no_class_cannot_be_read(tag, path):
+def test_decoding_fails_if_the_stored_class_path_does_not_name_a_class(tag, path):
     assert "cannot find" in unreadable(f'{{"$":"{tag}","v":["{path}",{{}}]}}')
 
 
 @pytest.mark.parametrize("module", ["no.such.module", ".relative", "", "a\\u0000b"])
-def test_a_module_that_cannot_be_imported_is_reported(module):
+def test_decoding_fails_if_the_module_of_the_stored_class_cannot_be_imported(module):
     assert "cannot be imported" in unreadable(f'{{"$":"enum","v":["{module}:X","A"]}}')
 
 
-def test_a_class_whose_module_is_not_loaded_yet_is_imported(monkeypatch, tmp_path):
+def test_decoding_imports_the_module_of_a_stored_class_if_it_is_not_loaded_yet(monkeypatch, tmp_path):
     (tmp_path / "late_colours.py").write_text("import enum\nclass Late(enum.Enum):\n    A = 1\n")
     monkeypatch.syspath_prepend(tmp_path)
     assert find_class("late_colours:Late") is None

@@ -75,7 +75,7 @@ def test_a_grpc_error_is_restored_with_its_code_details_and_metadata():
     assert back.trailing_metadata() == (("retry", "no"),)
 
 
-def test_a_botocore_error_is_restored_as_the_class_of_a_new_client(tmp_path):
+def test_a_restored_botocore_error_matches_the_exception_class_of_a_newly_created_client(tmp_path):
     botocore = pytest.importorskip("botocore")
 
     def client():

@@ -157,7 +157,7 @@ def test_an_unserializable_object_in_a_step_error_keeps_its_attributes_and_messa
     assert raised.value.args[0].number == 7
 
 
-def test_registering_a_class_also_restores_it_from_earlier_records(monkeypatch):
+def test_register_exception_also_applies_to_errors_stored_before_the_registration(monkeypatch):
     monkeypatch.setattr(error_state, "REGISTERED", {})
     earlier = encode_error(ValueError(Order(7)))
     register_exception(Order, lambda order: order.number, Order)
@@ -174,7 +174,7 @@ def test_errors_stored_by_the_first_release_keep_their_attributes():
     assert restored("json.decoder:JSONDecodeError", "bad", "\n{", 2).lineno == 2
 
 
-def test_an_error_whose_class_is_gone_matches_all_its_bases():
+def test_an_error_whose_class_is_missing_is_restored_as_an_instance_of_all_its_base_classes():
     class Local(ValueError, broken.Renamed):
         pass
 
@@ -196,7 +196,9 @@ def test_an_error_whose_class_is_gone_matches_all_its_bases():
     ],
     ids=["plain", "same class", "other class", "html", "row", "error"],
 )
-def test_the_run_again_form_rejects_new_values_that_are_not_plain_types(admin_client, value, is_accepted):
+def test_the_admins_run_again_form_accepts_only_plain_values_or_those_of_the_original_run(
+    admin_client, value, is_accepted
+):
     run = ignore.enqueue(Kind.CARD)
     page = f"/admin/durable/workflowstatus/{run.id}/again/"
     admin_client.post(page, {"arguments": json.dumps({"args": [value]})})
@@ -205,7 +207,7 @@ def test_the_run_again_form_rejects_new_values_that_are_not_plain_types(admin_cl
 
 
 @pytest.mark.django_db
-def test_a_workflow_fails_with_a_deeply_nested_exception_group():
+def test_a_deeply_nested_exception_group_is_recorded_as_the_error_of_the_run():
     @workflow(name="data.nested")
     def body():
         errors = ConnectionError(0)

@@ -69,7 +69,7 @@ def create_table(name, **fields):
     return model
 
 
-def test_the_runs_of_a_row_can_be_passed_to_commands(fulfil, order):
+def test_control_functions_accept_the_runs_linked_to_a_model_instance(fulfil, order):
     first, second = fulfil.enqueue(order), fulfil.enqueue(order)
     assert control.cancel(order.runs.first()) == [second.id]
     assert control.cancel(order.runs.active()) == [first.id]
@@ -186,7 +186,7 @@ def test_continue_as_new_with_another_instance_links_the_run_to_it(order, custom
         run.result()
 
 
-def test_a_workflow_can_pass_on_a_row_that_has_been_deleted(customer, drain):
+def test_a_child_can_be_linked_to_a_model_argument_whose_row_has_been_deleted(customer, drain):
     @workflow(about="customer")
     def child(customer):
         return "done"
@@ -257,7 +257,7 @@ def test_the_about_option_accepts_only_model_instances(fulfil, row):
         fulfil.enqueue(row)
 
 
-def test_mistakes_in_declarations_are_reported(order):
+def test_an_invalid_about_or_on_delete_option_is_rejected_at_declaration(order):
     for about in ("ordre", order):
         with pytest.raises(InvalidOption, match="must name a parameter"):
             workflow(about=about)(lambda order: None)
@@ -292,7 +292,9 @@ def test_a_run_can_be_linked_to_an_instance_with_a_composite_key(fulfil):
     ids=["decimal", "datetime", "date", "address", "large", "small", "time", "duration", "boolean", "binary"],
 )
 @isolate_apps("tests.testapp")
-def test_a_run_can_be_linked_to_instances_with_other_primary_key_types(fulfil, field, value, spelling):
+def test_a_run_can_be_linked_to_an_instance_with_a_primary_key_such_as_a_decimal_or_datetime(
+    fulfil, field, value, spelling
+):
     parent = create_table("Parent", key=field(primary_key=True))
     child = create_table("Child", parent=models.OneToOneField(parent, models.CASCADE, primary_key=True))
     child.objects.create(parent=parent.objects.create(pk=value))
@@ -338,7 +340,7 @@ def test_deleting_a_row_cancels_its_runs_in_the_same_transaction(fulfil, order, 
     assert run.status == Status.WAITING
 
 
-def test_one_statement_cancels_the_runs_of_any_number_of_rows(fulfil, customer):
+def test_a_bulk_delete_cancels_the_runs_linked_to_all_its_rows_in_one_statement(fulfil, customer):
     def list_statements(rows):
         orders = Order.objects.bulk_create(Order(customer=customer) for _ in range(rows))
         fulfil.enqueue_many([((order,), {}) for order in orders])
@@ -353,7 +355,9 @@ def test_one_statement_cancels_the_runs_of_any_number_of_rows(fulfil, customer):
     assert not WorkflowStatus.objects.active().exists()
 
 
-def test_a_failed_delete_does_not_make_the_next_delete_cancel_its_runs(fulfil, order, customer):
+def test_runs_of_a_row_whose_delete_failed_are_not_cancelled_when_another_row_is_deleted(
+    fulfil, order, customer
+):
     def refuse(**kwargs):
         raise PermissionError
 
@@ -400,7 +404,7 @@ def test_deleting_an_instance_does_not_cancel_undos_or_failure_handlers(order, d
     assert order.runs.active().count() == 4
 
 
-def test_a_run_that_deletes_its_row_continues_and_so_does_its_parent(fulfil, order, drain):
+def test_a_run_that_deletes_its_linked_instance_cancels_neither_itself_nor_its_parent(fulfil, order, drain):
     @step(atomic=True)
     def remove(order):
         order.delete()
@@ -434,7 +438,9 @@ def test_tenants_do_not_share_the_runs_of_an_instance(fulfil, order, settings, m
         assert ids(control.list_workflows(about=row)) == {run.id}
 
 
-def test_the_same_key_in_another_database_has_separate_runs_unless_it_is_a_replica(fulfil, order, settings):
+def test_rows_with_equal_pks_in_two_databases_share_runs_only_if_one_database_is_a_replica(
+    fulfil, order, settings
+):
     class Router:
         def db_for_write(self, model, **hints):
             return "default"
@@ -454,7 +460,9 @@ def test_the_same_key_in_another_database_has_separate_runs_unless_it_is_a_repli
     ],
     ids=["by database", "by field"],
 )
-def test_a_delete_spares_the_row_with_the_same_key_in_another_shard(fulfil, order, settings, drain, route):
+def test_deleting_a_row_does_not_cancel_the_runs_of_a_row_with_the_same_pk_in_another_shard(
+    fulfil, order, settings, drain, route
+):
     class Router:
         def db_for_write(self, model, instance=None, **hints):
             return route(instance)
@@ -471,7 +479,9 @@ def test_a_delete_spares_the_row_with_the_same_key_in_another_shard(fulfil, orde
     assert (order.runs.get().status, other.status) == (Status.CANCELLED, Status.WAITING)
 
 
-def test_a_run_that_deletes_its_instance_cancels_no_run_in_its_own_tree(fulfil, order, drain):
+def test_a_run_that_deletes_its_linked_instance_spares_its_ancestors_and_their_descendants(
+    fulfil, order, drain
+):
     @step(atomic=True)
     def remove():
         Order.objects.all().delete()
@@ -501,7 +511,7 @@ def test_a_run_that_deletes_its_instance_cancels_no_run_in_its_own_tree(fulfil, 
     assert order.runs.active().count() == 6
 
 
-def test_a_parent_and_a_child_model_share_their_runs(fulfil):
+def test_parent_and_child_models_in_multi_table_inheritance_share_their_linked_runs(fulfil):
     as_child, as_parent = Restaurant.objects.create(), Restaurant.objects.create()
     runs = fulfil.enqueue(as_child), fulfil.enqueue(Place.objects.get(pk=as_parent.pk))
     Restaurant.objects.create()
@@ -512,7 +522,7 @@ def test_a_parent_and_a_child_model_share_their_runs(fulfil):
     assert {run.status for run in runs} == {Status.CANCELLED}
 
 
-def test_a_delete_that_keeps_the_parent_row_keeps_its_runs(fulfil):
+def test_delete_with_keep_parents_cancels_only_the_runs_linked_to_the_child_model(fulfil):
     child, parent = fulfil.enqueue(Restaurant.objects.create()), fulfil.enqueue(Place.objects.get())
     Restaurant.objects.get().delete(keep_parents=True)
     assert (child.status, parent.status) == (Status.CANCELLED, Status.ENQUEUED)
@@ -538,7 +548,7 @@ def test_a_child_model_with_its_own_primary_key_shares_runs_with_its_parent_row(
     assert not other.runs.exists()
 
 
-def test_a_delete_looks_for_runs_only_in_postgresql(order, monkeypatch):
+def test_deleting_a_row_sends_no_query_for_linked_runs_if_the_database_is_not_postgresql(order, monkeypatch):
     with monkeypatch.context() as patch, CaptureQueriesContext(connection) as queries:
         patch.setitem(vars(connections["default"]), "vendor", "sqlite")
         order.delete()

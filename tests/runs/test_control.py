@@ -84,7 +84,7 @@ def test_a_fork_reuses_the_steps_recorded_before_its_starting_step(drain, three_
     assert get_event(run.id, "stage") == "done"
 
 
-def test_forking_twice_with_the_same_id_creates_one_run(drain, three_steps):
+def test_fork_raises_if_the_new_id_is_in_use_or_the_original_run_is_missing(drain, three_steps):
     run = three_steps.enqueue()
     drain()
     assert run.fork(new_id="again").id == "again"
@@ -138,7 +138,7 @@ def test_a_rewind_drops_later_steps_and_continues_from_the_given_step(drain, hit
     assert hits == ["a"]
 
 
-def test_a_deleted_run_leaves_nothing_behind(drain, three_steps):
+def test_deleting_a_run_also_deletes_its_steps_events_messages_and_streams(drain, three_steps):
     run = three_steps.enqueue()
     drain()
     send(run.id, "left over")
@@ -192,7 +192,7 @@ def test_a_run_starts_first_after_its_priority_is_raised(db, three_steps):
     assert first.status == Status.ENQUEUED
 
 
-def test_a_queued_run_moves_to_another_queue_by_resume(db, three_steps):
+def test_resume_with_a_queue_argument_moves_a_queued_run_to_that_queue(db, three_steps):
     run = three_steps.enqueue()
     control.resume([run.id], queue="other")
     assert run.record.queue == "other"
@@ -313,7 +313,7 @@ def test_a_workflow_that_keeps_ignoring_its_cancel_is_slowed_down_and_logged(dra
     ]
 
 
-def test_a_run_without_a_timeout_is_never_overdue(drain):
+def test_using_timeout_none_disables_the_timeout_set_in_the_decorator(drain):
     @workflow(name="hurries", timeout=5)
     def hurries():
         return recv()
@@ -409,7 +409,7 @@ def test_a_workflow_that_cancels_itself_ends_cancelled(drain):
     assert run.status == Status.CANCELLED
 
 
-def test_runs_are_found_by_every_filter(drain, three_steps):
+def test_list_workflows_returns_the_runs_that_match_each_filter(drain, three_steps):
     made = three_steps.using(
         id="needle", queue="default", partition_key="p", limit_key="k", attributes={"tenant": 7, "x": 1}
     ).enqueue()
@@ -435,7 +435,7 @@ def test_runs_are_found_by_every_filter(drain, three_steps):
     assert made.record.id == "needle"
 
 
-def test_forked_and_debounced_runs_are_found_by_their_kind(three_steps):
+def test_list_workflows_filters_by_is_fork_and_is_debounced(three_steps):
     made = three_steps.using(id="made").enqueue()
     copy = made.fork(new_id="copy")
     calm = three_steps.debounce("key", 60).enqueue()

@@ -21,7 +21,7 @@ pytestmark = pytest.mark.django_db
 once = echo.using(deduplication_id="k")
 
 
-def test_a_second_run_is_refused_with_the_first_ones_id_and_the_transaction_stays_usable():
+def test_a_duplicate_enqueue_raises_with_the_first_runs_id_and_keeps_the_transaction_usable():
     first = once.enqueue("first")
     before = WorkflowStatus.objects.values().get()
     with pytest.raises(Deduplicated) as refused:
@@ -95,7 +95,7 @@ def test_a_deduplication_id_is_held_while_its_run_waits_executes_or_retries(drai
     assert once.enqueue().status == Status.ENQUEUED
 
 
-def test_a_requeued_run_does_not_conflict_with_itself(drain):
+def test_a_snoozed_or_recovered_run_is_not_blocked_by_its_own_deduplication_id(drain):
     @workflow
     def body():
         if len(seen) < 3:
@@ -225,7 +225,7 @@ def test_a_resumed_or_retried_run_does_not_regain_its_deduplication_id(drain):
     assert (cancelled.record.status, other.record.status) == (Status.SUCCESS, Status.SUCCESS)
 
 
-def test_a_run_of_a_retired_version_holds_its_key_until_it_is_cancelled(db):
+def test_a_run_of_an_old_app_version_keeps_its_deduplication_id_until_it_is_cancelled(db):
     QueueFactory(name="mail")
     retired = once.using(app_version="v1").enqueue()
     with pytest.raises(Deduplicated) as refused:
@@ -256,7 +256,7 @@ def test_runs_with_the_same_deduplication_id_cannot_move_to_the_same_queue():
     assert control.resume(runs[0], queue=target) == [runs[0]]
 
 
-def test_an_enqueue_succeeds_when_duplicates_keep_ending_before_they_can_be_read(monkeypatch):
+def test_enqueue_retries_its_insert_each_time_the_conflicting_run_ends_before_it_can_be_read(monkeypatch):
     def replace_holder(*args, **kwargs):
         control.cancel(holders[-1])
         found = find_existing(*args, **kwargs)

@@ -98,7 +98,7 @@ def test_a_datetime_is_stored_exactly_whatever_zone_it_is_written_in(option, zon
     assert seconds == Decimal(int(INSTANT.timestamp())) + Decimal("0.123456")
 
 
-def test_run_at_distinguishes_the_two_occurrences_of_a_repeated_hour():
+def test_run_at_distinguishes_both_occurrences_of_the_hour_repeated_by_daylight_saving():
     twice = datetime(2099, 11, 1, 1, 30, tzinfo=ZoneInfo("America/New_York"))
     first, second = (echo.using(run_at=twice.replace(fold=fold)).enqueue().record for fold in (0, 1))
     assert second.delay_until - first.delay_until == timedelta(hours=1)
@@ -163,7 +163,7 @@ class TestEnqueueMany:
         inserts = [query for query in queries if '"args' in query["sql"].replace("\\", "")]
         assert (len(handles), len(inserts)) == (3, 2)
 
-    def test_an_empty_list_sends_no_statement(self, django_assert_num_queries):
+    def test_enqueue_many_with_an_empty_list_runs_no_query(self, django_assert_num_queries):
         with django_assert_num_queries(0):
             assert echo.enqueue_many([]) == []
 
@@ -195,7 +195,7 @@ def test_generated_ids_are_unique_and_ascending():
     assert len(set(ids)) == 100
 
 
-def test_a_receiver_gets_the_new_runs_and_its_error_does_not_fail_the_enqueue(caplog):
+def test_workflow_enqueued_sends_the_new_run_ids_and_a_receiver_error_does_not_fail_the_enqueue(caplog):
     told = []
 
     def listen(ids, name, queue, **_):

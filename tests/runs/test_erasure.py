@@ -114,7 +114,7 @@ def test_a_child_is_erased_only_after_its_parent_has_used_the_result(ada, bob, b
     assert retrieve("bill-1").result() == f"Invoice for {bob}"
 
 
-def test_erasure_lets_a_waiting_run_get_the_result_of_an_erased_run(ada, bill):
+def test_erasure_keeps_a_run_until_another_run_that_awaits_it_has_read_its_result(ada, bill):
     own = bill.enqueue(ada, waits=True)
     waiter = workflow(name="waiter")(lambda: len(own.result())).enqueue()
     drain()
@@ -142,7 +142,9 @@ def test_a_child_can_be_erased_after_its_parent_continues_as_new(ada, buy):
     assert parent.status == Status.WAITING
 
 
-def test_a_run_shared_with_another_person_is_neither_cancelled_nor_undone(ada, bob, buy, refunds):
+def test_erasure_neither_cancels_nor_undoes_a_run_that_is_also_linked_to_another_person(
+    ada, bob, buy, refunds
+):
     order = Order.objects.create(customer=ada)  # A plain delete cascades to it, and cancels its runs.
     refer = workflow(name="refer")(lambda: buy.using(id="gift", about=[bob, order]).enqueue("Bob's").id)
     own = refer.using(about=ada).enqueue()
@@ -154,7 +156,7 @@ def test_a_run_shared_with_another_person_is_neither_cancelled_nor_undone(ada, b
     assert not exists(own)
 
 
-def test_erasure_waits_for_a_shared_run_that_uses_a_dependent_row(ada, bob, bill):
+def test_erasure_waits_for_a_run_linked_to_two_people_that_uses_the_erased_persons_order(ada, bob, bill):
     shared = bill.using(about=[ada, bob]).enqueue(Order.objects.create(customer=ada), waits=True)
     erasure = erase(ada)
     assert not read_report(erasure)["row_deleted"]
@@ -185,7 +187,7 @@ def test_an_undo_can_still_load_the_person_being_erased(ada, buy, refunds):
     assert not Customer.objects.exists()
 
 
-def test_a_run_can_erase_the_person_that_it_is_about(ada):
+def test_a_run_can_start_the_erasure_of_the_person_that_it_is_linked_to(ada):
     done = []
 
     @workflow(about="customer")
@@ -201,7 +203,7 @@ def test_a_run_can_erase_the_person_that_it_is_about(ada):
     assert retrieve(done[0]).result(timeout=0)["erased"] == 1
 
 
-def test_given_runs_are_erased_with_their_children_and_forks(ada, buy):
+def test_runs_passed_to_erase_are_deleted_with_their_children_and_forks(ada, buy):
     run = workflow(name="parent")(lambda: buy.enqueue("card").id).enqueue()
     run.fork()
     other = buy.enqueue("card")
@@ -225,14 +227,14 @@ def test_erase_rejects_anything_but_a_single_model_instance(person):
         erase(person)
 
 
-def test_erasure_waits_in_eager_mode_too(ada, buy, settings):
+def test_erasure_reports_a_failed_undo_as_a_blocker_in_eager_mode_too(ada, buy, settings):
     buy.using(about=ada).enqueue("expired")
     drain()
     settings.DURABLE = {"EAGER": True}
     assert "undo failed" in control.events(erase(ada))["report"]["kept"].values()
 
 
-def test_a_failed_parent_keeps_its_child_until_it_is_deleted(ada, bill):
+def test_erasure_keeps_a_child_until_its_failed_parent_is_deleted(ada, bill):
     parent = workflow(name="parent")(lambda: int(bill.using(id="own").enqueue(ada).result())).enqueue()
     drain()
     erasure = erase(ada)
@@ -254,7 +256,9 @@ def test_erasure_keeps_a_run_that_is_also_linked_to_another_persons_order(ada, b
 
 
 @pytest.mark.parametrize("holds_order", [False, True])
-def test_erasure_waits_for_an_unlinked_run_that_has_the_row_as_an_argument(ada, bob, holds_order):
+def test_erasure_waits_for_another_persons_run_that_has_the_person_or_their_order_as_an_argument(
+    ada, bob, holds_order
+):
     @workflow(about="sender")
     def transfer(sender, target):
         recv("go")
@@ -277,7 +281,7 @@ def test_an_undo_can_still_load_the_order_of_the_person_being_erased(ada, buy, r
     assert refunds == [str(order)]
 
 
-def test_erasure_lets_a_waiting_run_get_the_event_of_an_erased_run(ada):
+def test_erasure_keeps_a_run_until_another_run_that_awaits_its_event_has_read_it(ada):
     own = workflow(name="sign")(lambda: set_event("signed", recv("go"))).using(about=ada).enqueue()
     waiter = workflow(name="waiter")(lambda: get_event(own.id, "signed", timeout=600)).enqueue()
     drain()
@@ -293,7 +297,7 @@ def test_a_run_with_the_person_as_an_argument_can_wait_for_the_erasure_it_starte
     assert finish(run)["row_deleted"]
 
 
-def test_an_event_value_recorded_by_another_run_is_erased(ada):
+def test_erasure_removes_an_event_value_from_the_history_of_another_run_that_read_it(ada):
     own = workflow(name="sign")(lambda: set_event("name", "Lovelace")).using(about=ada).enqueue()
     reader = workflow(name="reader")(lambda: len(get_event(own.id, "name"))).enqueue()
     drain()
@@ -301,7 +305,7 @@ def test_an_event_value_recorded_by_another_run_is_erased(ada):
     assert not StepOutput.objects.filter(output__contains="Lovelace").exists()
 
 
-def test_a_run_that_has_only_the_id_of_the_persons_run_gets_its_result(ada, bill):
+def test_erasure_keeps_a_run_while_an_unfinished_run_has_its_id_as_an_argument(ada, bill):
     @workflow
     def archive(run_id):
         recv("go")
@@ -317,7 +321,7 @@ def test_a_run_that_has_only_the_id_of_the_persons_run_gets_its_result(ada, bill
     assert other.result(timeout=0) is True
 
 
-def test_a_shared_run_can_still_load_the_person_by_id(ada, bob):
+def test_erasure_keeps_the_persons_row_until_a_run_also_linked_to_another_person_finishes(ada, bob):
     @workflow
     def transfer(target_id):
         recv("go")
@@ -331,7 +335,7 @@ def test_a_shared_run_can_still_load_the_person_by_id(ada, bob):
     assert shared.status == Status.SUCCESS
 
 
-def test_an_undo_can_still_load_the_row_that_its_step_returned(ada, refunds):
+def test_erasure_keeps_a_row_that_a_step_returned_until_the_undo_of_that_step_has_finished(ada, refunds):
     @step
     def refund(step_result):
         refunds.append(step_result.customer_id)
@@ -352,7 +356,7 @@ def test_an_undo_can_still_load_the_row_that_its_step_returned(ada, refunds):
     assert refunds == [pk]
 
 
-def test_the_undo_of_a_shared_run_can_still_load_the_person_by_id(ada, bob, refunds):
+def test_erasure_keeps_the_persons_row_until_a_run_also_linked_to_another_person_is_undone(ada, bob, refunds):
     @step
     def take_back(target_id):
         refunds.append(Customer.objects.get(pk=target_id).pk)
@@ -369,7 +373,7 @@ def test_the_undo_of_a_shared_run_can_still_load_the_person_by_id(ada, bob, refu
     assert refunds == [pk]
 
 
-def test_a_run_can_wait_for_an_erasure_of_run_ids_from_its_own_arguments(ada, buy):
+def test_erasure_is_not_blocked_by_its_caller_having_the_erased_run_ids_as_arguments(ada, buy):
     forget = step(name="forget", atomic=True)(lambda ids: erase(ada, runs=ids).id)
     own = buy.enqueue("card")
     drain()
@@ -377,7 +381,7 @@ def test_a_run_can_wait_for_an_erasure_of_run_ids_from_its_own_arguments(ada, bu
     assert finish(run) == {"erased": 2, "kept": {}, "row_deleted": True}
 
 
-def test_the_failure_handler_of_another_person_can_still_load_the_person_being_erased(ada, bob):
+def test_erasure_keeps_a_row_until_another_persons_run_finishes_its_failure_handler(ada, bob):
     name, seen = str(ada), []
     handler = workflow(name="apologize")(lambda run: seen.append(str(run.arguments()["target"])))
     transfer = workflow(name="transfer", on_failure=handler)(lambda target: recv("go"))

@@ -90,7 +90,9 @@ def buy(refunds):
 
 
 @pytest.mark.parametrize("is_about_member", [True, False])
-def test_a_dependent_row_stays_until_its_undo_has_finished(member, buy, refunds, is_about_member):
+def test_erasure_delays_a_cascading_delete_until_the_undo_that_uses_the_row_has_finished(
+    member, buy, refunds, is_about_member
+):
     seat = member.booking.seat
     buy.using(about=member if is_about_member else seat).enqueue(seat)
     drain()
@@ -117,7 +119,9 @@ def test_erasure_keeps_a_run_also_linked_to_another_persons_dependent_row(member
 
 
 @pytest.mark.parametrize("is_held", [False, True])
-def test_a_soft_delete_happens_once_and_is_not_reported_as_a_deletion(member, buy, monkeypatch, is_held):
+def test_erasure_calls_a_soft_deleting_models_delete_once_and_reports_the_row_as_not_deleted(
+    member, buy, monkeypatch, is_held
+):
     rows = models.QuerySet(type(member))
     monkeypatch.setattr(rows.model, "delete", lambda self: rows.update(deletions=models.F("deletions") + 1))
     buy.using(about=member).enqueue(member if is_held else "drink")

@@ -39,7 +39,7 @@ def elsewhere(function):
 @pytest.mark.parametrize(
     "options", [{"id": "a"}, {"deduplication_id": "a", "on_duplicate": "return_existing"}]
 )
-def test_an_existing_run_does_not_start_before_the_caller_commits(options):
+def test_a_run_that_is_enqueued_again_does_not_start_until_that_transaction_commits(options):
     once = language.using(**options)
     run = once.enqueue()
     with transaction.atomic():
@@ -68,7 +68,7 @@ def open_enqueue(enqueuer):
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("is_overdue", [False, True])
-def test_overlapping_enqueues_delay_an_existing_run_only_until_it_is_overdue(is_overdue):
+def test_overlapping_transactions_that_enqueue_the_same_run_cannot_delay_it_indefinitely(is_overdue):
     once = language.using(id="a")
     once.enqueue()
     WorkflowStatus.objects.update(updated_at=timezone.now() + timedelta(hours=-1 if is_overdue else 1))

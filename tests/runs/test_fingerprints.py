@@ -104,7 +104,7 @@ def test_each_distinct_step_call_is_undone_once_across_a_deploy(deploy, amounts,
     assert (attempts, refunds) == (amounts, expected)
 
 
-def test_an_undo_has_the_key_that_earlier_releases_compute():
+def test_the_hash_that_identifies_an_undo_matches_the_one_that_earlier_releases_compute():
     @step
     def refund(amount):
         pass
@@ -120,7 +120,7 @@ def test_an_undo_has_the_key_that_earlier_releases_compute():
     assert undo.key == sha256(text.encode()).hexdigest()[:20]
 
 
-def test_a_retried_task_enqueues_only_new_calls(deploy, declare):
+def test_a_task_retried_after_a_deploy_does_not_repeat_the_enqueues_that_it_already_made(deploy, declare):
     child, numbers = workflow(name="child")(lambda entry, number: None), [1, 2]
 
     def fan_out():
@@ -158,7 +158,9 @@ def test_a_replay_after_a_deploy_does_not_warn_about_unchanged_arguments(deploy,
 @pytest.mark.parametrize(
     "options", [{"unique": True}, {"unique": "{value}"}, {"unique": True, "on_duplicate": "follow"}], ids=str
 )
-def test_a_unique_task_finds_its_duplicate(deploy, declare, get_value, options):
+def test_a_unique_task_is_deduplicated_against_a_call_enqueued_before_a_deploy(
+    deploy, declare, get_value, options
+):
     job = declare(lambda value: None, **options)
     first = job.enqueue(get_value())
     deploy()
@@ -176,7 +178,7 @@ def test_a_task_still_waits_for_its_running_duplicate_after_a_deploy(deploy, dec
     assert sorted(WorkflowStatus.objects.values_list("status", flat=True)) == ["DELAYED", "WAITING"]
 
 
-def test_an_instance_passed_through_a_workflow_still_matches_a_duplicate_task(declare):
+def test_a_unique_task_is_deduplicated_when_a_workflow_passes_it_the_same_model_instance(declare):
     job, entry = declare(lambda entry: recv(), unique=True), Ledger.objects.create()
     first = job.enqueue(entry)
     run = workflow(name="parent")(lambda entry: job.enqueue(entry).id).enqueue(entry)
@@ -186,7 +188,9 @@ def test_an_instance_passed_through_a_workflow_still_matches_a_duplicate_task(de
 
 @pytest.mark.parametrize("deploy", [replace_key], indirect=True)
 @pytest.mark.parametrize("unique", [True, "{value}"])
-def test_the_ids_of_encrypted_calls_depend_on_the_secret_key(deploy, declare, unique):
+def test_deduplication_ids_under_encryption_depend_on_the_secret_key_and_hide_the_arguments(
+    deploy, declare, unique
+):
     job = declare(lambda value: None, unique=unique)
     first = job.enqueue("Ada Lovelace")
     deploy()
@@ -195,7 +199,7 @@ def test_the_ids_of_encrypted_calls_depend_on_the_secret_key(deploy, declare, un
 
 
 @pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
-def test_an_encrypted_fork_has_no_plain_hashes_and_still_recognizes_its_calls(deploy, declare):
+def test_a_fork_under_encryption_drops_the_old_argument_hashes_and_repeats_no_enqueue(deploy, declare):
     child = workflow(name="child")(lambda pin: None)
 
     def send_twice(pin):

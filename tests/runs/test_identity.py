@@ -57,7 +57,7 @@ def test_an_id_enqueued_under_an_alias_does_not_conflict_with_the_current_name()
     assert body.using(id=old.id).enqueue() == old
 
 
-def test_a_run_enqueued_by_the_current_name_is_found_by_an_alias_and_by_no_other_name():
+def test_enqueue_by_name_with_an_existing_id_accepts_an_alias_but_rejects_other_workflow_names():
     @workflow(name="after", aliases=["before"])
     def body():
         pass
@@ -99,7 +99,7 @@ def test_retrieve_returns_the_handle_of_an_existing_run():
 
 
 @pytest.mark.parametrize("workflow_id", ["b", "", " ", "\x00", "\ud800", "x" * 10_000])
-def test_an_id_that_no_run_has_is_not_found_and_the_transaction_stays_usable(workflow_id):
+def test_an_unknown_run_id_raises_workflow_not_found_and_keeps_the_transaction_usable(workflow_id):
     for ask in (
         retrieve,
         lambda given: control.handle(given).status,

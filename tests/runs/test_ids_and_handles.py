@@ -77,18 +77,18 @@ def test_a_control_function_refuses_an_id_of_the_wrong_type(verb, given):
         lambda given: wait_first(given),
     ],
 )
-def test_a_function_for_one_run_refuses_an_id_of_the_wrong_type(door):
+def test_functions_that_take_a_single_run_reject_a_list_of_ids(door):
     with pytest.raises(InvalidIdentifier, match="handle"):
         door(["a"])
 
 
 @pytest.mark.parametrize("given", [None, 5, b"ab"])
-def test_the_id_of_one_run_must_be_a_string_or_a_handle(given):
+def test_retrieve_rejects_an_id_that_is_neither_a_string_nor_a_handle(given):
     with pytest.raises(InvalidIdentifier, match="handle"):
         retrieve(given)
 
 
-def test_a_function_for_one_run_accepts_its_handle(drain):
+def test_functions_that_take_a_run_id_also_accept_a_handle(drain):
     @workflow(name="listens")
     def listens():
         return recv()
@@ -108,7 +108,7 @@ def test_a_function_for_one_run_accepts_its_handle(drain):
 
 
 @pytest.mark.parametrize("name", ["ids", "parent", "forked_from"])
-def test_a_filter_for_runs_takes_handles(name):
+def test_list_workflows_filters_accept_handles_as_well_as_run_ids(name):
     other = WorkflowFactory.create()
     run = WorkflowFactory.create(
         **{
@@ -161,7 +161,7 @@ def test_pause_and_unpause_accept_a_single_queue_name():
 
 
 @pytest.mark.parametrize("turn", [control.pause, control.unpause])
-def test_an_unknown_queue_raises_and_the_other_queues_stay_unchanged(turn):
+def test_pause_and_unpause_change_no_queue_if_one_of_the_names_is_unknown(turn):
     Queue.objects.create(name="paused")
     Queue.objects.filter(name="paused").pause()
     with pytest.raises(Queue.DoesNotExist, match="no queue 'nope'"):

@@ -163,14 +163,14 @@ def test_attributes_nested_too_deep_or_too_large_are_refused():
     refused(PayloadTooLarge, large.enqueue, "attributes", str(8 << 20))
 
 
-def test_attributes_that_only_look_like_a_nul_are_stored_as_they_are():
+def test_attributes_containing_the_literal_text_of_a_nul_escape_are_stored_unchanged():
     attributes = {"a": r"\u0000", "b": "\\\\u0000", r"\u0000": 1}
     echo.using(attributes=attributes).enqueue()
     assert WorkflowStatus.objects.get().attributes == attributes
 
 
 @pytest.mark.parametrize(("one", "other"), [("delay", "run_at"), ("expires_in", "expires_at")])
-def test_a_duration_and_a_datetime_for_the_same_option_are_refused_together(one, other):
+def test_delay_with_run_at_and_expires_in_with_expires_at_are_rejected(one, other):
     instant = datetime(2100, 1, 1, tzinfo=UTC)
     refused(InvalidOption, lambda: echo.using(**{one: 5, other: instant}).enqueue(), one, other)
 
@@ -198,7 +198,7 @@ def test_the_error_for_an_unserializable_argument_includes_its_path(value):
     )
 
 
-def test_an_argument_that_is_too_large_is_refused_with_both_sizes(settings):
+def test_the_error_for_an_oversized_argument_states_the_size_limit(settings):
     settings.DURABLE = {"MAX_PAYLOAD": 1000}
     refused(PayloadTooLarge, lambda: echo.enqueue("x" * 1000), "the arguments", "1000")
 
@@ -271,7 +271,7 @@ def test_an_unserializable_variadic_argument_is_identified_by_position():
 
 
 @pytest.mark.parametrize("calls", [[1, 2], "ab", [((1,), {}), ((1,),)]])
-def test_malformed_calls_are_reported_by_position(calls):
+def test_enqueue_many_reports_the_index_of_an_item_that_is_not_an_args_and_kwargs_pair(calls):
     with pytest.raises(InvalidOption, match=r"pair .* call [01]"):
         echo.enqueue_many(calls)
     assert not WorkflowStatus.objects.exists()

@@ -28,13 +28,13 @@ def keys():
     return list(WorkflowStatus.objects.order_by("seq").values_list("limit_key", "partition_key"))
 
 
-def test_enqueue_and_enqueue_many_fill_the_keys_from_the_arguments_of_each_run(bill):
+def test_enqueue_and_enqueue_many_fill_limit_and_partition_keys_from_each_runs_arguments(bill):
     bill.enqueue(7)
     bill.enqueue_many([((8,), {}), ((9,), {"region": "us"})])
     assert keys() == [("account:7", "eu"), ("account:8", "eu"), ("account:9", "us")]
 
 
-def test_children_get_keys_from_their_own_arguments(bill):
+def test_the_limit_key_of_a_child_is_filled_from_its_own_arguments(bill):
     @workflow
     def parent():
         bill.enqueue(1)
@@ -45,7 +45,7 @@ def test_children_get_keys_from_their_own_arguments(bill):
     assert [limit for limit, _ in keys()] == [None, "account:1", "account:2", "account:3"]
 
 
-def test_a_scheduled_run_gets_keys_from_its_arguments(bill):
+def test_the_limit_and_partition_keys_of_a_scheduled_run_are_filled_from_its_arguments(bill):
     schedules.set("bills", bill, every=timedelta(hours=1), args=[5])
     schedules.run_now("bills")
     assert keys() == [("account:5", "eu")]

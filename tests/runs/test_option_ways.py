@@ -137,7 +137,7 @@ def test_each_way_to_start_a_run_stores_exactly_its_supported_options(way, admin
     assert carried == set(list_options(way))
 
 
-def test_type_hints_list_the_declared_options():
+def test_workflow_and_task_signatures_list_every_option_that_they_support():
     for function in (get_overloads(workflow)[-1], workflow):
         assert signature(function).parameters.keys() & NAMES == {*list_options(Way.DECORATOR), "about"}
     of_tasks = {TASK_NAMES.get(name, name) for name in list_options(Way.TASK)}

@@ -41,7 +41,7 @@ def sync(calls):
 
 
 @pytest.mark.parametrize("limits", [{}, {"concurrency": 1}, {"fair": True}])
-def test_paused_runs_keep_their_order_and_start_times_while_others_carry_on(sync, calls, limits):
+def test_pausing_a_workflow_blocks_only_its_runs_and_preserves_their_order_and_delays(sync, calls, limits):
     Queue.objects.set("default", **limits)
     sync.enqueue("first")
     sync.using(delay=3600).enqueue("later")
@@ -118,7 +118,7 @@ def test_a_paused_run_times_out_and_is_undone(calls):
     assert calls == ["refund"]
 
 
-def test_a_mistyped_name_pauses_nothing(sync):
+def test_pause_workflows_pauses_nothing_if_one_of_the_names_is_unknown_or_invalid(sync):
     with pytest.raises(UnknownWorkflow):
         control.pause_workflows(["shop.sync", "shop.snyc"])
     with pytest.raises(InvalidIdentifier):
@@ -129,14 +129,14 @@ def test_a_mistyped_name_pauses_nothing(sync):
     assert drain() == 1
 
 
-def test_the_workflow_of_another_service_can_be_paused_while_it_has_runs():
+def test_a_workflow_that_is_not_declared_in_this_project_can_be_paused_if_it_has_runs():
     run = enqueue_by_name("elsewhere")
     assert control.pause_workflows("elsewhere") == 1
     control.cancel(run)
     assert control.unpause_workflows("elsewhere") == 1
 
 
-def test_the_command_warns_about_older_workers(sync):
+def test_the_pause_command_warns_about_workers_of_an_older_release(sync):
     ExecutorFactory.create(hostname="outdated", format=5)
     assert "outdated" in manage("durable_workflows", "pause", "shop.sync")
 

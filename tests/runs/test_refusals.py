@@ -104,7 +104,7 @@ def test_deleting_a_failed_undo_allows_a_fork(store):
 
 
 @pytest.mark.parametrize("verb", ["fork", "rewind"])
-def test_restarting_is_refused_until_the_undo_of_a_repeated_descendant_succeeds(store, verb):
+def test_fork_and_rewind_refuse_to_repeat_a_descendant_until_its_failed_undo_succeeds(store, verb):
     middle = workflow(name="middle")(lambda: store.buy(7))
     run = workflow(name="top")(lambda: middle()).enqueue()
     with fail_step(store.refund, OSError):
@@ -118,7 +118,9 @@ def test_restarting_is_refused_until_the_undo_of_a_repeated_descendant_succeeds(
 
 
 @pytest.mark.parametrize("original", ["acme", None])
-def test_run_again_has_the_context_of_the_original_and_not_of_the_request(admin_client, settings, original):
+def test_run_again_in_the_admin_uses_the_tenant_language_and_time_zone_of_the_original_run(
+    admin_client, settings, original
+):
     settings.DURABLE = {**getattr(settings, "DURABLE", {}), "CONTEXT": [f"{__name__}.Tenant"]}
     seen = []
 
@@ -139,7 +141,9 @@ def test_run_again_has_the_context_of_the_original_and_not_of_the_request(admin_
 
 
 @pytest.mark.parametrize("name", ["retry", "resume", "rewind", "fork", "cancel"])
-def test_the_confirmation_the_dry_run_and_the_command_count_the_same_runs(store, admin_client, name):
+def test_the_admin_confirmation_and_a_dry_run_count_as_many_runs_as_the_command_changes(
+    store, admin_client, name
+):
     spoil_undo(store, "failed")
     for then in ("fail", "wait", "succeed"):
         store.buy.enqueue(7, then)
@@ -153,7 +157,7 @@ def test_the_confirmation_the_dry_run_and_the_command_count_the_same_runs(store,
     assert re.match(rf"{promised} \w+\n", command(*arguments))
 
 
-def test_a_bulk_fork_asks_again_if_the_chosen_step_changes_the_number_of_runs(store, admin_client):
+def test_the_admin_reconfirms_a_bulk_fork_if_the_chosen_step_changes_the_number_of_runs(store, admin_client):
     def confirm(question):
         form = dict(re.findall(r'name="(counted-from_step)" value="(\d+)"', question.text))
         return admin_client.post(question.context["address"], {**form, "from_step": 9})
@@ -170,7 +174,7 @@ def test_a_bulk_fork_asks_again_if_the_chosen_step_changes_the_number_of_runs(st
     assert WorkflowStatus.objects.exclude(forked_from=None).count() == 1
 
 
-def test_only_runs_that_wait_for_an_attempt_are_counted_for_retry_now(admin_client):
+def test_the_admins_retry_now_action_counts_only_runs_that_are_waiting_for_a_retry(admin_client):
     run_in(Status.WAITING, does=back_off)
     run_in(Status.WAITING)
     run_in(Status.DELAYED)
@@ -208,21 +212,21 @@ def test_a_cascading_cancel_counts_the_descendants_that_it_cancels_and_undoes(st
     assert command("cancel", run.id, "--cascade") == "2 cancelled\n"
 
 
-def test_the_admin_counts_no_descendants_of_a_run_that_it_skips(store, admin_client):
+def test_the_admins_cancel_confirmation_does_not_count_descendants_of_a_finished_run(store, admin_client):
     workflow(name="parent")(lambda: store.buy.enqueue(7, "wait").id).enqueue()
     drain()
     context = ask(admin_client, "cancel", name="parent").context
     assert (context["allowed"], context["descendants"], context["undone"]) == (0, 0, 0)
 
 
-def test_the_command_explains_why_it_skips_runs(store):
+def test_the_retry_command_reports_why_it_skipped_each_group_of_runs(store):
     undone, succeeded = store.buy.enqueue(7), store.buy.enqueue(8, "succeed")
     drain()
     with pytest.raises(CommandError, match="3 skipped: 1 succeeded, 1 with an undo, 1 not found"):
         command("retry", undone.id, succeeded.id, "missing")
 
 
-def test_the_action_menu_asks_before_it_cancels(store, admin_client):
+def test_the_admins_cancel_action_asks_for_confirmation_and_warns_about_undos(store, admin_client):
     run = store.buy.enqueue(7, "wait")
     drain()
     question = admin_client.post(LIST, {"action": "cancel", "index": 0, "_selected_action": run.id})
@@ -298,7 +302,7 @@ def test_a_deleted_run_counts_toward_limits_until_its_code_stops(admin_client, l
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.parametrize("commits", [True, False])
-def test_commands_join_the_transaction_if_autocommit_is_off(settings, commits):
+def test_control_functions_join_the_callers_transaction_if_autocommit_is_off(settings, commits):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     run = echo.enqueue(1)
     transaction.set_autocommit(False)
@@ -318,7 +322,7 @@ def test_commands_join_the_transaction_if_autocommit_is_off(settings, commits):
     assert control.counts() == ({"CANCELLED": 2, "ENQUEUED": 1, "DELAYED": 1} if commits else {"ENQUEUED": 1})
 
 
-def test_run_again_keeps_the_retention_period(admin_client):
+def test_run_again_in_the_admin_copies_the_retention_period_of_the_original_run(admin_client):
     run = echo.using(keep=3600).enqueue(1)
     drain()
     run_again(admin_client, run)

@@ -20,7 +20,7 @@ pytestmark = pytest.mark.django_db
     ],
     ids=["retry", "rewind", "fork"],
 )
-def test_a_retry_rewind_or_fork_leaves_the_deduplication_id_with_the_run_that_holds_it_now(again):
+def test_a_retry_rewind_or_fork_does_not_take_the_deduplication_id_back_from_a_newer_run(again):
     failing = [True]
 
     @workflow

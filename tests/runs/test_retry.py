@@ -278,7 +278,7 @@ def test_a_retry_repeats_all_failed_children_and_keeps_the_successful_ones(again
     assert shop.calls["fire"] == 4
 
 
-def test_a_retried_child_waits_for_the_retry_delay_of_its_parent(drain, shop, child):
+def test_a_parents_retry_delays_its_failed_child_by_the_parents_backoff(drain, shop, child):
     @workflow(max_attempts=2, backoff=lambda attempt, error: 60)
     def parent():
         return child()
@@ -293,7 +293,7 @@ def test_a_retried_child_waits_for_the_retry_delay_of_its_parent(drain, shop, ch
     )
 
 
-def test_a_cancelled_child_stays_cancelled_until_it_is_resumed(drain, shop, child):
+def test_retrying_a_parent_does_not_restart_its_cancelled_child(drain, shop, child):
     @workflow
     def parent():
         return child()
@@ -383,7 +383,7 @@ def again_from(run, shop):
     testing.drain()
 
 
-def test_a_retry_drops_a_failure_of_unknown_origin_unless_a_later_step_succeeded(db, shop):
+def test_if_a_runs_error_names_no_step_a_retry_discards_only_failed_steps_after_the_last_success(db, shop):
     charge = shop("charge")
 
     @workflow(name="again.old")
@@ -416,7 +416,7 @@ def test_a_run_with_a_huge_attempt_number_still_gets_a_bounded_retry_delay(drain
     assert run.record.delay_until - run.record.updated_at <= timedelta(hours=1, seconds=1)
 
 
-def test_a_rewind_lets_a_failed_child_continue(drain, shop, child):
+def test_rewinding_a_parent_to_its_wait_for_a_failed_child_retries_that_child(drain, shop, child):
     @workflow
     def parent():
         return child()

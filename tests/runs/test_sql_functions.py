@@ -29,7 +29,7 @@ def enqueue(**given):
     return control.handle(call("durable_enqueue", **{"name": "testapp.echo", **given}))
 
 
-def test_a_run_enqueued_from_sql_matches_one_enqueued_from_python(drain):
+def test_durable_enqueue_stores_the_same_run_as_an_enqueue_from_python(drain):
     by_sql = enqueue(args='[1, "two"]', kwargs='{"three": 3.0}', priority=5, partition_key="p", limit_key="k")
     here = echo.using(priority=5, partition_key="p", limit_key="k").enqueue(1, "two", three=3.0)
     differ = {"id", "seq", "line", "group_line", "created_at", "updated_at", "input"}
@@ -41,7 +41,7 @@ def test_a_run_enqueued_from_sql_matches_one_enqueued_from_python(drain):
     assert by_sql.result() == here.result() == [1, "two", {"three": 3.0}]
 
 
-def test_a_delay_a_timeout_and_attributes_are_kept(drain):
+def test_durable_enqueue_stores_the_delay_timeout_attributes_and_max_attempts(drain):
     run = enqueue(
         delay=timedelta(hours=1), timeout=timedelta(minutes=5), attributes='{"a": 1}', max_attempts=3
     )
@@ -53,7 +53,7 @@ def test_a_delay_a_timeout_and_attributes_are_kept(drain):
     assert run.status == Status.SUCCESS
 
 
-def test_a_repeated_id_returns_the_same_run_and_is_rejected_for_another_workflow():
+def test_durable_enqueue_with_an_existing_id_returns_that_run_unless_the_workflow_differs():
     assert enqueue(id="one") == enqueue(id="one", args="[2]")
     assert WorkflowStatus.objects.count() == 1
     with pytest.raises(IntegrityError, match="already belongs"), transaction.atomic():
@@ -153,7 +153,7 @@ def test_durable_send_rejects_an_unreadable_message(given, reason):
 @pytest.mark.parametrize(
     "message", ["[" * 500 + "]" * 500, '{"a$": "$", "b": ",\\"$\\":1"}', "[" + "[{}]," * 5000 + "0]"]
 )
-def test_durable_send_accepts_a_readable_message(message):
+def test_durable_send_accepts_deeply_nested_large_or_dollar_containing_json_that_python_can_read(message):
     assert call("durable_send", workflow_id=echo.enqueue().id, message=message) is True
 
 

@@ -115,7 +115,7 @@ def test_runs_resumed_together_are_queued_in_the_given_order():
     assert list(WorkflowStatus.objects.order_by("line").values_list("id", flat=True)) == named
 
 
-def test_every_status_is_reachable_and_every_active_status_has_an_exit():
+def test_the_transition_table_can_reach_every_status_and_leave_every_active_status():
     """Every status but the first is reached by a verb, and every active one is left by one."""
     reached = {target for _, target in TRANSITIONS.values()}
     left = set().union(*(origins for origins, _ in TRANSITIONS.values()))

@@ -80,7 +80,7 @@ def apply(applied):
 # Ordered runs
 
 
-def test_the_order_holds_across_retries_sleeps_and_waits_and_blocks_no_other_key(apply, applied):
+def test_ordered_runs_keep_their_order_across_retries_and_waits_without_blocking_other_keys(apply, applied):
     events = ["flaky", "sleeps", "waits", "last"]
     runs = [apply.using(priority=priority).enqueue(1, event) for priority, event in enumerate(events)]
     apply.enqueue(2, "other")
@@ -96,7 +96,7 @@ def test_the_order_holds_across_retries_sleeps_and_waits_and_blocks_no_other_key
     assert not Turn.objects.exists()
 
 
-def test_enqueue_many_and_children_are_ordered_by_their_own_keys(apply, applied):
+def test_bulk_enqueued_runs_and_children_execute_in_order_within_each_limit_key(apply, applied):
     @workflow(name="test.parent")
     def parent():
         apply.enqueue_many([((1, "c"), {}), ((2, "y"), {})])
@@ -200,7 +200,7 @@ def test_a_delayed_ordered_run_blocks_later_runs_and_is_reported_as_the_cause():
     assert drain() == 2
 
 
-def test_the_admin_links_to_the_blocking_run_and_run_again_preserves_the_order(admin_client):
+def test_the_admin_links_an_ordered_run_to_its_blocker_and_run_again_queues_behind_both(admin_client):
     first, second = ordered.enqueue(), ordered.enqueue()
     claim_only(first)
     address = "/admin/durable/workflowstatus/"
@@ -254,7 +254,7 @@ def test_the_health_check_reports_an_ordered_run_that_no_worker_unblocks(execute
     assert find_overdue(1) == [second.id]
 
 
-def test_a_new_run_may_reuse_the_id_of_a_deleted_one_under_another_key():
+def test_reusing_a_deleted_ordered_runs_id_under_another_limit_key_blocks_neither_key():
     first, second = ordered.using(id="same").enqueue(), ordered.enqueue()
     end(claim_only(first), "complete")
     control.delete(first)
@@ -262,7 +262,7 @@ def test_a_new_run_may_reuse_the_id_of_a_deleted_one_under_another_key():
     assert {run.id for run in claim()} == {"same", second.id}
 
 
-def test_a_cleanup_run_starts_first_once_the_cancelled_run_has_stopped(execute):
+def test_a_run_placed_by_durable_turn_after_starts_next_once_the_cancelled_runs_code_stops(execute):
     ordered.using(id="first").enqueue()
     ordered.using(id="second").enqueue()
     echo.using(id="plain").enqueue()
@@ -309,7 +309,7 @@ def test_unblocking_the_next_ordered_run_reads_few_rows_whatever_the_backlog(key
 # Following
 
 
-def test_duplicate_enqueues_merge_into_the_waiting_run_with_the_newest_arguments():
+def test_on_duplicate_follow_merges_calls_into_one_waiting_run_with_the_newest_arguments():
     first = follow.enqueue(1)
     running = claim_only(first)
     second = follow.enqueue(2)
@@ -324,7 +324,7 @@ def test_duplicate_enqueues_merge_into_the_waiting_run_with_the_newest_arguments
     assert get_arguments(second) == [4]
 
 
-def test_a_later_call_does_not_postpone_the_waiting_run():
+def test_on_duplicate_follow_does_not_extend_the_delay_of_the_waiting_run():
     run = follow.using(delay=60).enqueue()
     shift(50)
     assert follow.using(delay=60).enqueue() == run
@@ -332,7 +332,7 @@ def test_a_later_call_does_not_postpone_the_waiting_run():
     assert drain() == 1
 
 
-def test_retries_and_recoveries_do_not_conflict_with_a_waiting_duplicate():
+def test_a_run_can_be_retried_or_recovered_while_a_duplicate_waits_to_follow_it():
     first = follow.enqueue(1)
     running = claim_only(first)
     second = follow.enqueue(2)
@@ -369,14 +369,14 @@ def test_on_duplicate_follow_reserves_the_deduplication_id_until_the_run_ends():
     assert follow.using(on_duplicate="reject").enqueue() != first
 
 
-def test_the_waiting_run_of_another_workflow_is_not_overwritten():
+def test_on_duplicate_follow_raises_if_the_waiting_run_belongs_to_another_workflow():
     first = follow.enqueue(1)
     with pytest.raises(Deduplicated, match=first.id):
         two_steps.using(deduplication_id="d", on_duplicate="follow").enqueue()
     assert get_arguments(first) == [1]
 
 
-def test_a_merged_enqueue_is_not_repeated_on_replay_or_cancelled_with_its_caller():
+def test_a_run_enqueued_with_follow_is_unaffected_by_a_replay_or_cancel_of_its_caller():
     @workflow(name="test.caller")
     def caller():
         follow.using(delay=600).enqueue("body")
@@ -408,7 +408,9 @@ def test_an_async_workflow_can_await_a_run_enqueued_with_on_duplicate_follow():
 
 
 @pytest.mark.parametrize("policy", [follow, replace])
-def test_a_run_started_again_in_the_admin_goes_to_the_back_and_changes_no_other_run(policy, admin_client):
+def test_run_again_in_the_admin_queues_behind_duplicates_without_merging_or_replacing_them(
+    policy, admin_client
+):
     first = policy.enqueue(1)
     end(claim_only(first), "fail")
     running = claim_only(policy.enqueue(2))
@@ -439,7 +441,7 @@ def test_on_duplicate_replace_cancels_other_runs_and_waits_for_their_code_to_sto
     claim_only(third)
 
 
-def test_on_duplicate_replace_waits_for_an_ordinary_run_to_stop():
+def test_on_duplicate_replace_cancels_a_run_enqueued_without_it_and_waits_for_its_code_to_stop():
     plain = echo.using(deduplication_id="d").enqueue()
     running = claim_only(plain)
     new = replace.enqueue()
@@ -449,7 +451,7 @@ def test_on_duplicate_replace_waits_for_an_ordinary_run_to_stop():
     claim_only(new)
 
 
-def test_repeating_an_enqueue_with_an_id_replaces_nothing():
+def test_on_duplicate_replace_does_not_cancel_a_run_that_is_enqueued_again_with_the_same_id():
     run = replace.using(id="mine").enqueue()
     assert replace.using(id="mine").enqueue() == run
     assert drain() == 1
@@ -550,7 +552,7 @@ def test_an_async_step_cannot_wait_for_a_run_ordered_behind_its_own_run():
         run.result(timeout=0)
 
 
-def test_an_ordering_deadlock_error_is_replayed_and_does_not_affect_other_waits():
+def test_the_error_for_awaiting_a_later_ordered_run_is_replayed_and_does_not_affect_other_waits():
     @workflow(name="test.catches", limit_key="k", ordered=True)
     def parent():
         behind, other = ordered.enqueue(), ordered.using(limit_key="other").enqueue()

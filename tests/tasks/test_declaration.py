@@ -53,7 +53,7 @@ def test_arguments_and_results_keep_their_types(jobs, name):
     assert jobs.seen == result.args == [result.return_value] == [TYPED]
 
 
-def test_values_that_django_converts_are_still_converted(jobs):
+def test_a_task_converts_ordered_dicts_and_bytes_to_json_types_as_django_does(jobs):
     result = finish(jobs.echo.enqueue(OrderedDict(pair=(1, CART), text=b"abc")))
     assert result.return_value == {"pair": [1, CART], "text": "abc"}
 
@@ -63,7 +63,7 @@ def test_only_tasks_with_non_json_arguments_require_an_upgraded_worker(jobs):
     assert (plain.headers.get("min_format"), typed.headers["min_format"]) == (None, 4)
 
 
-def test_a_task_of_djangos_decorator_takes_only_json(jobs):
+def test_a_task_declared_with_djangos_own_decorator_rejects_non_json_arguments(jobs):
     with pytest.raises(TypeError, match="Unsupported type"):
         jobs.echo_json.enqueue(CART)
 
@@ -81,11 +81,11 @@ def test_all_backends_accept_and_reject_the_same_calls(jobs, settings, backend):
         jobs.echo.enqueue()
 
 
-def test_a_decorator_may_supply_arguments(jobs):
+def test_enqueue_does_not_require_the_arguments_that_a_wrapping_decorator_supplies(jobs):
     assert finish(jobs.call_partner.enqueue(1)).return_value == ["client", 1]
 
 
-def test_unique_compares_arguments_that_are_not_json(jobs):
+def test_a_unique_task_is_deduplicated_by_arguments_that_are_not_json_types(jobs):
     first = jobs.once.enqueue(TYPED)
     assert jobs.once.enqueue(value=dict(reversed(TYPED.items()))).id == first.id
     assert len({first.id, jobs.once.enqueue(CART).id, jobs.once.enqueue(str(CART)).id}) == 3
@@ -103,11 +103,11 @@ def test_oversized_arguments_are_refused_without_being_expanded(jobs, name):
         task.enqueue(loop)
 
 
-def test_none_stands_for_the_default_queue_and_priority(jobs):
+def test_a_task_declared_with_none_for_queue_and_priority_uses_the_defaults(jobs):
     assert (jobs.greet.queue_name, jobs.greet.priority) == ("default", 0)
 
 
-def test_runs_have_the_name_of_their_task(jobs):
+def test_a_task_with_an_explicit_name_enqueues_runs_under_that_name(jobs):
     result = jobs.greet.enqueue("Ada")
     assert assert_enqueued(jobs.greet, "Ada").name == "mail.greet"
     assert jobs.greet.get_result(finish(result).id).return_value == "Hello, Ada"
@@ -177,7 +177,7 @@ def test_a_task_cannot_gather_other_tasks(jobs):
     assert finish(jobs.wait_for_another_task.enqueue()).errors[0].exception_class is InvalidOption
 
 
-def test_delays_grow_from_interval_to_max_interval(jobs):
+def test_retry_delays_of_a_task_grow_from_interval_to_max_interval(jobs):
     result = jobs.fail_slowly.enqueue(CART)
     for delay in (100, 200, 300):
         drain()

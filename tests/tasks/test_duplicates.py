@@ -61,7 +61,7 @@ def test_a_follow_or_replace_enqueue_is_repeated_on_task_retry_but_not_on_wake_u
     assert [run.status for run in WorkflowStatus.objects.all()] == ["SUCCESS"] * 3
 
 
-def test_a_workflow_can_replace_a_task(jobs):
+def test_a_workflow_that_enqueues_a_task_twice_with_on_duplicate_replace_cancels_the_first(jobs):
     bill = jobs.bill.using(on_duplicate="replace")
 
     @workflow(name="test.replaces")

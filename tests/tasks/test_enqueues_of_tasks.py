@@ -47,7 +47,7 @@ def test_jobs_enqueued_across_the_attempts_of_a_task_each_run_once(jobs, caplog,
 
 
 @pytest.mark.parametrize("how", ["enqueue", "enqueue_many", "by_id"])
-def test_a_retried_task_recognizes_earlier_enqueues_recorded_without_fingerprints(jobs, how):
+def test_a_retried_task_does_not_repeat_enqueues_that_were_recorded_without_argument_hashes(jobs, how):
     jobs.hand_out.enqueue(["abc", "cde"], how)
     with pytest.raises(EndlessDrain):
         drain(most=0)  # stops after the first attempt
@@ -56,14 +56,14 @@ def test_a_retried_task_recognizes_earlier_enqueues_recorded_without_fingerprint
     assert sorted(done) == list("abcde")
 
 
-def test_a_retried_task_can_enqueue_a_new_job_where_an_enqueue_was_rejected_before(jobs):
+def test_a_retried_task_can_enqueue_a_new_job_at_the_step_where_its_enqueue_was_rejected(jobs):
     deliver.using(id="taken").enqueue("first")
     jobs.hand_out.enqueue([["taken"], ["free"]], "unless_taken")
     drain()
     assert sorted(done) == ["first", "free"]
 
 
-def test_a_task_that_wakes_keeps_the_job_that_it_enqueued_before_the_wait(jobs, caplog):
+def test_a_woken_task_does_not_repeat_an_earlier_enqueue_and_warns_if_its_arguments_changed(jobs, caplog):
     result = jobs.ask.enqueue()
     drain()
     send(result.id, "yes")
@@ -83,7 +83,7 @@ def test_a_manually_retried_task_can_enqueue_a_new_job_even_if_it_was_suspended_
     assert done == [0, 2]  # the execution that woke returned the recorded job
 
 
-def test_a_task_of_an_earlier_release_that_starts_over_enqueues_its_new_job(jobs):
+def test_a_retried_task_recorded_by_an_older_release_can_enqueue_a_job_with_new_arguments(jobs):
     result = jobs.hand_out_once.enqueue(waits=False)
     drain()
     assert StepOutput.objects.update(fingerprints=None)
@@ -93,7 +93,7 @@ def test_a_task_of_an_earlier_release_that_starts_over_enqueues_its_new_job(jobs
 
 
 @pytest.mark.parametrize("what", ["message", "time", "child"])
-def test_a_task_of_an_earlier_release_that_wakes_keeps_its_job(jobs, what):
+def test_a_woken_task_recorded_by_an_older_release_does_not_repeat_its_enqueue(jobs, what):
     result = jobs.wait_for.enqueue(what)
     drain()
     assert StepOutput.objects.update(fingerprints=None)
@@ -112,7 +112,7 @@ def test_a_retried_task_does_not_enqueue_again_a_job_whose_result_it_recorded(jo
     assert (result.return_value, done) == (0, [0])
 
 
-def test_a_new_job_does_not_change_the_idempotency_key_of_a_later_step(jobs):
+def test_enqueueing_a_new_job_in_a_retry_does_not_change_the_idempotency_key_of_a_later_step(jobs):
     jobs.enqueue_then_charge.enqueue()
     drain()
     keys = [each for each in done if isinstance(each, str)]

@@ -47,7 +47,9 @@ def jobs(configure):
         ({"isolated": True, "max_memory": 0}, "megabytes"),
     ],
 )
-def test_bad_limits_are_rejected_in_the_decorator_and_in_the_settings(jobs, configure, options, message):
+def test_invalid_isolation_options_are_rejected_in_the_decorator_and_in_the_settings(
+    jobs, configure, options, message
+):
     with pytest.raises(contract.InvalidTask, match=message):
         jobs.task(**options)(jobs.get_pid.func)
     configure(**options)
@@ -56,7 +58,7 @@ def test_bad_limits_are_rejected_in_the_decorator_and_in_the_settings(jobs, conf
 
 
 @pytest.mark.parametrize("delay", [60, timedelta(seconds=60)])
-def test_a_countdown_is_rejected_with_advice(jobs, delay):
+def test_countdown_is_rejected_in_favor_of_run_after_which_must_be_a_datetime(jobs, delay):
     with pytest.raises(TypeError, match="did you mean 'run_after'"):
         jobs.get_pid.using(countdown=delay)
     with pytest.raises(contract.InvalidTask, match="must be a datetime"):
@@ -84,7 +86,7 @@ def test_a_task_that_opts_out_of_isolation_does_not_inherit_the_isolation_timeou
     assert result.status == status
 
 
-def test_a_scheduled_isolated_task_requires_an_upgraded_worker_and_keeps_its_limits(jobs):
+def test_a_scheduled_isolated_task_requires_an_upgraded_worker_and_rejects_a_timeout_override(jobs):
     schedules.set("hourly", jobs.describe, cron="0 * * * *")
     assert schedules.run_now("hourly").record.headers["min_format"] == 3
     with pytest.raises(InvalidOption, match="decorator"):
@@ -117,7 +119,7 @@ def test_eager_mode_runs_isolated_tasks_and_steps_in_the_process_of_the_test(job
     assert jobs.describe.get_result(result.id).return_value[0] == run.result()[0] == os.getpid()
 
 
-def test_a_mocked_soft_timeout_is_retried_as_it_is_in_a_worker(jobs):
+def test_a_mocked_soft_timeout_in_eager_mode_retries_the_task_with_a_step_timeout_error(jobs):
     with mock.patch.object(jobs, "time") as time, eager():
         time.sleep.side_effect = SoftTimeout
         result = jobs.hang_once.enqueue()
@@ -130,7 +132,7 @@ def reach_soft_timeout():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_mocked_soft_timeout_of_a_step_reaches_the_workflow_as_it_does_in_a_worker():
+def test_a_mocked_soft_timeout_in_eager_mode_reaches_the_workflow_as_step_timeout():
     @workflow
     def body():
         try:

@@ -33,7 +33,7 @@ def jobs() -> Any:
     return jobs
 
 
-def test_an_enqueue_is_one_statement(jobs, django_assert_num_queries):
+def test_enqueueing_a_task_takes_one_query(jobs, django_assert_num_queries):
     jobs.add.enqueue(1)
     with django_assert_num_queries(1):
         jobs.add.enqueue(2)
@@ -56,7 +56,7 @@ def test_different_tasks_with_the_same_key_are_not_deduplicated(jobs):
     assert jobs.bill.enqueue(7).id != jobs.remind.enqueue(7).id
 
 
-def test_a_task_may_be_unique_by_all_its_arguments(jobs):
+def test_a_task_with_unique_true_is_deduplicated_only_if_all_its_arguments_are_equal(jobs):
     first = jobs.index.enqueue(["a", "b"])
     assert jobs.index.enqueue(["a", "b"]).id == first.id
     assert jobs.index.enqueue(["b", "a"]).id != first.id
@@ -74,7 +74,7 @@ def test_a_task_that_takes_longer_than_its_timeout_fails_with_a_warning(jobs, ca
     ] == ["WARNING"]
 
 
-def test_a_function_decides_when_a_failed_task_is_retried_and_when_retries_end(jobs):
+def test_a_backoff_function_sets_the_retry_delays_of_a_task_and_can_end_its_retries(jobs):
     result = jobs.fail.enqueue()
     drain()
     for hours in (1, 2):
@@ -92,7 +92,7 @@ def test_an_option_that_the_backend_does_not_support_raises_an_error_naming_the_
     from django_durable.tasks import task
 
     with pytest.raises(TypeError, match=r"ImmediateBackend.*'max_attempts'"):
-        task(max_attempts=3)(test_an_enqueue_is_one_statement)
+        task(max_attempts=3)(test_enqueueing_a_task_takes_one_query)
 
 
 def test_backend_options_are_the_defaults_for_tasks(jobs, settings):
@@ -103,7 +103,7 @@ def test_backend_options_are_the_defaults_for_tasks(jobs, settings):
     assert plain.timeout == own.timeout == timedelta(seconds=60)
 
 
-def test_a_workflow_starts_its_tasks_once_however_often_it_runs(jobs):
+def test_a_replayed_workflow_does_not_enqueue_its_tasks_again(jobs):
     @workflow(name="tasks.start_two")
     def start_two() -> list[str]:
         started = [jobs.bill.enqueue(1).id, jobs.add.enqueue(1).id]
@@ -130,7 +130,7 @@ def test_a_workflow_starts_its_tasks_once_however_often_it_runs(jobs):
         ({"backoff": "often"}, "backoff"),
     ],
 )
-def test_an_option_that_cannot_be_used_is_refused_where_the_task_is_declared(jobs, options, told):
+def test_the_task_decorator_rejects_invalid_options(jobs, options, told):
     with pytest.raises(contract.InvalidTask, match=told):
         jobs.task(**options)(jobs.bill.func)
 
@@ -138,13 +138,13 @@ def test_an_option_that_cannot_be_used_is_refused_where_the_task_is_declared(job
 @pytest.mark.parametrize(
     ("options", "hint"), [({"max_atempts": 3}, "Did you mean 'max_attempts'?"), ({"x": 1}, "Known options: ")]
 )
-def test_a_check_names_an_unknown_option_of_the_settings(settings, options, hint):
+def test_the_system_check_reports_an_unknown_backend_option_with_a_hint(settings, options, hint):
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     [problem] = contract.task_backends["default"].check()
     assert (problem.id, problem.hint[: len(hint)]) == ("durable.E021", hint)
 
 
-def test_the_id_function_random_uuid_gives_ids_of_version_4(jobs, settings):
+def test_setting_id_function_to_random_uuid_gives_tasks_uuid4_ids(jobs, settings):
     options = {"id_function": "django.contrib.postgres.functions.RandomUUID"}
     settings.TASKS = {"default": {"BACKEND": BACKEND, "OPTIONS": options}}
     assert UUID(jobs.add.enqueue(1).id).version == 4

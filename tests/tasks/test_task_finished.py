@@ -78,13 +78,13 @@ def test_a_task_whose_result_cannot_be_stored_fails_without_a_retry(jobs, heard)
     assert (len(done), heard) == (1, [("FAILED", "FAILED", TypeError)])
 
 
-def test_a_task_that_raises_cancelled_error_sends_the_signal(jobs, heard):
+def test_a_task_that_raises_cancelled_error_sends_task_finished_with_a_failed_result(jobs, heard):
     jobs.end_async.enqueue("cancelled")
     drain()
     assert [signal[:2] for signal in heard] == [("FAILED", "FAILED")]
 
 
-def test_a_task_that_times_out_in_its_sleep_sends_the_signal(jobs, heard):
+def test_a_task_that_times_out_during_a_durable_sleep_sends_task_finished(jobs, heard):
     jobs.end.using(timeout=60).enqueue("sleep")
     drain()
     shift(61)
@@ -92,7 +92,9 @@ def test_a_task_that_times_out_in_its_sleep_sends_the_signal(jobs, heard):
     assert heard == [CANCELLED]
 
 
-def test_a_cancel_sends_the_signal_after_its_commit(jobs, heard, django_capture_on_commit_callbacks):
+def test_cancelling_a_task_sends_task_finished_only_after_the_transaction_commits(
+    jobs, heard, django_capture_on_commit_callbacks
+):
     result = jobs.end.enqueue("return")
     with django_capture_on_commit_callbacks(execute=True):
         control.cancel(result.id)
@@ -100,7 +102,7 @@ def test_a_cancel_sends_the_signal_after_its_commit(jobs, heard, django_capture_
     assert heard == [CANCELLED]
 
 
-def test_django_logs_a_success_if_the_project_has_no_receiver(jobs, caplog):
+def test_django_logs_a_successful_task_once_even_without_a_custom_task_finished_receiver(jobs, caplog):
     caplog.set_level(logging.INFO)
     caplog.set_level(logging.INFO, contract.log_task_finished.__globals__["logger"].name)
     result = jobs.end.enqueue("return")

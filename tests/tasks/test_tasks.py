@@ -38,14 +38,14 @@ def test_a_task_runs_as_a_workflow_named_after_its_dotted_path(jobs):
     assert control.handle(result.id).record.name == "tests.testapp.jobs.add"
 
 
-def test_an_async_task_runs(jobs):
+def test_an_async_task_executes_and_stores_its_return_value(jobs):
     result = jobs.add_later.enqueue(1)
     drain()
     result.refresh()
     assert result.return_value == 2
 
 
-def test_a_task_is_retried_and_its_result_knows_every_attempt(jobs):
+def test_the_result_of_a_retried_task_lists_its_attempts_errors_and_workers(jobs):
     result = jobs.succeed_at.enqueue(3)
     drain()
     result.refresh()

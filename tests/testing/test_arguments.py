@@ -55,7 +55,7 @@ def test_assert_enqueued_fails_for_different_arguments(pack, args, kwargs):
         assert_enqueued(pack, *args, **kwargs)
 
 
-def test_assert_enqueued_fails_normally_for_an_unregistered_workflow():
+def test_assert_enqueued_raises_assertion_error_for_an_unregistered_workflow_name():
     WorkflowStatus.objects.all().delete()
     with pytest.raises(AssertionError, match="none"):
         assert_enqueued("testing.elsewhere", 1)

@@ -68,7 +68,7 @@ def test_an_enqueue_in_a_commit_callback_runs_once_and_does_not_affect_replay(at
     assert (run.result(), retrieve("later").result()) == ("done", 1)
 
 
-def test_a_callback_outside_steps_has_the_context_of_its_run():
+def test_an_on_commit_callback_registered_outside_a_step_uses_the_language_of_its_run():
     languages = []
 
     @workflow

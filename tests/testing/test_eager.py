@@ -52,7 +52,7 @@ def fails():
         lambda: enqueue_by_name(echo.name, 1),
     ],
 )
-def test_every_kind_of_enqueue_executes_the_run(durable_eager, enqueue):
+def test_eager_mode_executes_a_run_immediately_however_it_is_enqueued(durable_eager, enqueue):
     assert enqueue().result_now == 1
 
 
@@ -68,7 +68,7 @@ def test_an_eagerly_enqueued_task_returns_its_final_result(settings, durable_eag
     assert add.enqueue(1, other=2).return_value == 3
 
 
-def test_children_and_jobs_that_steps_enqueue_are_executed(durable_eager):
+def test_eager_mode_executes_children_and_runs_enqueued_by_steps(durable_eager):
     @step
     def enqueue_later():
         return echo.using(delay=60).enqueue(3).id
@@ -80,7 +80,7 @@ def test_children_and_jobs_that_steps_enqueue_are_executed(durable_eager):
     assert parent.enqueue().result() == [0, 1, 2, 3]
 
 
-def test_a_waiting_run_continues_when_it_is_woken(durable_eager):
+def test_a_waiting_run_in_eager_mode_continues_as_soon_as_shift_or_send_wakes_it(durable_eager):
     @workflow
     def waits():
         sleep(3600)
@@ -94,7 +94,7 @@ def test_a_waiting_run_continues_when_it_is_woken(durable_eager):
     assert run.result() == "hello"
 
 
-def test_retries_do_not_wait_and_only_the_last_attempt_counts():
+def test_eager_mode_retries_without_delay_and_raises_nothing_if_the_last_attempt_succeeds():
     errors = [KeyError(), KeyError()]
 
     @workflow(max_attempts=3, backoff=lambda attempt, error: 3600)
@@ -106,7 +106,7 @@ def test_retries_do_not_wait_and_only_the_last_attempt_counts():
         assert flaky.enqueue().status == "SUCCESS"
 
 
-def test_snoozed_runs_and_runs_from_before_the_block_stay_delayed():
+def test_eager_mode_does_not_skip_a_snooze_or_the_delay_of_a_run_enqueued_earlier():
     calls = []
 
     @workflow
@@ -119,7 +119,9 @@ def test_snoozed_runs_and_runs_from_before_the_block_stay_delayed():
         assert (polls.enqueue().status, earlier.status, calls) == ("DELAYED", "DELAYED", [1])
 
 
-def test_a_job_that_always_enqueues_itself_is_reported(durable_eager, monkeypatch):
+def test_eager_mode_raises_endless_drain_for_a_workflow_that_always_enqueues_itself(
+    durable_eager, monkeypatch
+):
     monkeypatch.setattr(eager_mode, "MAX_SKIPS", 3)
 
     @workflow
@@ -130,7 +132,7 @@ def test_a_job_that_always_enqueues_itself_is_reported(durable_eager, monkeypatc
         forever.enqueue()
 
 
-def test_eager_mode_raises_errors_only_on_request(fails):
+def test_eager_mode_raises_the_error_of_a_run_only_with_raise_errors(fails):
     with eager():
         run = fails.enqueue("quiet")
         assert run.status == "ERROR"
@@ -139,7 +141,7 @@ def test_eager_mode_raises_errors_only_on_request(fails):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_job_runs_inside_the_transaction_of_its_caller():
+def test_eager_mode_executes_a_run_inside_the_transaction_of_its_caller():
     with eager(), transaction.atomic():
         assert echo.enqueue(1).result() == 1
         transaction.set_rollback(True)
@@ -181,7 +183,7 @@ class DecoratedTests(TestCase):
         assert echo.enqueue(1).status == "ENQUEUED"
 
 
-def test_drain_finishes_and_then_raises_the_first_error(fails):
+def test_drain_with_raise_errors_executes_all_runs_and_then_raises_the_first_error(fails):
     runs = [fails.enqueue("first"), fails.enqueue("second"), echo.enqueue(1)]
     with pytest.raises(KeyError, match="first") as raised:
         drain(raise_errors=True)
@@ -197,7 +199,7 @@ def test_drain_raises_the_error_of_a_run_that_waits_for_a_retry(fails):
     assert run.status == "DELAYED"
 
 
-def test_drain_leaves_the_error_of_a_child_to_its_parent(fails):
+def test_drain_does_not_raise_a_child_error_that_the_parent_catches(fails):
     @workflow
     def parent():
         try:
@@ -212,7 +214,9 @@ def test_drain_leaves_the_error_of_a_child_to_its_parent(fails):
 
 @pytest.mark.parametrize("is_eager", [False, True])
 @pytest.mark.parametrize("failures", [1, 2])
-def test_the_error_of_a_step_is_raised_while_its_run_waits_to_retry_it(is_eager, failures):
+def test_raise_errors_raises_a_step_error_only_if_the_run_is_left_waiting_to_retry_the_step(
+    is_eager, failures
+):
     errors = [KeyError("total")] * failures
 
     @step(max_attempts=5, backoff=lambda attempt, error: 0 if attempt == 1 else 3600)

@@ -79,14 +79,14 @@ def test_each_crash_point_starts_from_the_same_data_and_runs_the_check():
     assert booked() == ["before"]
 
 
-def test_a_plain_step_that_is_not_idempotent_is_caught():
+def test_assert_survives_fails_for_a_non_atomic_step_that_is_not_idempotent():
     flow = declare(lambda: [upsert("a"), insert("b")])
     message = failure(flow.enqueue, lambda: booked() == ["a", "b"])
     assert "after step 'insert' of 'flow' executed" in message
     assert "returned False" in message
 
 
-def test_a_repeated_step_that_breaks_a_constraint_is_caught():
+def test_assert_survives_fails_if_repeating_a_step_violates_a_database_constraint():
     create = step(name="create")(lambda: Group.objects.create(name="staff").name)
     message = failure(declare(lambda: create()).enqueue)
     assert "after step 'create'" in message
@@ -117,11 +117,11 @@ def test_pytest_fail_in_the_check_reports_the_crash_point():
         (lambda: upsert("b") if booked() else [book("a"), sleep(60)], "Without a crash: run"),
     ],
 )
-def test_a_workflow_that_chooses_its_steps_by_outside_state_is_caught_without_a_check(body, told):
+def test_assert_survives_fails_for_a_nondeterministic_workflow_even_if_the_check_passes(body, told):
     assert told in failure(declare(body).enqueue)
 
 
-def test_a_crash_that_makes_a_run_fail_is_caught_without_a_check():
+def test_assert_survives_fails_if_a_crash_makes_the_run_fail_even_if_the_check_passes():
     @step(name="pay")
     def pay():
         if not Ledger.objects.get_or_create(step="paid")[1]:
@@ -139,7 +139,7 @@ def test_assert_survives_passes_for_a_run_that_is_expected_to_fail():
 
 
 @pytest.mark.parametrize("atomic", [True, False])
-def test_each_batch_is_a_crash_point(atomic):
+def test_assert_survives_simulates_crashes_at_each_batch_of_in_batches(atomic):
     Ledger.objects.bulk_create([Ledger() for _ in range(3)])
     fill = step(name="fill", atomic=atomic)(lambda rows: rows.update(amount=F("amount") + 1))
     flow = declare(lambda: in_batches(Ledger.objects.all(), fill, size=2, pause=60))
@@ -210,7 +210,7 @@ def test_assert_survives_executes_rate_limited_steps():
     assert len(assert_survives(flow.enqueue, check=lambda: booked() == ["a", "b"])) == 9
 
 
-def test_the_start_function_can_call_drain_shift_and_send():
+def test_the_start_function_of_assert_survives_can_call_drain_shift_and_send():
     flow = declare(lambda: [book("a"), recv("go", timeout=600)])
 
     def start():
@@ -223,7 +223,7 @@ def test_the_start_function_can_call_drain_shift_and_send():
     assert len(assert_survives(start, check=lambda run: run.result() == [1, "now"])) == 3
 
 
-def test_a_run_that_waits_forever_is_reported_unless_it_predates_the_assertion():
+def test_assert_survives_fails_for_a_run_that_waits_forever_but_ignores_preexisting_runs():
     flow = declare(lambda: recv("packed"))
     assert "topic 'packed'" in failure(flow.enqueue)
     flow.enqueue()
@@ -231,7 +231,7 @@ def test_a_run_that_waits_forever_is_reported_unless_it_predates_the_assertion()
     assert_survives(lambda: echo.enqueue(1), check=lambda run: run.result() == 1)
 
 
-def test_assert_survives_reports_state_that_leaks_between_trials():
+def test_assert_survives_fails_if_leaked_state_keeps_a_later_trial_from_reaching_its_crash_point():
     trials = count()
     flow = declare(lambda is_first: is_first and upsert("a"))
     assert "not reached" in failure(lambda: flow.enqueue(next(trials) == 0))
@@ -249,7 +249,7 @@ def count_in_process():
 
 
 @eager(raise_errors=True)
-def test_isolated_steps_and_commit_callbacks_see_the_rows_even_in_eager_mode():
+def test_assert_survives_runs_commit_callbacks_and_isolated_steps_on_test_data_in_eager_mode():
     flow = declare(lambda: book("a", count_in_process()))
 
     def start():
@@ -292,7 +292,7 @@ class InTransactionTestCase(BranchTests, TransactionTestCase):
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_a_crash_after_the_commit_of_a_step_loses_its_callbacks(is_async):
+def test_assert_survives_simulates_a_crash_between_a_steps_commit_and_its_on_commit_callbacks(is_async):
     receipts = []
 
     @step(name="pay", atomic=True)

@@ -58,7 +58,7 @@ class DrainTests(TestCase):
             drain()
         assert (drain(), run.status) == (1, Status.SUCCESS)
 
-    def test_an_enqueue_that_is_rolled_back_is_not_run(self):
+    def test_drain_finds_no_runs_left_over_from_other_tests(self):
         assert drain() == 0
 
     def test_drain_raises_if_runs_keep_enqueuing_new_runs(self):
@@ -202,7 +202,7 @@ class FaultTests(TestCase):
         assert (run.result(), hits.count) == (["first", 1], 1)
         assert Ledger.objects.filter(run_id=run.id).count() == 1
 
-    def test_a_crash_after_an_atomic_step_rolls_back_its_writes(self):
+    def test_a_crash_before_an_atomic_step_commits_rolls_back_its_writes(self):
         with crash_at(book, when="after", times=3) as hits:
             run = two_steps.enqueue()
             drain()
@@ -225,7 +225,7 @@ class FaultTests(TestCase):
             drain()
         assert (run.status, len(ran)) == (Status.SUCCESS, 2)
 
-    def test_a_fault_that_was_never_triggered_is_reported_with_the_steps_that_ran(self):
+    def test_fail_step_and_crash_at_raise_and_list_the_executed_steps_if_their_step_never_ran(self):
         for fault in (fail_step("bok", ValueError("told")), crash_at("bok"), crash_at("bok", when="after")):
             two_steps.enqueue()
             with pytest.raises(AssertionError, match=r"'bok'\. Steps that ran: .*'book'"), fault:
@@ -235,7 +235,7 @@ class FaultTests(TestCase):
         with pytest.raises(KeyError), fail_step("book", ValueError("told")):
             raise KeyError
 
-    def test_a_fault_with_an_invalid_moment_step_or_count_is_refused(self):
+    def test_fail_step_and_crash_at_reject_invalid_arguments(self):
         for fault in (
             lambda: crash_at(book, when="befor"),
             lambda: crash_at(print),
@@ -298,7 +298,7 @@ def test_drain_rejects_an_unknown_queue_and_lists_the_existing_ones(db):
         drain(["default"])
 
 
-def test_declared_queues_are_made_where_they_are_missing(db, settings):
+def test_drain_creates_missing_queues_that_are_declared_in_the_settings(db, settings):
     Queue.objects.all().delete()  # as a flush without signals leaves it
     settings.DURABLE = {"QUEUES": {"fast": {"concurrency": 1}}}
     runs = [echo.enqueue(1), echo.using(queue="fast").enqueue(2)]

@@ -133,7 +133,9 @@ def _without_pauses(monkeypatch):
         "atomic batch",
     ],
 )
-def test_a_wrapped_error_is_classified_by_its_cause(place, settings, monkeypatch, tmp_path):
+def test_the_cause_of_a_wrapped_error_decides_which_status_the_run_gets(
+    place, settings, monkeypatch, tmp_path
+):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     declared, seen = declare(place, monkeypatch), {}
     cases = [(cause, wrapper) for cause in CAUSES for wrapper in WRAPPERS]
@@ -153,7 +155,7 @@ def test_a_wrapped_error_is_classified_by_its_cause(place, settings, monkeypatch
     assert seen == {case: get_expected_status(place, *case) for case in cases}
 
 
-def test_a_step_failing_while_a_recorded_outage_is_handled_is_an_ordinary_failure():
+def test_a_step_that_fails_while_the_workflow_handles_a_database_outage_gets_no_extra_retries():
     calls = []
 
     @step

@@ -160,7 +160,9 @@ class TestInfrastructure:
 
     @pytest.mark.parametrize("kind", [kind for kind in KINDS if "atomic" in kind])
     @pytest.mark.parametrize("statement", ["SELECT 1 / 0", HANG_UP])
-    def test_an_attempt_that_has_committed_succeeds_although_a_callback_fails(self, kind, statement, caplog):
+    def test_committed_atomic_work_succeeds_even_if_its_on_commit_callback_fails(
+        self, kind, statement, caplog
+    ):
         def work():
             Group.objects.create(name="once")
             transaction.on_commit(lambda: execute(statement))
@@ -201,13 +203,13 @@ class TestInfrastructure:
         assert run.status == Status.SUCCESS
 
 
-def test_a_subprocess_terminated_on_its_own_is_an_ordinary_error():
+def test_a_subprocess_terminated_while_the_worker_is_not_stopping_fails_the_run():
     run = enqueue_as("step", lambda: subprocess.run("kill -TERM $$", shell=True, check=True))
     drain()
     assert run.status == Status.ERROR
 
 
-def test_retries_do_not_count_as_crashes(settings):
+def test_retries_do_not_count_toward_max_recovery_attempts(settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 1}
     calls = []
 
@@ -327,7 +329,9 @@ class TestDeploy:
         self.assert_waits_for_the_fix(run, shop, lambda: setattr(shop.release, "is_bad", False))
 
     @pytest.mark.parametrize("slow", ["body", "task"])
-    def test_a_retry_that_fails_before_a_slow_branch_has_caught_up_is_undone(self, shop, slow):
+    def test_a_run_is_undone_if_its_retry_fails_before_a_slow_asyncio_task_has_replayed_its_steps(
+        self, shop, slow
+    ):
         async def fail():
             while "reserve" not in shop.log:  # Only the first attempt has to wait.
                 await asyncio.sleep(0.01)
@@ -350,7 +354,7 @@ class TestDeploy:
         settle()
         assert (run.status, shop.log[-1]) == (Status.ERROR, "refund")
 
-    def test_a_run_without_undos_fails_on_a_mismatch(self, shop):
+    def test_a_run_without_undos_fails_if_new_code_does_not_match_its_history(self, shop):
         run = shop.ship.enqueue()
         drain()
         send(run.id, None)
@@ -366,7 +370,7 @@ class TestDeploy:
         drain()
         assert (other.status, run.status) == (Status.ERROR, Status.ERROR)
 
-    def test_a_deferred_run_is_undone_when_it_is_cancelled(self, shop):
+    def test_cancelling_a_run_that_waits_for_a_code_fix_undoes_its_steps(self, shop):
         @workflow
         def sell():
             shop.now_inspect() if shop.release.is_bad else shop.charge()
@@ -482,7 +486,9 @@ class TestDeploy:
             monkeypatch.setattr(vault, "is_down", True)
         self.assert_waits_for_the_fix(run, shop, fix)
 
-    def test_a_payload_that_a_step_cannot_read_is_not_recorded_as_its_error(self, shop):
+    def test_a_step_that_reads_an_undecodable_payload_makes_its_run_wait_for_a_fix_without_failing(
+        self, shop
+    ):
         other = workflow(name="faults.other")(lambda: 1).enqueue()
         drain()
         stored = WorkflowStatus.objects.filter(pk=other.id)

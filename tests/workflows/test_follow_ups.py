@@ -118,7 +118,7 @@ def test_a_run_stopped_from_outside_triggers_its_undo_and_failure_handler(shop, 
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
 
 
-def test_a_run_that_expires_has_nothing_to_undo(shop):
+def test_a_run_that_expires_before_starting_triggers_its_failure_handler_but_no_undo(shop):
     shop.buy.using(expires_in=60).enqueue(7)
     shift(61)
     drain()
@@ -153,7 +153,7 @@ def test_each_failure_or_cancel_of_a_run_starts_its_own_handler(shop):
     assert (shop.log, len(run.follow_ups())) == (["close ERROR", "close CANCELLED"], 2)
 
 
-def test_a_run_resumed_while_still_executing_triggers_its_handler_when_it_next_ends(shop):
+def test_a_run_cancelled_and_resumed_mid_step_triggers_its_failure_handler_only_once_it_ends(shop):
     @step
     def interrupt():
         if not run.follow_ups():
@@ -184,7 +184,7 @@ def test_children_forks_and_bulk_enqueued_runs_get_the_failure_handler(shop):
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_a_run_from_sql_gets_its_handler_when_it_starts(shop, execute, is_async):
+def test_a_run_enqueued_from_sql_triggers_its_failure_handler_when_it_fails(shop, execute, is_async):
     @workflow(on_failure=shop.handler)
     async def afails():
         raise ValueError
@@ -194,7 +194,7 @@ def test_a_run_from_sql_gets_its_handler_when_it_starts(shop, execute, is_async)
     assert shop.log == ["close ERROR"]
 
 
-def test_a_handler_has_its_own_options_and_the_context_of_the_run(shop):
+def test_a_failure_handler_uses_its_own_options_and_the_language_of_the_failed_run(shop):
     @workflow(priority=3, max_attempts=2, timeout=90, limit_key="mail", on_failure=shop.handler)
     async def handler(run):
         raise Fail(f"{translation.get_language()} {await run.aarguments()}")
@@ -288,7 +288,7 @@ def test_a_crash_repeats_only_the_step_that_it_interrupts(shop, name):
     assert shop.log == expected
 
 
-def test_a_step_that_waits_for_its_rate_is_undone_only_once_it_has_started(shop):
+def test_a_cancel_does_not_undo_a_step_that_is_still_waiting_for_its_rate_limit(shop):
     Limit.objects.set("bank", max_starts=1, per=3600)
     charge = step(name="charge", undo=shop.refund, limit_key="bank")(lambda item: None)
     buy = workflow(name="buy")(lambda item: [charge(item), recv()])
@@ -387,7 +387,7 @@ def test_an_atomic_step_that_a_rewind_repeats_is_undone_twice(shop):
     assert shop.log[3:] == ["release 7", *UNDONE, "close ERROR"]
 
 
-def test_a_failed_undo_stops_there_and_can_be_retried(shop):
+def test_a_failed_undo_step_blocks_the_remaining_undos_until_it_is_retried(shop):
     with fail_step(shop.refund, OSError):
         run = shop.buy.enqueue(7)
         drain()
@@ -413,7 +413,7 @@ def test_an_imported_run_can_be_continued_and_undone(shop, tmp_path, then):
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED"]
 
 
-def test_a_replacement_starts_after_the_undos_and_handlers_of_the_run_that_it_replaces(shop):
+def test_on_duplicate_replace_starts_the_new_run_after_the_old_runs_undos_and_failure_handler(shop):
     buy = shop.buy.using(deduplication_id="cart", on_duplicate="replace")
     buy.enqueue(7, "wait")
     drain()
@@ -422,7 +422,9 @@ def test_a_replacement_starts_after_the_undos_and_handlers_of_the_run_that_it_re
     assert shop.log == [*BOUGHT, *UNDONE, "close CANCELLED", "reserve 8", "charge 8"]
 
 
-def test_a_worker_without_the_undo_leaves_it_to_others(shop, monkeypatch):
+def test_a_worker_that_lacks_the_code_of_an_undo_step_delays_the_undo_instead_of_failing_it(
+    shop, monkeypatch
+):
     run = shop.buy.enqueue(7, "wait")
     drain()
     run.cancel()
@@ -459,7 +461,7 @@ def test_an_undone_run_cannot_be_restarted(shop, verb, then):
     assert len(run.steps()) >= 2
 
 
-def test_the_retry_of_a_parent_leaves_an_undone_child_alone(shop):
+def test_retrying_a_parent_does_not_restart_a_child_that_was_undone(shop):
     run = workflow(name="parent")(lambda: shop.buy(7)).enqueue()
     drain()
     run.retry()
@@ -467,7 +469,7 @@ def test_the_retry_of_a_parent_leaves_an_undone_child_alone(shop):
     assert (run.status, shop.log) == (Status.ERROR, [*BOUGHT, *UNDONE, "close ERROR"])
 
 
-def test_a_fork_starts_from_the_beginning_after_the_undo(shop):
+def test_a_run_with_undos_can_be_forked_only_from_step_1_and_not_while_it_is_being_undone(shop):
     run = shop.buy.enqueue(7, "wait")
     drain()
     with pytest.raises(TransitionRefused, match="step 1"):
@@ -497,7 +499,7 @@ def test_a_fork_made_by_an_older_release_fails_if_it_copied_undoable_steps(shop)
     assert shop.log == [*BOUGHT, "close ERROR"]
 
 
-def test_a_run_is_kept_until_its_undos_and_handlers_have_succeeded(shop):
+def test_pruning_keeps_a_run_until_its_undos_and_failure_handlers_have_succeeded(shop):
     run, plain = shop.buy.enqueue(7, "wait"), shop.fails.using(delay=60).enqueue()
     drain()
     control.cancel([run.id, plain.id])

@@ -99,7 +99,7 @@ def test_undos_and_handlers_can_read_the_primary_key_of_a_deleted_row_by_any_ali
     assert seen == [[row.pk, row.pk, row.pk, "lost"]] * 2
 
 
-def test_a_run_can_pass_on_the_instance_that_it_has_deleted():
+def test_a_workflow_can_start_a_child_with_a_model_instance_that_its_step_has_deleted():
     @step
     def create():
         return Customer.objects.create()
@@ -124,7 +124,7 @@ def test_a_run_can_pass_on_the_instance_that_it_has_deleted():
     assert run.result() == ("lost", True)
 
 
-def test_a_deleted_row_can_stay_in_a_set():
+def test_a_model_argument_is_still_found_in_a_set_argument_after_its_row_is_deleted():
     @workflow
     def body(rows, row):
         recv()
@@ -139,7 +139,7 @@ def test_a_deleted_row_can_stay_in_a_set():
     assert run.result() is True
 
 
-def test_a_step_that_deletes_an_instance_leaves_its_key_for_the_next_attempt_and_the_workflow():
+def test_an_instance_deleted_by_a_step_keeps_its_pk_in_the_next_attempt_and_in_the_workflow():
     @step(atomic=True, max_attempts=2, backoff=lambda attempt, error: 0)
     def erase(row):
         row.delete()

@@ -9,7 +9,7 @@ from django_durable.workflows.outcome import DEFERRALS_PER_SECOND, Deferrals
 LEAST = 5.0
 
 
-def test_a_few_deferred_runs_all_get_the_shortest_delay():
+def test_runs_deferred_for_missing_code_get_the_minimum_delay_if_there_are_only_a_few():
     deferrals = Deferrals()
     assert {deferrals.after(LEAST, now=0.1 * number) for number in range(20)} == {LEAST}
 

@@ -142,7 +142,7 @@ def test_an_error_that_cannot_be_formatted_is_still_recorded(drain):
 
 
 @pytest.mark.parametrize("text", ["\x00", "\ud800\udcff", "\x1b[31m", "x" * 10**7, "\U0001f600"])
-def test_any_text_of_an_error_can_be_recorded(drain, text, caplog):
+def test_an_error_with_a_huge_message_or_invalid_characters_is_still_recorded(drain, text, caplog):
     caplog.set_level(logging.CRITICAL + 1, "django_durable")  # no report can hold what is no text
 
     @workflow
@@ -157,7 +157,7 @@ def test_any_text_of_an_error_can_be_recorded(drain, text, caplog):
         run.result()
 
 
-def test_an_immediate_replay_gets_unmodified_arguments(drain):
+def test_an_immediate_replay_gets_the_original_arguments_even_if_the_workflow_mutated_them(drain):
     @workflow
     def body(items, *, more):
         items.append("mine")
@@ -175,7 +175,7 @@ def test_an_immediate_replay_gets_unmodified_arguments(drain):
 
 
 class TestRunRetries:
-    def test_a_failed_run_continues_from_the_step_that_failed(self, drain):
+    def test_a_retried_run_continues_from_the_step_that_failed(self, drain):
         hits = []
 
         @step
@@ -233,7 +233,7 @@ class TestRunRetries:
         drain()
         assert run.status == Status.ERROR
 
-    def test_the_number_of_attempts_can_be_given_with_the_call(self, drain):
+    def test_using_can_set_max_attempts_for_one_run(self, drain):
         @workflow
         def body():
             raise ValueError("no")
@@ -340,7 +340,7 @@ class TestSnoozeFailAndCancel:
         with pytest.raises(WorkflowCancelled, match="not needed any more"):
             run.result()
 
-    def test_fail_in_a_step_is_not_recorded_and_not_caught_by_except_exception(self, drain):
+    def test_raising_fail_in_a_step_bypasses_except_exception_and_records_no_step(self, drain):
         @step
         def give_up():
             raise Fail("enough")
@@ -375,7 +375,7 @@ class TestRunsThatCannotExecute:
             end_delays()
         assert waits == pytest.approx([5, 100, 400, 600], abs=1)
 
-    def test_a_run_without_code_keeps_its_position_and_runs_once_the_code_is_there(self, drain):
+    def test_a_run_of_an_unknown_workflow_keeps_its_queue_position_until_its_code_is_available(self, drain):
         run = echo.enqueue("a")
         WorkflowStatus.objects.filter(pk=run.id).update(name="gone.app")
         place = run.record.seq

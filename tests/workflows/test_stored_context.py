@@ -47,7 +47,9 @@ class WatchQueries:
 
 
 @pytest.mark.django_db
-def test_the_execute_wrapper_of_a_hook_sees_only_the_queries_of_the_job(settings, caplog):
+def test_a_query_wrapper_installed_by_a_context_hook_sees_user_queries_but_not_internal_ones(
+    settings, caplog
+):
     settings.DURABLE = {"CONTEXT": [f"{__name__}.WatchQueries"]}
 
     @step(atomic=True)

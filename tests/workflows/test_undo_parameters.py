@@ -46,7 +46,9 @@ def charged(order):
 
 
 @pytest.mark.parametrize("stored_by", ["this release", "0.3.0"])
-def test_an_undo_gets_the_result_and_key_of_its_own_call(charge, refunds, keys, stored_by):
+def test_an_undo_gets_the_result_and_idempotency_key_of_the_step_call_that_it_undoes(
+    charge, refunds, keys, stored_by
+):
     @workflow
     def buy(is_first_round=True):
         if is_first_round:
@@ -70,7 +72,7 @@ def test_an_undo_gets_the_result_and_key_of_its_own_call(charge, refunds, keys, 
     ]
 
 
-def test_calls_in_concurrent_branches_keep_their_own_results(charge, refunds, keys):
+def test_undos_of_concurrent_step_calls_each_get_the_result_of_their_own_call(charge, refunds, keys):
     async def pay(order):
         await charge.acall(order)
 
@@ -84,7 +86,7 @@ def test_calls_in_concurrent_branches_keep_their_own_results(charge, refunds, ke
     assert sorted(refunds) == [(order, charged(order), keys[order]) for order in "abc"]
 
 
-def test_a_failed_call_does_not_get_the_result_of_the_call_that_replaced_it(charge, refunds):
+def test_the_undo_of_a_failed_step_call_does_not_get_the_result_of_its_retry(charge, refunds):
     orders = iter(["declined", "a"])
 
     @workflow(max_attempts=2, backoff=lambda attempt, error: 0)

@@ -74,7 +74,7 @@ def test_calling_a_workflow_from_another_starts_a_child_and_returns_its_result(d
     assert [(child.id, child.parent_step) for child in children] == [(f"{run.id}-1", 1), (f"{run.id}-3", 3)]
 
 
-def test_a_parent_waits_without_a_slot_until_its_child_ends(drain, obeys):
+def test_a_parent_is_suspended_until_its_child_ends_and_then_gets_its_result(drain, obeys):
     @workflow(name="parent")
     def parent():
         return obeys()
@@ -148,7 +148,7 @@ def test_an_enqueue_in_a_workflow_is_recorded_and_makes_one_run(drain, double):
     assert StepOutput.objects.get(workflow_id=run.id, step=1).child == f"{run.id}-1"
 
 
-def test_enqueue_many_in_a_workflow_is_one_step(drain, double):
+def test_enqueue_many_in_a_workflow_is_recorded_as_one_step(drain, double):
     @workflow(name="parent")
     def parent():
         return gather(*double.enqueue_many([((n,), {}) for n in range(5)]))
@@ -282,7 +282,7 @@ def test_branches_waiting_for_unrelated_runs_or_events_wake_without_polling(drai
     assert run.result() == [2 if how == "event" else 1]
 
 
-def test_an_unrelated_run_that_has_the_id_meant_for_a_child_is_left_alone(drain, double):
+def test_a_child_gets_another_id_if_an_unrelated_run_already_has_its_generated_id(drain, double):
     strangers = [double.using(id=each).enqueue(1) for each in ("order-1", "bulk-1-2", "bulk-1.2-1")]
 
     @workflow(name="one")
@@ -362,7 +362,7 @@ def test_an_unusual_exception_in_a_child_reaches_the_parent_without_a_retry(drai
     assert tries == [1]
 
 
-def test_a_child_that_was_started_under_an_older_name_is_found_again(drain):
+def test_a_rewound_parent_succeeds_although_its_earlier_child_is_stored_under_an_alias(drain):
     @workflow(name="new name", aliases=["old name"])
     def child():
         return "found"
@@ -386,7 +386,7 @@ def test_wait_first_rejects_no_runs_or_duplicate_runs(db, double, count):
         wait_first(*[handle] * count)
 
 
-def test_the_result_of_a_run_that_does_not_exist_is_a_recorded_error(drain):
+def test_result_of_a_missing_run_raises_workflow_not_found_in_the_calling_workflow(drain):
 
     @workflow(name="parent")
     def parent():
@@ -400,7 +400,7 @@ def test_the_result_of_a_run_that_does_not_exist_is_a_recorded_error(drain):
     assert "nobody" in run.result()
 
 
-def test_a_result_that_does_not_come_in_time_is_a_recorded_error(drain, obeys):
+def test_a_parent_can_catch_a_result_timeout_and_wait_for_the_same_child_again(drain, obeys):
     @workflow(name="parent")
     def parent():
         child = obeys.enqueue()

@@ -75,7 +75,7 @@ def test_a_rewind_keeps_events_that_were_set_before_continue_as_new():
     assert run.result() == 2
 
 
-def test_a_message_with_the_same_key_is_not_delivered_again_after_continue_as_new():
+def test_an_idempotency_key_still_blocks_a_duplicate_message_after_continue_as_new():
     run = counter.enqueue(1, until=2)
     send(run, 1, "next", idempotency_key="a")
     drain()
@@ -111,7 +111,7 @@ def test_a_workflow_cannot_run_a_step_after_continue_as_new():
     assert (run.result(), hits) == ("second", [])
 
 
-def test_a_task_of_an_async_workflow_can_call_continue_as_new():
+def test_an_asyncio_task_in_a_workflow_can_call_continue_as_new():
     @workflow(name="lives.task")
     async def body(life=1):
         async def end():
@@ -132,7 +132,7 @@ def test_continue_as_new_raises_outside_a_workflow():
 
 
 @pytest.mark.parametrize("branches", [5, 200])
-def test_the_query_count_of_a_message_does_not_grow_with_waiting_branches(branches):
+def test_the_query_count_of_handling_a_message_does_not_grow_with_waiting_asyncio_tasks(branches):
     @workflow(name="lives.branches")
     async def body():
         return await asyncio.gather(*[arecv(f"{number}") for number in range(branches)])

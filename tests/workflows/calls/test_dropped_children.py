@@ -81,7 +81,7 @@ by_order = pytest.mark.parametrize("by_order", [False, True], ids=["by itself", 
 
 
 @by_order
-def test_a_retry_can_start_a_different_child_workflow_in_place_of_a_dropped_one(
+def test_a_retry_can_start_a_different_child_workflow_at_the_same_step_as_the_failed_attempt(
     drain, told, tell, refund, by_order
 ):
     @workflow(name="order")
@@ -116,7 +116,9 @@ def test_a_retry_starts_a_new_child_of_the_same_workflow_with_the_new_arguments(
 
 
 @by_order
-def test_enqueue_many_starts_new_children_in_place_of_dropped_ones(drain, told, tell, by_order):
+def test_enqueue_many_in_a_retry_does_not_reuse_the_children_of_the_failed_attempt(
+    drain, told, tell, by_order
+):
     @workflow(name="order")
     def order():
         try:
@@ -132,7 +134,7 @@ def test_enqueue_many_starts_new_children_in_place_of_dropped_ones(drain, told, 
     assert children(run) == ["-2-1", "-2-2", "-2.2-1", "-2.2-2", "-2.2-3"]
 
 
-def test_enqueue_many_does_not_mistake_a_descendant_of_a_dropped_child_for_its_own(drain, told, tell):
+def test_enqueue_many_in_a_retry_does_not_mistake_an_earlier_grandchild_for_its_own_child(drain, told, tell):
     @workflow(name="asks")
     def asks():
         return tell("below")
@@ -151,7 +153,7 @@ def test_enqueue_many_does_not_mistake_a_descendant_of_a_dropped_child_for_its_o
     assert told == ["below", "paid"]
 
 
-def test_a_dropped_child_that_still_waits_continues_by_itself(drain):
+def test_a_waiting_child_still_finishes_after_a_retry_discards_the_call_that_started_it(drain):
     @workflow(name="asks")
     def asks(what):
         return what, recv()
@@ -226,7 +228,7 @@ def test_a_rewind_resumes_a_failed_child_only_if_the_repeated_call_reuses_its_id
     assert seen == calls
 
 
-def test_a_replay_finds_the_child_that_took_the_place_of_a_dropped_one(drain, tell):
+def test_a_replay_after_a_rewind_reuses_the_new_child_instead_of_starting_a_third(drain, tell):
     @workflow(name="order")
     def order():
         first = tell("x")
@@ -257,7 +259,7 @@ def test_a_run_that_takes_the_id_of_a_deleted_one_starts_its_own_children(drain,
     assert told == ["old", "new"]
 
 
-def test_the_ids_of_hundreds_of_dropped_children_are_skipped_in_few_queries(
+def test_finding_a_free_child_id_takes_few_queries_even_if_hundreds_are_taken(
     drain, tell, django_assert_max_num_queries
 ):
     @workflow(name="order")
@@ -274,7 +276,7 @@ def test_the_ids_of_hundreds_of_dropped_children_are_skipped_in_few_queries(
     assert children(run) == ["-1.351"]
 
 
-def test_children_get_other_ids_if_an_unrelated_run_takes_one_at_the_same_moment(
+def test_enqueue_many_picks_new_child_ids_if_an_unrelated_run_takes_one_of_them_concurrently(
     drain, tell, told, strangers
 ):
     @workflow(name="parent")

@@ -51,7 +51,7 @@ def answers():
 
 
 @pytest.mark.parametrize("look", LOOKS)
-def test_a_run_that_was_missing_is_still_missing_on_replay_even_if_it_exists_by_then(drain, answers, look):
+def test_a_replay_raises_workflow_not_found_again_even_if_the_missing_run_now_exists(drain, answers, look):
     said = []
 
     @workflow(name="looks")
@@ -75,7 +75,7 @@ def test_a_run_that_was_missing_is_still_missing_on_replay_even_if_it_exists_by_
     assert StepOutput.objects.get(workflow_id=run.id, name="durable.recv").step > 1
 
 
-def test_a_retry_finds_a_run_that_was_missing_before(drain, answers):
+def test_a_retry_succeeds_once_the_missing_run_that_gather_awaited_has_been_created(drain, answers):
     @workflow(name="gathers")
     def gathers():
         return gather(control.handle("there"), control.handle("late"))
@@ -90,7 +90,7 @@ def test_a_retry_finds_a_run_that_was_missing_before(drain, answers):
     assert run.result() == ["there", "there"]
 
 
-def test_gather_outside_a_workflow_returns_or_raises_workflow_not_found(answers):
+def test_gather_outside_a_workflow_returns_or_raises_workflow_not_found_for_a_missing_run(answers):
     (error,) = gather(control.handle("nobody"), return_exceptions=True)
     assert isinstance(error, WorkflowNotFound)
     with pytest.raises(WorkflowNotFound):

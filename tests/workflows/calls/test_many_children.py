@@ -95,7 +95,7 @@ def test_the_query_count_of_waking_a_parent_does_not_grow_with_its_children(way,
     assert counts[1] < counts[0] + 10
 
 
-def test_each_branch_gets_its_own_outcome(child):
+def test_concurrent_aresult_calls_each_get_the_result_or_error_of_their_own_child(child):
     @workflow
     async def parent():
         runs = [await child.using(id=name).aenqueue() for name in ("large", "cancelled", "deleted", "late")]
@@ -116,7 +116,7 @@ def test_each_branch_gets_its_own_outcome(child):
     assert run.result(timeout=0) == [1_500_000, *errors, 1_500_000]
 
 
-def test_a_cancelled_branch_leaves_the_others_waiting(child):
+def test_cancelling_the_wait_for_one_child_does_not_affect_the_wait_for_another(child):
     @workflow
     async def parent():
         dropped, kept = [asyncio.create_task(child.using(id=name).acall()) for name in ("dropped", "kept")]
@@ -135,7 +135,7 @@ def test_a_cancelled_branch_leaves_the_others_waiting(child):
 
 
 @pytest.mark.parametrize("way", ASYNC_WAYS)
-def test_one_retry_of_the_parent_is_enough_after_several_children_were_repaired(way, child):
+def test_a_parent_succeeds_after_one_retry_once_its_cancelled_children_have_finished(way, child):
     parent, ids = start_parent(way, child, 4)
     control.cancel(ids)
     drain()
@@ -171,7 +171,7 @@ def test_a_retry_repeats_only_the_children_that_had_failed(way):
     assert sorted(calls[5:]) == [calls[1], calls[3]]
 
 
-def test_a_result_that_was_read_ahead_is_read_again_after_a_step(child):
+def test_a_parent_rereads_a_prefetched_child_result_after_a_step_resumes_that_child(child):
     @workflow
     def parent():
         runs = [child.using(id=f"child-{number}").enqueue() for number in range(3)]

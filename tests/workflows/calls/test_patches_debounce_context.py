@@ -88,7 +88,7 @@ def run_through(drain, *bodies):
         ((deprecated, deprecated, after), "new"),
     ],
 )
-def test_a_run_continues_across_a_patched_code_change(drain, bodies, branch):
+def test_a_run_in_progress_takes_the_right_code_path_as_a_patch_is_added_or_deprecated(drain, bodies, branch):
     assert run_through(drain, *bodies).result() == [branch, None, "last"]
 
 
@@ -127,7 +127,7 @@ def test_a_debounced_run_is_delayed_no_longer_than_its_max_wait(imports):
         assert run.record.delay_until < latest
 
 
-def test_a_debounce_key_is_free_as_soon_as_its_period_ends(db, imports):
+def test_debounce_starts_a_new_run_once_the_delay_of_the_previous_run_has_ended(db, imports):
     first = imports.debounce("key", 60).enqueue("a")
     end_delays()
     assert first.status == Status.ENQUEUED
@@ -157,7 +157,7 @@ def test_two_workflows_debounce_the_same_key_independently(drain, imports):
     assert [run.result() for run in runs] == ["b", "b out"]
 
 
-def test_different_names_and_keys_that_join_to_the_same_text_get_different_ids(imports):
+def test_debounce_ids_differ_even_if_workflow_name_and_key_concatenate_to_the_same_text(imports):
     @workflow(name='imports", "a')
     def other():
         """Does nothing."""
@@ -167,14 +167,14 @@ def test_different_names_and_keys_that_join_to_the_same_text_get_different_ids(i
 
 
 @pytest.mark.parametrize("letter", ["k", "🐍"])
-def test_a_debounce_key_of_the_maximum_length_works(imports, letter):
+def test_debounce_merges_calls_whose_key_has_the_maximum_length(imports, letter):
     key = letter * (255 // len(letter.encode()))
     run = imports.debounce(key, 60).enqueue("a")
     assert imports.debounce(key, 60).enqueue("b") == run
     assert imports.debounce(key[1:], 60).enqueue("b") != run
 
 
-def test_a_debounced_run_whose_deduplication_id_is_the_bare_key_is_still_found(imports):
+def test_debounce_merges_into_a_run_whose_deduplication_id_lacks_the_workflow_name(imports):
     run = imports.debounce("key", 60).enqueue("a")
     WorkflowStatus.objects.filter(pk=run.id).update(deduplication_id="key")
     assert imports.debounce("key", 60).enqueue("b") == run
@@ -269,7 +269,7 @@ def test_an_unknown_time_zone_logs_a_warning_and_the_default_is_used(drain, capl
     assert run.id in told.getMessage()
 
 
-def test_a_zone_that_cannot_be_named_does_not_keep_a_run_from_being_enqueued(drain):
+def test_a_run_enqueued_under_a_nameless_time_zone_uses_the_default_time_zone(drain):
     @workflow(name="asks")
     def asks():
         return timezone.get_current_timezone_name()
@@ -281,7 +281,7 @@ def test_a_zone_that_cannot_be_named_does_not_keep_a_run_from_being_enqueued(dra
 
 
 @pytest.mark.parametrize("before", [None, "Asia/Tokyo"])
-def test_a_language_or_time_zone_that_a_workflow_or_step_activates_ends_with_it(drain, before):
+def test_a_language_or_time_zone_activated_in_a_run_does_not_leak_to_later_runs_or_the_caller(drain, before):
     @step
     def acts():
         timezone.activate("Asia/Kolkata")
@@ -346,7 +346,7 @@ def test_a_custom_context_hook_propagates_to_the_run_and_its_children(drain, set
     assert asks.enqueue().record.headers == {}
 
 
-def test_a_version_that_is_made_the_latest_gets_the_unversioned_runs(settings):
+def test_set_latest_version_makes_an_older_version_the_newest_and_rejects_an_unknown_one(settings):
     now = timezone.now()
     for name, age in (("old", 2), ("new", 1)):
         promoted = now - timedelta(hours=age)

@@ -16,7 +16,7 @@ def pack():
     pass
 
 
-def test_a_cancelled_run_keeps_its_progress():
+def test_progress_reported_after_a_cancel_does_not_overwrite_the_earlier_progress():
     @workflow(name="test.export")
     def export():
         run_id = workflow_id()

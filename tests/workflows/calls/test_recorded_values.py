@@ -17,7 +17,7 @@ DAY = timedelta(days=1)
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_a_replay_gets_the_recorded_values(drain, is_async):
+def test_now_uuid4_and_random_return_the_same_values_on_replay(drain, is_async):
     seen = []
 
     def body():
@@ -42,7 +42,7 @@ def test_a_replay_gets_the_recorded_values(drain, is_async):
     assert 0 <= number < 1
 
 
-def test_shift_moves_the_time_of_a_run_and_its_steps(drain):
+def test_the_shift_test_helper_advances_now_in_a_workflow_and_in_its_steps(drain):
     @step
     def read_time():
         return now()

@@ -128,7 +128,7 @@ def test_a_failed_run_raises_workflow_failed_whatever_its_error_column_holds(db,
         control.handle(failed.id).result()
 
 
-def test_inside_a_transaction_only_a_run_that_ended_has_a_result(drain):
+def test_result_inside_a_transaction_raises_unless_the_run_has_already_ended(drain):
     run = echo.enqueue(1)
     with transaction.atomic(), pytest.raises(InsideTransaction, match=r"result\(\)"):
         run.result()
@@ -184,7 +184,9 @@ class TestWaiting:
 
 
 class TestInsideTestTransaction(TestCase):
-    async def test_the_result_of_a_run_that_the_test_made_can_be_awaited(self):
+    async def test_aresult_raises_inside_transaction_before_the_run_ends_and_returns_its_result_afterwards(
+        self,
+    ):
         run = await echo.aenqueue(1)
         with pytest.raises(InsideTransaction):
             await run.aresult()

@@ -61,7 +61,7 @@ def test_a_reader_stops_when_the_writer_has_ended_without_closing(drain, writer)
     assert list(read_stream(run.id, "nothing")) == []
 
 
-def test_cancelling_a_run_ends_its_streams(drain, writer):
+def test_read_stream_stops_after_the_last_value_if_the_writing_run_was_cancelled(drain, writer):
     run = writer.enqueue()
     drain()
     run.cancel()

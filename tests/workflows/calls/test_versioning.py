@@ -141,7 +141,7 @@ def test_control_replay_names_the_unknown_patch(deploy):
     assert "patch('check')" in control.replay(run).divergence
 
 
-def test_a_workflow_that_makes_fewer_calls_than_before_is_reported(deploy, drain, caplog):
+def test_a_replay_that_ends_before_reaching_all_recorded_calls_logs_a_warning(deploy, drain, caplog):
     run, change = deploy(old)
     send(run, 1, "go")
     change(lambda: "short")

@@ -150,7 +150,9 @@ def test_wait_first_rejects_invalid_options(options):
 
 
 @pytest.mark.parametrize(("receives", "warnings"), [(True, 0), (False, 1)])
-def test_a_loop_that_never_receives_its_message_gets_a_warning(drain, caplog, receives, warnings):
+def test_a_warning_is_logged_if_wait_first_keeps_returning_a_topic_without_a_recv(
+    drain, caplog, receives, warnings
+):
     @workflow
     def listen():
         for _ in range(5):

@@ -166,7 +166,7 @@ def test_recv_returns_none_after_its_timeout_and_again_on_replay(drain, woken):
     assert run.result() == [None, "in time"]
 
 
-def test_a_message_with_the_same_key_arrives_once(drain):
+def test_a_message_sent_twice_with_the_same_idempotency_key_is_received_once(drain):
     @workflow(name="receives")
     def receives():
         return [recv("a"), recv("a", timeout=0)]
@@ -299,7 +299,7 @@ def test_a_waiting_run_frees_its_slot_if_waiting_holds_slot_is_false(drain):
     assert [first.result(), second.result()] == [first.id, second.id]
 
 
-def test_a_run_that_waits_keeps_the_only_slot_of_its_queue(drain, woken):
+def test_a_sleeping_run_still_counts_toward_the_concurrency_limit_of_its_queue(drain, woken):
     Queue.objects.create(name="tight", concurrency=1)
 
     @workflow(name="sleeps", queue="tight")
@@ -341,7 +341,7 @@ def test_repeating_a_receive_after_a_lost_response_returns_the_same_message(db):
     assert Message.objects.filter(consumed_step=None).count() == 1
 
 
-def test_a_status_read_in_a_workflow_is_recorded(drain):
+def test_a_replay_sees_the_status_that_the_workflow_first_read_from_another_run(drain):
     @workflow(name="watched")
     def watched():
         recv()

@@ -203,7 +203,7 @@ def read_keys(rows):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_row_that_the_workflow_has_not_used_is_fetched_by_the_step(drain):
+def test_an_isolated_step_loads_a_lazy_model_argument_or_raises_if_its_row_was_deleted(drain):
     @workflow
     def body(customer):
         return read_keys([customer])
@@ -233,7 +233,7 @@ def test_invalid_isolation_options_and_arguments_that_cannot_be_pickled_are_refu
         takes(lambda: None)
 
 
-def test_a_step_learns_that_its_run_was_cancelled(run):
+def test_cancelled_returns_true_inside_a_step_once_its_run_is_cancelled(run):
     seen = []
 
     @step
@@ -356,7 +356,7 @@ def interval():
     return [due - 60, began, time.monotonic()]
 
 
-def test_async_runs_share_a_bounded_number_of_processes_and_waiting_for_one_uses_no_timeout(run, monkeypatch):
+def test_isolated_steps_of_an_async_run_wait_for_a_free_process_without_timing_out(run, monkeypatch):
     monkeypatch.setattr("django_durable.workflows.processes.isolated.ASYNC_PROCESSES", 1)
 
     @workflow
@@ -582,7 +582,7 @@ def leaves_an_endless_thread():
     return "done"
 
 
-def test_a_thread_that_outlasts_the_timeout_is_killed_but_the_result_stands(monkeypatch, caplog):
+def test_a_leftover_thread_of_an_isolated_step_is_killed_and_the_step_keeps_its_result(monkeypatch, caplog):
     monkeypatch.setattr("django_durable.workflows.processes.isolated.EXIT_TIMEOUT", 0.5)
     assert leaves_an_endless_thread() == "done"
     assert "threads were killed" in caplog.text

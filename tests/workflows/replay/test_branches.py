@@ -142,7 +142,7 @@ def test_branches_that_sleep_and_receive_get_their_own_messages_at_each_replay(d
     assert run.result() == [["a1", "a2"], ["b1", "b2"]]
 
 
-def test_tasks_that_a_step_starts_are_not_branches(die_once):
+def test_asyncio_tasks_started_inside_a_step_do_not_affect_the_replay_of_the_workflow(die_once):
     @step
     async def start_some():
         await asyncio.gather(asyncio.sleep(0), asyncio.sleep(0))
@@ -181,7 +181,7 @@ def test_nested_branches_and_calls_beside_them_replay_with_their_own_results(die
     assert len(turns.hits) == 7
 
 
-def test_calls_in_branches_do_not_change_the_keys_of_the_workflows_own_calls(drain):
+def test_calls_in_asyncio_tasks_are_counted_separately_from_those_of_the_workflow_function(drain):
     @workflow(name="branches.counts")
     async def body():
         await fetch("before", 0)
@@ -226,7 +226,7 @@ def test_a_retry_of_the_run_repeats_only_the_failed_branch(drain):
     assert sorted(turns.hits) == [("a", 1), ("b", 1), ("before", 0)]
 
 
-def test_a_retry_restores_the_messages_and_removes_the_events_of_a_dropped_branch(drain):
+def test_a_retry_restores_messages_received_and_removes_events_set_after_the_failed_step(drain):
     refusals = [1]
 
     @step

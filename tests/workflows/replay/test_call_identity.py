@@ -31,7 +31,7 @@ def test_a_step_gets_a_new_idempotency_key_after_each_restart():
 
 
 @pytest.mark.parametrize("in_a_task", [False, True])
-def test_a_run_that_waits_with_a_timeout_stays_on_the_old_branch_of_a_patch(in_a_task):
+def test_patch_returns_false_in_a_run_that_began_a_timed_recv_before_the_patch_was_deployed(in_a_task):
     def waits():
         return [is_deployed and patch("new"), recv(timeout=3600)]
 
@@ -52,7 +52,7 @@ def test_a_run_that_waits_with_a_timeout_stays_on_the_old_branch_of_a_patch(in_a
     assert (old.result(), new.result()) == ([False, "hello"], [True, "hello"])
 
 
-def test_a_run_between_two_attempts_of_a_step_stays_on_the_old_branch_of_a_patch():
+def test_patch_returns_false_in_a_run_that_was_waiting_to_retry_a_step_when_it_was_deployed():
     @step(max_attempts=2, interval=600)
     def flaky():
         assert is_deployed
@@ -69,7 +69,7 @@ def test_a_run_between_two_attempts_of_a_step_stays_on_the_old_branch_of_a_patch
     assert run.result() == [False, None]
 
 
-def test_a_step_that_is_named_like_a_timer_is_listed():
+def test_run_steps_includes_a_user_step_whose_name_ends_in_timer():
     @step(name="billing.timer")
     def timer():
         pass

@@ -119,7 +119,7 @@ def test_a_call_that_timed_out_in_the_first_execution_also_times_out_on_replay(d
     assert control.replay(run.id).fits
 
 
-def test_a_cancelled_call_is_made_if_the_replay_does_not_cancel_it_again(die_once, monkeypatch):
+def test_a_cancelled_step_executes_again_if_the_replay_does_not_cancel_it(die_once, monkeypatch):
     monkeypatch.setattr(tasks_module, "MARGIN", 0.01)
 
     @workflow
@@ -135,7 +135,7 @@ def test_a_cancelled_call_is_made_if_the_replay_does_not_cancel_it_again(die_onc
     assert [step.name for step in StepOutput.objects.filter(workflow_id=run.id)] == [patient.name]
 
 
-def test_a_different_call_at_the_number_of_a_cancelled_call_is_refused(die_once):
+def test_a_replay_raises_unexpected_step_if_another_step_replaces_a_cancelled_one(die_once):
     steps = [patient, blocking]
 
     @workflow
@@ -174,7 +174,7 @@ def test_a_message_that_arrives_after_a_recv_was_cancelled_goes_to_the_next_recv
     assert Message.objects.get(workflow_id=run.id).consumed_step is not None
 
 
-def test_a_retry_of_the_run_repeats_the_call_whose_timeout_failed_it(drain, monkeypatch):
+def test_a_run_that_failed_on_an_asyncio_timeout_repeats_the_timed_out_step_when_retried(drain, monkeypatch):
     monkeypatch.setattr(
         tasks_module, "MARGIN", 3600.0
     )  # a call that still counted as given up would time out
@@ -191,7 +191,7 @@ def test_a_retry_of_the_run_repeats_the_call_whose_timeout_failed_it(drain, monk
     assert run.result() == 7
 
 
-def test_a_retry_of_the_run_repeats_the_calls_that_its_failure_cancelled(drain):
+def test_a_retry_repeats_the_steps_that_a_task_group_cancelled_when_another_step_failed(drain):
     @step
     async def fails_once():
         calls.append("fails_once")

@@ -103,7 +103,7 @@ def run_command(*arguments):
 @pytest.mark.parametrize(
     "options", [{}, {"atomic": True}, {"undo": step(name="apologize")(lambda what: None)}]
 )
-def test_one_warning_names_the_run_the_step_and_the_line_but_no_value(finish, options):
+def test_changed_step_arguments_log_one_warning_with_run_step_and_line_but_no_values(finish, options):
     greet = step(name="greet", **options)(lambda what: None)
     customers = ["ann@example.com", "bob@example.com"]
 
@@ -149,7 +149,7 @@ def find_warned(pairs):
     return [warning.split("'")[1] for warning in replay.warnings]
 
 
-def test_changes_are_noticed_in_each_kind_of_value():
+def test_a_replay_detects_changed_step_arguments_of_each_supported_type():
     pairs = {
         "none": (None, False),
         "sign": (1, -1),
@@ -178,7 +178,7 @@ def test_changes_are_noticed_in_each_kind_of_value():
     assert find_warned(pairs) == list(pairs)
 
 
-def test_values_that_may_differ_in_a_correct_workflow_get_no_warning():
+def test_harmless_argument_differences_such_as_set_order_cause_no_warning_on_replay():
     cycle = []
     cycle += [cycle, {"again": cycle}]
     many = range(0, 1 << 30, 1 << 20)  # These collide in a set, which keeps them in the order of insertion.
@@ -214,14 +214,14 @@ def test_comparing_an_argument_does_not_evaluate_or_consume_it(finish, django_as
         list(rows)
 
 
-def test_a_row_is_compared_without_being_loaded(finish, monkeypatch):
+def test_a_replay_detects_a_changed_model_argument_without_loading_its_row(finish, monkeypatch):
     customers = [Customer.objects.create(), Customer.objects.create()]
     monkeypatch.setattr(Customer, "from_db", lambda *args, **kwargs: pytest.fail("a row was loaded"))
     run = begin(lambda first, second: mail(first), *customers)
     assert finish(run, lambda first, second: mail(second))
 
 
-def test_steps_may_change_save_and_delete_their_arguments(finish):
+def test_a_step_that_mutates_saves_or_deletes_its_argument_causes_no_warning_on_replay(finish):
     apply = step(name="apply")(lambda value, method: getattr(value, method)())
 
     def calls(stored):
@@ -272,19 +272,19 @@ def test_argument_hashes_are_not_stored_or_compared_without_a_secret_key(finish)
     assert not finish(run, lambda: mail(2))
 
 
-def test_digests_do_not_reveal_which_calls_are_equal():
+def test_step_calls_with_equal_arguments_store_different_argument_hashes():
     for _ in range(2):
         begin(lambda: [mail(1), mail(1)])
     assert len({record.digest[-8:] for record in StepOutput.objects.filter(name=mail.name)}) == 4
 
 
-def test_a_fork_may_pass_its_own_id_to_a_copied_step(finish):
+def test_a_fork_that_passes_its_new_id_to_a_copied_step_gets_no_changed_arguments_warning(finish):
     run = begin(lambda: mail(f"receipt-{workflow_id()}"))
     (copy,) = control.fork(run.id, from_step=2)
     assert not finish(retrieve(copy))
 
 
-def test_an_imported_run_may_pass_its_new_id_to_a_copied_step(finish, tmp_path):
+def test_an_imported_run_that_passes_its_new_id_to_a_recorded_step_gets_no_warning(finish, tmp_path):
     run = begin(lambda: mail(workflow_id()))
     file = tmp_path / "run.json"
     file.write_text(run_command("durable_runs", "export", run.id))
@@ -293,7 +293,7 @@ def test_an_imported_run_may_pass_its_new_id_to_a_copied_step(finish, tmp_path):
     assert not finish(retrieve("copy"))
 
 
-def test_an_export_leaves_out_the_digests_which_older_releases_would_refuse():
+def test_an_export_omits_argument_hashes_so_that_older_releases_can_import_it():
     run = begin(lambda: mail(1))
     (record,) = json.loads(run_command("durable_runs", "export", run.id))["steps"]
     assert "digest" not in record

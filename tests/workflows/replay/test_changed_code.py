@@ -41,7 +41,7 @@ def test_a_step_that_differs_from_the_history_fails_the_run_with_both_step_names
     assert all(part in told for part in ("'w'", "step 1", repr(one.name), repr(other.name)))
 
 
-def test_a_model_argument_that_changed_before_a_replay_is_named_as_a_likely_cause(drain):
+def test_the_unexpected_step_error_names_a_changed_model_argument_as_a_likely_cause(drain):
     @workflow
     def body(user):
         if user.is_active:
@@ -113,7 +113,7 @@ def test_renaming_the_function_of_an_explicitly_named_step_does_not_break_replay
     assert die_once.then_run(body.enqueue()).result() == "before"
 
 
-def test_a_workflow_that_makes_fewer_calls_than_its_history_still_ends(die_once):
+def test_a_run_succeeds_even_if_its_replay_makes_fewer_calls_than_were_recorded(die_once):
     @workflow
     def body():
         one()

@@ -87,7 +87,9 @@ def deployed(drain):
 
 
 @pytest.mark.parametrize("after", [one_task_more, in_tasks_of_a_library, in_a_group])
-def test_tasks_find_their_checkpoints_even_if_new_code_starts_other_tasks(deployed, drain, after):
+def test_asyncio_tasks_reuse_their_recorded_results_even_if_new_code_starts_other_tasks(
+    deployed, drain, after
+):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: after(one("a"), one("b")))
     assert hits == ["a", "b"]
     for topic in "ab":
@@ -165,7 +167,9 @@ CHANGES = {
 
 
 @pytest.mark.parametrize("change", CHANGES)
-def test_a_mismatch_stops_the_run_before_any_step_executes(deployed, drain, change):
+def test_asyncio_tasks_that_no_longer_match_the_history_fail_the_run_before_any_new_step(
+    deployed, drain, change
+):
     run = deployed(*CHANGES[change])
     assert not control.replay(run).fits
     send(run, "wake", "a")
@@ -175,7 +179,7 @@ def test_a_mismatch_stops_the_run_before_any_step_executes(deployed, drain, chan
     assert hits == ["a"]
 
 
-def test_a_task_that_starts_late_is_not_a_mismatch(die_once):
+def test_a_replay_succeeds_if_an_asyncio_task_with_recorded_calls_starts_late(die_once):
     recorded = asyncio.Event()
 
     @step
@@ -207,7 +211,7 @@ async def await_program():
 
 
 @pytest.mark.parametrize("pause", [await_timeout, await_program])
-def test_a_task_that_awaits_a_timer_or_io_is_not_a_mismatch(drain, pause):
+def test_a_replay_succeeds_if_an_asyncio_task_awaits_a_timer_or_io_before_its_recorded_call(drain, pause):
     recorded = asyncio.Event()
 
     @step
@@ -244,7 +248,7 @@ def test_a_patch_added_before_recorded_tasks_takes_the_old_code_path(deployed, d
     assert (run.result(), hits) == (["go", [["a!", "wake"]]], ["a"])
 
 
-def test_unreplayed_calls_of_a_cancelled_task_are_not_a_mismatch(die_once):
+def test_a_replay_succeeds_if_an_asyncio_task_is_cancelled_before_it_reaches_its_recorded_calls(die_once):
     @workflow(name="tasks.raced")
     async def body():
         async def late():
@@ -261,7 +265,7 @@ def test_unreplayed_calls_of_a_cancelled_task_are_not_a_mismatch(die_once):
     assert die_once.then_run(body.enqueue()).status == Status.SUCCESS
 
 
-def test_keyed_calls_are_matched_on_replay_in_any_order(drain):
+def test_calls_in_keyed_blocks_get_their_recorded_results_even_if_a_replay_reorders_the_blocks(drain):
     order = ["a", "b", "c"]
 
     @workflow(name="keys.order")
@@ -288,7 +292,7 @@ def test_keyed_calls_are_matched_on_replay_in_any_order(drain):
     assert len(hits) == 6
 
 
-def test_a_keyed_block_works_in_nested_tasks_and_covers_the_tasks_that_it_starts(deployed, drain):
+def test_calls_in_a_keyed_block_are_not_repeated_when_new_code_moves_it_into_a_nested_task(deployed, drain):
     async def under(key):
         with keyed(key):
             return await asyncio.gather(ask(key), one(key))
@@ -342,7 +346,7 @@ def test_the_timeout_of_a_wait_in_a_task_does_not_restart_on_replay(drain):
     assert run.result() == [None, 1, None]
 
 
-def test_a_fork_or_rewind_at_a_call_of_a_task_keeps_the_earlier_calls(drain):
+def test_a_fork_or_rewind_from_a_step_in_an_asyncio_task_keeps_the_earlier_steps(drain):
     @workflow(name="keys.cuts")
     async def body():
         async def agent():
@@ -390,7 +394,7 @@ def test_a_fork_or_rewind_without_a_step_keeps_the_whole_history(drain):
     assert control.replay(run).fits
 
 
-def test_the_steps_of_a_run_can_be_read(drain):
+def test_run_steps_returns_each_recorded_call_with_its_value_or_error(drain):
     @step
     def fail():
         raise ValueError("why")

@@ -66,14 +66,14 @@ def wake(drain, monkeypatch):
     return wake
 
 
-def test_a_run_that_wakes_again_reads_only_its_newest_checkpoints(drain, wake):
+def test_a_worker_that_has_cached_a_history_reads_only_the_newest_steps_when_the_run_wakes(drain, wake):
     run, _other = total.enqueue(), total.enqueue()
     drain()
     assert [wake(run), wake(run), wake(run, "end")] == [STEPS, UNSETTLED + 2, UNSETTLED + 2]
     assert run.result() == STEPS + 2
 
 
-def test_checkpoints_that_another_worker_recorded_meanwhile_are_read(drain, wake):
+def test_a_worker_with_a_cached_history_reads_the_steps_that_another_worker_added(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -85,7 +85,7 @@ def test_checkpoints_that_another_worker_recorded_meanwhile_are_read(drain, wake
     assert run.result() == STEPS + 101
 
 
-def test_a_history_that_another_worker_rewrote_is_read_again(drain, wake):
+def test_a_worker_rereads_a_cached_history_after_another_worker_rewrote_it(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -97,7 +97,7 @@ def test_a_history_that_another_worker_rewrote_is_read_again(drain, wake):
     assert run.result() == 1 + STEPS * 100
 
 
-def test_a_checkpoint_that_was_corrected_by_hand_is_read_again(drain, wake):
+def test_a_worker_rereads_a_cached_step_result_after_it_was_edited_in_the_database(drain, wake):
     run = total.enqueue()
     drain()
     wake(run)
@@ -109,7 +109,7 @@ def test_a_checkpoint_that_was_corrected_by_hand_is_read_again(drain, wake):
 @pytest.mark.parametrize(
     ("bound", "value"), [("CACHED_RUNS", 1), ("CACHE_SIZE", 30 * history.CHECKPOINT_SIZE)]
 )
-def test_a_full_cache_forgets_the_run_that_woke_longest_ago(drain, wake, monkeypatch, bound, value):
+def test_a_full_history_cache_evicts_the_least_recently_woken_run(drain, wake, monkeypatch, bound, value):
     monkeypatch.setattr(history, bound, value)
     first, second = total.enqueue(), total.enqueue()
     drain()

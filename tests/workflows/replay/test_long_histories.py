@@ -52,7 +52,9 @@ def one_after_another(children):
 
 
 @pytest.mark.parametrize("way", [*WAYS, one_after_another])
-def test_a_parent_gets_a_warning_only_if_it_keeps_starting_children(caplog, monkeypatch, way):
+def test_a_parent_gets_the_long_history_warning_only_if_it_starts_children_one_after_another(
+    caplog, monkeypatch, way
+):
     monkeypatch.setattr(guards, "LONG_HISTORY", 4)
     child = workflow(name="child")(lambda: recv("go"))
     parent, ids = start_parent(way, child, 6)

@@ -149,7 +149,7 @@ def test_a_result_that_is_slow_to_load_keeps_its_original_order_on_replay(die_on
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_result_overtaken_while_being_decoded_also_comes_second_on_replay(worker, monkeypatch):  # noqa: F811
+def test_a_result_delivered_second_because_of_slow_decoding_is_also_second_on_replay(worker, monkeypatch):  # noqa: F811
     decoding, overtaken = threading.Event(), threading.Event()
 
     def decode_slowly(value, *stored):
@@ -263,7 +263,7 @@ def test_a_sleep_that_ends_while_the_run_is_suspended_keeps_its_order_at_later_r
     assert seen[0] == seen[1]
 
 
-def test_a_replay_holds_back_a_result_until_an_earlier_cancelled_call_is_cancelled_again(die_once):
+def test_a_replay_keeps_the_order_of_an_asyncio_timeout_and_a_later_step_result(die_once):
     @workflow
     async def racing():
         got: list[object] = []

@@ -43,7 +43,7 @@ def parent(how, varies):
 
 @pytest.mark.parametrize("how", ENQUEUES)
 @pytest.mark.parametrize("varies", [True, False])
-def test_a_replayed_enqueue_warns_once_if_it_has_other_arguments(caplog, how, varies):
+def test_a_replayed_enqueue_warns_once_if_its_arguments_differ_from_the_recorded_ones(caplog, how, varies):
     run = parent.enqueue(how, varies)
     drain()
     for _ in range(2):
@@ -107,7 +107,9 @@ def order(compensates):
 
 @pytest.mark.parametrize("compensates", [True, False])
 @pytest.mark.parametrize("by_hand", [True, False])
-def test_a_retry_names_the_successful_steps_that_it_drops(caplog, by_hand, compensates):
+def test_a_retry_logs_a_warning_naming_the_successful_steps_whose_results_it_discards(
+    caplog, by_hand, compensates
+):
     with fail_step(charge, ConnectionError()):
         run = order.using(max_attempts=1 if by_hand else 2).enqueue(compensates)
         drain()

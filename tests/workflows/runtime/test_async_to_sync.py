@@ -85,7 +85,7 @@ def in_a_body(die_once, calls):
 
 
 @pytest.mark.parametrize("calls", [several_calls_each, beside_the_body, one_call_in_a_gap_of_another])
-def test_calls_in_an_unpredictable_order_are_refused(die_once, calls):
+def test_steps_called_in_an_unpredictable_order_under_async_to_sync_fail_the_run(die_once, calls):
     run = in_a_body(die_once, calls)
     drain_all()
     assert run.status == Status.ERROR
@@ -101,6 +101,6 @@ def test_calls_in_an_unpredictable_order_are_refused(die_once, calls):
         (one_call_each_and_then_again, [[1, 2, 3], [1, 2, 3], [4, 40]]),
     ],
 )
-def test_calls_that_come_in_order_are_made_and_replayed(die_once, calls, expected):
+def test_steps_called_in_a_fixed_order_under_async_to_sync_execute_and_replay(die_once, calls, expected):
     run = die_once.then_run(in_a_body(die_once, calls))
     assert run.result() == expected

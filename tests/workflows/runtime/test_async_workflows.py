@@ -193,7 +193,7 @@ def test_an_async_parent_gets_the_results_of_its_async_children(drain):
     assert run.result() == [7, [0, 1], 0]
 
 
-def test_a_sync_workflow_runs_an_async_step_to_its_end(drain):
+def test_a_sync_workflow_can_call_an_async_step_and_get_its_result(drain):
     @step
     async def fetch():
         await asyncio.sleep(0)
@@ -208,7 +208,7 @@ def test_a_sync_workflow_runs_an_async_step_to_its_end(drain):
     assert run.result() == "fetched"
 
 
-def test_an_async_attempt_that_takes_too_long_is_really_cancelled(drain):
+def test_an_async_step_that_exceeds_its_timeout_is_cancelled_and_raises_step_timeout(drain):
     ended = []
 
     @step(timeout=0.02)
@@ -231,7 +231,7 @@ def test_an_async_attempt_that_takes_too_long_is_really_cancelled(drain):
     assert ended == [1]
 
 
-def test_a_sync_attempt_can_read_its_remaining_time(drain):
+def test_a_sync_step_can_read_the_time_remaining_until_its_timeout(drain):
     @step(timeout=60)
     def works():
         return step_context().remaining()
@@ -261,7 +261,7 @@ def test_an_async_step_raises_all_its_errors_when_its_attempts_are_spent(drain):
     assert [error.args for error in raised.value.errors] == [(1,), (2,), (3,)]
 
 
-def test_cancelling_the_start_of_a_child_never_leaves_it_half_started(drain):
+def test_a_cancelled_aenqueue_either_creates_and_records_the_child_or_does_neither(drain):
     @workflow(name="child")
     def child(number):
         return number

@@ -109,11 +109,11 @@ class TestTimers:
             (with_a_sleeping_task, "timer = "),
         ],
     )
-    def test_an_asyncio_timer_pending_at_suspension_logs_a_warning(self, warned, body, line):
+    def test_suspending_a_run_with_a_pending_asyncio_timer_logs_a_warning(self, warned, body, line):
         (found,) = warned("lost_timer", body)
         assert found.startswith(line)
 
-    def test_finished_and_durable_timers_do_not_warn(self, warned):
+    def test_finished_asyncio_timers_and_durable_waits_cause_no_lost_timer_warning(self, warned):
         async def body():
             async with asyncio.timeout(60) as limit:
                 await asyncio.sleep(0.001)
@@ -142,7 +142,7 @@ class TestAwaits:
 
         assert warned("never_awaited", body) == ["asleep(3600)"]
 
-    def test_calls_that_are_cancelled_or_awaited_later_are_not_reported(self, warned):
+    def test_calls_that_are_cancelled_or_awaited_later_cause_no_never_awaited_warning(self, warned):
         async def body():
             asyncio.create_task(asleep(60)).cancel()
             later = count_users.acall()

@@ -40,7 +40,9 @@ def as_it_stands():
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("atomic", [True, False])
-def test_a_step_that_lost_its_run_stores_neither_its_checkpoint_nor_its_atomic_writes(db, take, atomic):
+def test_a_step_stores_no_result_or_atomic_writes_after_its_worker_loses_ownership_of_the_run(
+    db, take, atomic
+):
     stood = []
 
     @step(atomic=atomic)
@@ -64,7 +66,7 @@ def test_a_step_that_lost_its_run_stores_neither_its_checkpoint_nor_its_atomic_w
 
 @pytest.mark.parametrize("take", TAKEN)
 @pytest.mark.parametrize("caught", [Exception, BaseException])
-def test_a_workflow_that_swallows_superseded_gets_it_again_at_every_call(db, take, caught):
+def test_every_later_step_raises_superseded_even_if_the_workflow_swallowed_the_first_one(db, take, caught):
     called = []
     told = []
 

@@ -38,7 +38,7 @@ async def after_an_event():
 
 
 @pytest.mark.parametrize("body", [from_a_queue, after_an_event])
-def test_a_workflow_that_waits_for_its_listeners_is_suspended(body):
+def test_a_workflow_is_suspended_while_it_awaits_asyncio_tasks_that_all_wait_for_messages(body):
     run = workflow(name="idle.listeners")(body).enqueue()
     drain()
     assert run.status == Status.WAITING
@@ -66,7 +66,7 @@ def test_a_background_task_can_call_continue_as_new_while_the_workflow_waits():
     assert run.result() == 2
 
 
-def test_a_suspension_does_not_interrupt_the_cleanup_of_a_workflow():
+def test_suspending_a_run_lets_an_await_in_its_finally_block_finish():
     closed = []
 
     @workflow

@@ -108,7 +108,7 @@ def test_the_error_of_a_task_that_nobody_awaited_is_still_logged(complaints):
     assert "nobody looked" in "".join(complaints())
 
 
-def test_the_existing_exception_handler_of_a_loop_is_called_and_not_wrapped_twice():
+def test_ignore_control_flow_wraps_the_loops_exception_handler_once_and_passes_other_errors_to_it():
     heard = []
 
     async def complain():

@@ -35,7 +35,7 @@ async def started_with_one_for_all(branches):
 
 
 @pytest.mark.parametrize("start", [started_with_copies, in_a_group, started_with_one_for_all])
-def test_each_task_gets_its_own_results_on_replay(die_once, start):
+def test_asyncio_tasks_started_with_an_explicit_context_get_their_own_results_on_replay(die_once, start):
     gates: list[asyncio.Event] = [asyncio.Event()]
 
     @step

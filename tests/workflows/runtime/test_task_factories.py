@@ -37,7 +37,7 @@ async def race():
 
 
 @pytest.mark.parametrize("factory", FOREIGN)
-def test_calls_in_tasks_of_another_factory_are_refused(drain, factory):
+def test_a_step_call_raises_uncounted_task_if_the_workflow_replaced_the_asyncio_task_factory(drain, factory):
     @workflow
     async def racing():
         asyncio.get_running_loop().set_task_factory(factory)
@@ -50,7 +50,7 @@ def test_calls_in_tasks_of_another_factory_are_refused(drain, factory):
         run.result()
 
 
-def test_a_task_factory_that_delegates_to_the_previous_factory_works(die_once):
+def test_a_run_replays_correctly_with_a_task_factory_that_delegates_to_the_previous_factory(die_once):
     @workflow
     async def racing():
         loop = asyncio.get_running_loop()

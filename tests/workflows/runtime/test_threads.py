@@ -127,7 +127,7 @@ def test_a_call_from_a_thread_without_the_context_of_the_workflow_is_warned_abou
 
 
 @pytest.mark.parametrize("call_step", [in_a_pool, in_a_thread])
-def test_threads_of_a_step_cause_no_warning(caplog, call_step):
+def test_calling_a_step_from_a_thread_started_by_another_step_logs_no_warning(caplog, call_step):
     @workflow(name=f"threads.step.{call_step.__name__}")
     def body():
         step(call_step)()

@@ -39,7 +39,7 @@ def test_a_failed_atomic_step_rolls_back_its_writes_and_records_the_error(drain)
     assert StepOutput.objects.get().error is not None
 
 
-def test_each_attempt_begins_without_the_writes_of_the_last(drain):
+def test_an_atomic_steps_failed_attempt_is_rolled_back_before_the_next_attempt(drain):
     seen = []
 
     @step(atomic=True, max_attempts=3, interval=0)
@@ -61,7 +61,7 @@ def test_each_attempt_begins_without_the_writes_of_the_last(drain):
     assert StepOutput.objects.get(step=1).attempts == 3
 
 
-def test_attempts_that_all_fail_leave_no_writes(drain):
+def test_an_atomic_step_leaves_no_writes_if_all_its_attempts_fail(drain):
     @step(atomic=True, max_attempts=2, interval=0)
     def never():
         write("a")
@@ -124,7 +124,7 @@ def test_an_unstorable_result_rolls_back_the_step_and_is_not_retried(drain):
         run.result()
 
 
-def test_a_serialization_failure_is_retried_and_spends_no_attempt(drain):
+def test_a_postgres_serialization_failure_repeats_an_atomic_step_without_using_an_attempt(drain):
     tries = []
 
     @step(atomic=True)
@@ -147,7 +147,7 @@ def test_a_serialization_failure_is_retried_and_spends_no_attempt(drain):
 
 
 @pytest.mark.parametrize("by", ["the server", "its own code"])
-def test_a_step_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch, by):
+def test_an_atomic_step_fails_after_too_many_transaction_conflicts(drain, monkeypatch, by):
     monkeypatch.setattr(retry, "MAX_CONFLICTS", 3)
     tries = []
 
@@ -172,7 +172,7 @@ def test_a_step_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch, by
     assert StepOutput.objects.get().error is not None
 
 
-def test_a_durable_call_that_conflicts_each_time_fails_in_the_end(drain, monkeypatch):
+def test_set_event_fails_the_run_after_too_many_deadlocks(drain, monkeypatch):
     monkeypatch.setattr(retry, "MAX_CONFLICTS", 3)
 
     @workflow
@@ -186,7 +186,7 @@ def test_a_durable_call_that_conflicts_each_time_fails_in_the_end(drain, monkeyp
         run.result()
 
 
-def test_an_sql_error_fails_the_step_and_the_run_continues(drain):
+def test_a_workflow_can_catch_the_sql_error_of_an_atomic_step_and_continue(drain):
     @step(atomic=True)
     def divide():
         write("a")
@@ -249,7 +249,7 @@ def test_an_atomic_block_inside_an_atomic_step_is_a_savepoint(drain):
     assert list(Ledger.objects.values_list("step", flat=True)) == ["kept"]
 
 
-def test_a_durable_atomic_block_inside_an_atomic_step_raises_a_clear_error(drain):
+def test_transaction_atomic_with_durable_true_raises_inside_an_atomic_step(drain):
     @step(atomic=True)
     def nest():
         with transaction.atomic(durable=True):
@@ -287,7 +287,7 @@ def test_a_durable_call_inside_the_workflows_own_transaction_is_refused(drain, a
         run.result()
 
 
-def test_on_commit_of_an_atomic_step_runs_once_and_not_if_it_failed(
+def test_an_atomic_steps_on_commit_callback_runs_once_on_success_and_never_on_failure(
     drain, django_capture_on_commit_callbacks
 ):
     sent = []

@@ -32,7 +32,7 @@ def _nothing_was_tried():
 
 @pytest.mark.django_db
 @pytest.mark.parametrize("atomic", [False, True])
-def test_another_worker_continues_the_count_of_attempts(drain, monkeypatch, atomic):
+def test_the_attempt_count_of_a_step_survives_worker_crashes(drain, monkeypatch, atomic):
     @step(max_attempts=4, interval=0.001, atomic=atomic)
     def fails():
         tries.append(1)
@@ -56,7 +56,7 @@ def test_another_worker_continues_the_count_of_attempts(drain, monkeypatch, atom
 
 
 @pytest.mark.django_db
-def test_a_step_with_many_attempts_keeps_their_count_and_the_last_errors(drain):
+def test_a_step_that_fails_many_times_stores_the_full_attempt_count_but_only_the_latest_errors(drain):
     @step(max_attempts=50, interval=0.0001, backoff=1)
     def fails():
         tries.append(1)
@@ -162,7 +162,7 @@ def test_threads_of_a_step_in_an_async_workflow_call_steps_as_plain_functions(dr
 
 
 @pytest.mark.django_db
-def test_an_error_with_more_causes_than_the_stack_holds_ends_the_run(drain):
+def test_an_exception_with_thousands_of_chained_causes_is_recorded_as_the_error_of_the_run(drain):
     @workflow(name="tries.causes")
     def body():
         error = ValueError(0)

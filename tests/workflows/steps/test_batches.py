@@ -96,7 +96,7 @@ both_bodies = pytest.mark.parametrize("is_async", [False, True], ids=["sync", "a
 
 
 @both_bodies
-def test_each_row_is_changed_once_in_the_order_of_the_keys(rows, is_async):
+def test_in_batches_processes_each_row_once_in_primary_key_order(rows, is_async):
     run = enqueue(Ledger.objects.order_by("-at").reverse(), is_async=is_async)
     assert finish(run) == 10
     assert seen == [rows[:3], rows[3:6], rows[6:9], rows[9:]]
@@ -106,7 +106,7 @@ def test_each_row_is_changed_once_in_the_order_of_the_keys(rows, is_async):
 
 
 @pytest.mark.parametrize("queryset", [Ledger.objects.none(), Ledger.objects.filter(amount=7)], ids="ab")
-def test_the_step_is_not_called_without_rows(queryset):
+def test_in_batches_does_not_call_the_step_for_an_empty_queryset(queryset):
     assert (finish(enqueue(queryset)), seen) == (0, [])
 
 
@@ -115,7 +115,7 @@ def test_a_step_can_change_its_rows_so_that_they_no_longer_match_the_filter():
     assert amounts() == [1] * 10
 
 
-def test_rows_beyond_the_highest_key_at_the_start_are_left_alone():
+def test_in_batches_skips_new_rows_above_the_highest_primary_key_that_existed_at_its_start():
     faults.update({1: lambda: Ledger.objects.create(amount=0), 2: die})
     assert finish(enqueue()) == 10
     assert amounts() == [1] * 10 + [0]
@@ -126,7 +126,7 @@ def test_remaining_rows_can_be_deleted_between_batches(rows):
     assert finish(enqueue()) == 3
 
 
-def test_a_join_does_not_repeat_rows():
+def test_in_batches_processes_each_row_once_even_if_a_join_duplicates_it():
     users = User.objects.bulk_create(User(username=name) for name in "abc")
     for name in "wxyz":
         Group.objects.create(name=name).user_set.set(users)
@@ -157,7 +157,7 @@ KEYS = {
 
 @pytest.mark.parametrize(("kinds", "keys"), KEYS.values(), ids=KEYS)
 @isolate_apps("tests.testapp")
-def test_the_cursor_of_each_kind_of_key_survives_a_crash(kinds, keys):
+def test_in_batches_continues_where_it_crashed_for_each_type_of_primary_key(kinds, keys):
     fields = {name: kind(primary_key=len(kinds) == 1) for name, kind in zip("ab", kinds, strict=False)}
     names = list(fields)
     if len(kinds) > 1:
@@ -206,7 +206,7 @@ def line_model():
     ],
     ids=["join", "distinct", "aggregate"],
 )
-def test_a_composite_key_works_with_a_query_that_repeats_rows(line_model, narrow):
+def test_rows_with_composite_keys_are_processed_once_even_if_the_query_duplicates_them(line_model, narrow):
     faults[2] = die
     assert finish(enqueue(narrow(line_model.objects.all()), size=4)) == 9
     assert list(line_model.objects.values_list("amount", flat=True)) == [1] * 9
@@ -219,7 +219,7 @@ def test_a_batch_may_have_thousands_of_composite_keys(line_model):
     assert line_model.objects.filter(amount=1).count() == 10_009
 
 
-def test_rows_that_take_too_long_to_count_are_estimated(monkeypatch):
+def test_in_batches_estimates_the_row_count_if_the_count_query_times_out(monkeypatch):
     monkeypatch.setattr(querysets, "COUNT_TIMEOUT", 20)
     slow = RawSQL("pg_sleep(0.005) IS NOT NULL", [], output_field=models.BooleanField())
     with CaptureQueriesContext(connection) as queries:
@@ -228,7 +228,7 @@ def test_rows_that_take_too_long_to_count_are_estimated(monkeypatch):
     assert amounts() == [1] * 10
 
 
-def test_the_timeout_of_the_count_does_not_apply_to_the_batches():
+def test_the_statement_timeout_for_counting_rows_does_not_apply_to_the_batch_step():
     @step(atomic=True)
     def read_timeout(batch):
         with connection.cursor() as cursor:
@@ -241,7 +241,7 @@ def test_the_timeout_of_the_count_does_not_apply_to_the_batches():
 
 @both_bodies
 @pytest.mark.parametrize("function", [increment, increment_plainly], ids=["atomic", "plain"])
-def test_the_progress_agrees_with_the_rows_that_are_done_after_a_failure(function, is_async):
+def test_reported_progress_counts_only_completed_batches_after_a_batch_fails(function, is_async):
     faults[3] = fail
     run = enqueue(function=function, is_async=is_async)
     drain()
@@ -266,7 +266,7 @@ def test_a_crash_in_a_non_atomic_step_repeats_only_the_current_batch(is_async):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_plain_batch_is_repeated_if_its_connection_breaks_before_the_cursor_is_saved(rows):
+def test_a_non_atomic_batch_is_repeated_if_the_connection_breaks_before_its_progress_is_saved(rows):
     """That happens in a crash of the server, which may also lose the step's commits."""
     faults[2] = lambda: connection.connection.close()
     assert finish(enqueue(function=increment_plainly, size=5)) == 10
@@ -274,13 +274,13 @@ def test_a_plain_batch_is_repeated_if_its_connection_breaks_before_the_cursor_is
 
 
 @pytest.mark.parametrize("when", ["before", "after"])
-def test_crash_at_works_on_a_batch_step(when):
+def test_each_row_is_processed_once_when_crash_at_interrupts_a_batch_step(when):
     with crash_at(increment, when=when, times=2):
         assert finish(enqueue()) == 10
     assert amounts() == [1] * 10
 
 
-def test_the_idempotency_key_is_repeated_only_for_the_same_rows():
+def test_a_repeated_batch_keeps_its_idempotency_key_only_if_it_has_the_same_rows():
     keys = []
 
     @step
@@ -350,7 +350,7 @@ def test_a_batch_is_not_repeated_if_its_commit_callback_fails():
     assert (finish(run), amounts()) == (10, [1] * 10)
 
 
-def test_a_batch_step_can_snooze():
+def test_a_batch_step_that_raises_snooze_is_repeated_after_the_delay():
     def snooze():
         raise Snooze(60)
 
@@ -363,7 +363,7 @@ def test_a_batch_step_can_snooze():
 
 
 @both_bodies
-def test_a_long_pause_suspends_the_run_between_batches_only(is_async):
+def test_a_long_pause_suspends_the_run_between_batches_but_not_after_the_last_one(is_async):
     run = enqueue(size=5, pause=timedelta(minutes=1), is_async=is_async)
     drain()
     assert (run.status, sum(amounts()), get_event(run.id, "progress")) == (Status.WAITING, 5, 0.5)
@@ -372,7 +372,7 @@ def test_a_long_pause_suspends_the_run_between_batches_only(is_async):
     assert (finish(run), get_event(run.id, "progress")) == (10, 1)
 
 
-def test_a_cancelled_run_is_resumed_at_its_cursor_after_the_rest_of_its_pause():
+def test_a_run_cancelled_during_a_pause_finishes_the_pause_and_remaining_batches_when_resumed():
     run = enqueue(size=5, pause=60)
     drain()
     run.cancel()
@@ -406,7 +406,9 @@ def test_batches_pause_while_the_pause_while_condition_is_true():
 
 
 @both_bodies
-def test_in_batches_frees_its_slot_when_its_time_slice_ends(monkeypatch, is_async):
+def test_in_batches_frees_its_worker_slot_between_batches_once_max_time_in_slot_has_passed(
+    monkeypatch, is_async
+):
     monkeypatch.setattr(batches, "MAX_TIME_IN_SLOT", 0)
     run = enqueue(is_async=is_async)
     assert drain() == 4
@@ -432,7 +434,7 @@ def test_a_workflow_can_call_in_batches_twice_among_other_durable_calls():
     assert (finish(run), amounts()) == ((10, 10, True), [11] * 10)
 
 
-def test_branches_have_their_own_cursors_and_may_use_async_steps(rows):
+def test_concurrent_ain_batches_calls_track_progress_separately_and_accept_async_steps(rows):
     @step
     async def add_async(batch):
         await batch.aupdate(amount=F("amount") + 10)
@@ -456,7 +458,7 @@ def test_branches_have_their_own_cursors_and_may_use_async_steps(rows):
     assert min(amounts()) >= 11
 
 
-def test_a_retry_keeps_the_cursor_of_a_call_that_timed_out():
+def test_a_retry_continues_ain_batches_where_an_asyncio_timeout_interrupted_it():
     limits = []
 
     @step
@@ -510,7 +512,7 @@ def test_a_dry_run_changes_no_rows_and_detects_a_changed_batch_step():
         finish(run)
 
 
-def test_assert_survives_works_with_in_batches():
+def test_assert_survives_passes_for_a_workflow_that_uses_in_batches():
     @workflow(name="test.survivor")
     def survivor():
         return in_batches(Ledger.objects.all(), increment, size=5)
@@ -518,7 +520,7 @@ def test_assert_survives_works_with_in_batches():
     assert_survives(survivor.enqueue, check=lambda: amounts() == [1] * 10)
 
 
-def test_a_sleep_after_a_failed_batch_is_not_explained_as_a_pause():
+def test_why_waiting_reports_a_sleep_after_a_failed_batch_as_a_sleep_and_not_a_batch_pause():
     @workflow(name="test.forgiving")
     def forgiving():
         with suppress(ValueError):
@@ -549,7 +551,7 @@ def test_eager_mode_goes_through_all_batches():
     assert run.result(timeout=0) == 10
 
 
-def test_a_cancel_during_a_plain_step_stops_the_run_at_that_batch():
+def test_a_cancel_during_a_non_atomic_batch_prevents_further_batches():
     faults[2] = lambda: control.cancel(workflow_id())
     run = enqueue(function=increment_plainly)
     drain()

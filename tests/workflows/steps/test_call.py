@@ -123,7 +123,7 @@ def test_an_unstorable_result_fails_the_step_without_running_it_again(die_once):
     assert "['k'][0]" in caught[0]
 
 
-def test_a_step_inside_a_step_is_a_plain_call_and_has_no_checkpoint(drain):
+def test_a_step_called_inside_another_step_is_not_recorded_separately(drain):
     @step
     def inner():
         return step_context().name
@@ -206,7 +206,7 @@ def test_a_step_that_exhausts_its_attempts_raises_with_all_its_errors(drain):
 
 
 @pytest.mark.parametrize("retry_on", [KeyError, (KeyError, IndexError), lambda error: "again" in str(error)])
-def test_an_error_that_is_not_to_be_retried_is_raised_as_it_is(drain, retry_on):
+def test_a_step_error_that_does_not_match_retry_on_is_raised_without_a_retry(drain, retry_on):
     tries = []
 
     @step(max_attempts=5, interval=0, retry_on=retry_on)
@@ -250,7 +250,7 @@ def test_the_idempotency_key_is_the_same_at_every_attempt_and_replay_and_differs
 
 
 @pytest.mark.parametrize("way", ["retry", "rewind"])
-def test_a_step_that_replaces_a_dropped_step_gets_a_different_idempotency_key(drain, way):
+def test_a_repeated_step_keeps_its_idempotency_key_but_another_step_in_its_place_gets_a_new_one(drain, way):
     keys: dict[str, list[str]] = {"charge": [], "refund": []}
     calls_off, fails = False, way == "retry"
 
@@ -319,7 +319,7 @@ def test_an_async_step_gets_an_idempotency_key_outside_a_workflow():
     assert second
 
 
-def test_an_explicit_idempotency_key_is_kept_and_so_is_a_default_outside_a_workflow(drain):
+def test_a_generated_idempotency_key_replaces_only_a_default_value_and_only_inside_a_workflow(drain):
     @step
     def charge(amount, idempotency_key="plain"):
         return idempotency_key
@@ -351,7 +351,7 @@ def test_a_method_can_be_a_step_and_a_step_can_read_its_run_id_and_number(drain)
 
 
 @pytest.mark.parametrize("is_async", [False, True])
-def test_large_results_are_read_one_by_one_when_they_are_asked_for(die_once, is_async):
+def test_large_step_results_are_loaded_on_demand_instead_of_with_the_history(die_once, is_async):
     lengths = []
 
     @step

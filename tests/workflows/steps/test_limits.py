@@ -83,7 +83,7 @@ def get_causes(run):
     return [reason.cause for reason in control.why_waiting(run.id) if reason.cause != "no_worker"]
 
 
-def test_waiting_runs_are_suspended_and_only_those_that_may_start_are_woken(any_charge, calls):
+def test_rate_limited_steps_suspend_their_runs_and_only_as_many_wake_as_the_rate_allows(any_charge, calls):
     Limit.objects.set("stripe", max_starts=2, per=HOUR)
     runs = [any_charge.enqueue(order) for order in range(5)]
     drain()
@@ -96,7 +96,7 @@ def test_waiting_runs_are_suspended_and_only_those_that_may_start_are_woken(any_
     assert not RateWaiter.objects.exists()
 
 
-def test_a_key_without_a_rate_delays_no_step(charge, calls):
+def test_a_limit_key_without_a_rate_limit_does_not_delay_steps(charge, calls):
     charge.enqueue(1)
     drain()
     Limit.objects.set("stripe", max_running=1)
@@ -207,7 +207,9 @@ def test_cancelling_a_rate_limited_run_lets_the_next_one_take_its_position(charg
 
 
 @pytest.mark.parametrize("is_nested", [False, True])
-def test_a_cancel_ends_a_wait_that_does_not_suspend(calls, settings, monkeypatch, is_nested):
+def test_a_cancel_stops_a_step_that_waits_for_its_limit_key_without_being_suspended(
+    calls, settings, monkeypatch, is_nested
+):
     settings.DURABLE = {"SUSPEND_AFTER": 2 * HOUR}
     monkeypatch.setattr(limits, "RECHECK", 0.01)
     take_start = rates.take_start
@@ -226,7 +228,7 @@ def test_a_cancel_ends_a_wait_that_does_not_suspend(calls, settings, monkeypatch
     assert (run.status, calls) == (Status.CANCELLED, [])
 
 
-def test_a_waiter_in_a_paused_queue_blocks_others_only_briefly(charge, calls):
+def test_a_rate_limited_step_in_a_paused_queue_blocks_other_steps_only_briefly(charge, calls):
     QueueFactory(name="other")
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     charge.enqueue(0)
@@ -262,7 +264,7 @@ def test_waking_a_run_does_not_consume_the_rate_capacity_that_its_step_needs(cha
     assert waiting.status == Status.SUCCESS
 
 
-def test_a_cheap_step_does_not_overtake_an_expensive_one(charge, calls):
+def test_a_step_with_a_low_rate_limit_cost_does_not_overtake_a_waiting_step_with_a_high_cost(charge, calls):
     Limit.objects.set("stripe", max_starts=5, per=HOUR)
     for order, cost in enumerate([3, 4, 1, 1]):
         charge.enqueue(order, cost)
@@ -325,7 +327,7 @@ def get_pid():
     return os.getpid()
 
 
-def test_an_isolated_step_waits_before_it_gets_a_process():
+def test_an_isolated_step_suspends_its_run_while_its_limit_key_is_on_hold():
     Limit.objects.hold("stripe", HOUR)
     run = workflow(name="isolated")(lambda: get_pid()).enqueue()
     drain()
@@ -348,7 +350,7 @@ def test_a_rate_limited_step_outside_a_workflow_blocks_until_it_may_start():
         call()
 
 
-def test_a_rate_limit_wait_is_explained_and_requires_an_upgraded_worker(charge, admin_client):
+def test_a_rate_limit_wait_appears_in_why_waiting_and_keeps_older_workers_from_the_run(charge, admin_client):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     first, second = charge.enqueue(1), charge.enqueue(2)
     drain()
@@ -368,12 +370,14 @@ def test_a_rate_limit_wait_is_explained_and_requires_an_upgraded_worker(charge, 
         ({"cost": 2}, InvalidOption),
     ],
 )
-def test_invalid_options_are_rejected_at_the_declaration(options, error):
+def test_the_step_decorator_rejects_an_invalid_limit_key_or_cost(options, error):
     with pytest.raises(error):
         step(name="call", **options)(lambda account: None)
 
 
-def test_a_key_that_only_looks_like_a_pattern_gets_a_warning(admin_client, caplog):
+def test_setting_a_limit_on_a_new_key_with_an_asterisk_warns_unless_pattern_is_specified(
+    admin_client, caplog
+):
     Limit.objects.set("shop:*", max_running=1, pattern=True)
     Limit.objects.set("shop:*", max_running=2)
     Limit.objects.set("literal*", max_running=1, pattern=False)
@@ -387,7 +391,9 @@ def test_a_key_that_only_looks_like_a_pattern_gets_a_warning(admin_client, caplo
 class TestHold:
     @pytest.mark.parametrize("rate", [None, 100])
     @pytest.mark.parametrize("end", ["time", "lift"])
-    def test_a_hold_blocks_steps_and_queued_runs_until_it_expires(self, charge, calls, rate, end):
+    def test_a_hold_on_a_limit_key_blocks_its_steps_and_runs_until_it_expires_or_is_lifted(
+        self, charge, calls, rate, end
+    ):
         if rate:
             Limit.objects.set("stripe", max_starts=rate, per=60)
         Limit.objects.hold("stripe", until=datetime.now(UTC) + timedelta(hours=1))
@@ -466,7 +472,9 @@ class TestHold:
         ("key", "duration"),
         [("", "1h"), ("a\0", "1h"), ("a", ""), ("a", "soon"), ("a", "0"), ("a", "99999d")],
     )
-    def test_the_admin_explains_an_invalid_hold(self, admin_client, key, duration):
+    def test_the_admin_shows_an_error_for_a_hold_with_an_invalid_key_or_duration(
+        self, admin_client, key, duration
+    ):
         form = {"key": key, "duration": duration}
         (message,) = admin_client.post("/admin/durable/limit/hold/", form, follow=True).context["messages"]
         assert (message.level_tag, read_holds("default")) == ("error", {})
@@ -488,7 +496,7 @@ class TestHold:
         page = admin_client.get("/admin/durable/limit/").content.decode()
         assert ("stripe" in page, page.count("On hold until")) == (True, 1)
 
-    def test_ended_holds_and_abandoned_waiters_are_pruned(self, charge):
+    def test_pruning_deletes_expired_holds_and_the_rate_limit_waiting_rows_of_cancelled_runs(self, charge):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("other", 100 * HOUR)
         run = charge.enqueue(1)
         drain()

@@ -15,7 +15,7 @@ pytestmark = pytest.mark.django_db
 
 @pytest.mark.parametrize("delay", [0, 0.01, 3600])
 @pytest.mark.parametrize("atomic", [False, True])
-def test_a_snoozed_step_does_not_trigger_the_cleanup_steps_around_it(delay, atomic):
+def test_snooze_in_a_step_does_not_execute_the_step_in_the_enclosing_finally_block_early(delay, atomic):
     log = []
 
     @step(atomic=atomic)
@@ -44,7 +44,7 @@ def test_a_snoozed_step_does_not_trigger_the_cleanup_steps_around_it(delay, atom
     assert Group.objects.count() == (1 if atomic else 3)
 
 
-def test_snoozes_neither_use_nor_restore_attempts():
+def test_snooze_leaves_the_attempt_count_of_a_step_unchanged():
     errors = [ValueError(), Snooze(3600), Snooze(3600), ValueError()]
 
     @step(max_attempts=2, interval=0)
@@ -77,7 +77,7 @@ def test_a_message_wakes_a_run_whose_other_branch_snoozes():
     assert run.result() == "stop"
 
 
-def test_short_snoozes_give_the_slot_back_eventually(settings):
+def test_a_step_that_keeps_snoozing_briefly_is_eventually_suspended_so_that_other_runs_can_start(settings):
     settings.DURABLE = {"SUSPEND_AFTER": 0.05}
 
     @step

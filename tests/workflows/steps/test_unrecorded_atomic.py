@@ -30,13 +30,13 @@ def calls_around():
     return around("inner")
 
 
-def test_a_plain_call_of_an_atomic_step_leaves_nothing_if_it_fails():
+def test_a_failed_atomic_step_rolls_back_its_writes_when_called_outside_a_workflow():
     with pytest.raises(OSError, match="after its first write"):
         half("plain")
     assert not Queue.objects.filter(name="plain").exists()
 
 
-def test_an_atomic_step_inside_a_plain_step_leaves_nothing_if_it_fails():
+def test_a_failed_atomic_step_rolls_back_its_writes_when_called_inside_a_non_atomic_step():
     run = calls_around.enqueue()
     drain()
     assert run.result() == "caught"
