@@ -71,7 +71,10 @@ def random() -> float:
 
 
 def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any], T]) -> T:
-    """Generate a value, and record it if the caller is a body. Any serializer can store a string or float."""
+    """Return `parse(generate())`. In a workflow body, record the generated value so that replays reuse it.
+
+    `generate` returns a string or a float, because any serializer can store those.
+    """
 
     def begin() -> Operation:
         context = current()

@@ -20,7 +20,10 @@ from django_durable.conf import is_eager_configured
 
 
 def _check_modules(**_: Any) -> list[CheckMessage]:
-    """Raise the error of a module that can't be imported, as Django's checks do for the URLconf."""
+    """Import the `workflows` and `tasks` modules that use this package, as a system check.
+
+    An import error is raised rather than reported, as it is when Django checks the URLconf.
+    """
     discovery.import_required()
     return []
 
@@ -28,8 +31,8 @@ def _check_modules(**_: Any) -> list[CheckMessage]:
 def _prepare_database(*, using: str, **arguments: Any) -> None:
     """Repair a restored database, and write the declared queues and schedules, after `migrate` or `flush`.
 
-    An alias that the settings don't name may be a replica. It is written to only by an explicit `migrate`,
-    which is what passes a plan, and only if it accepts writes.
+    A database that the DURABLE setting doesn't name may be a replica. It is skipped after `flush`, which
+    passes no `plan`, and its read-only errors are ignored after `migrate`.
     """
     from django_durable.database import routing
     from django_durable.database.errors import ErrorKind, classify_error
@@ -59,7 +62,7 @@ def _repair(using: str) -> None:
 
 
 def _find_declaration(name: str) -> Any:
-    """Import what is declared on first use: a built-in workflow, or a django.tasks task by its path."""
+    """Import the built-in workflow or django.tasks task with this name. Return its declaration, or None."""
     from django_durable.runs.personal import ERASE_WORKFLOW
     from django_durable.runs.tasks import uses_tasks
 
@@ -79,7 +82,7 @@ def _find_declaration(name: str) -> Any:
 
 
 def _load_eager_mode(**_: Any) -> None:
-    """Import eager mode only if the settings ask for it. Once it is imported, it follows them by itself."""
+    """Import and enable eager mode if DURABLE["EAGER"] is on. Its module handles later setting changes."""
     if is_eager_configured():
         from django_durable.testing.eager_mode import update_hooks
 
@@ -87,7 +90,10 @@ def _load_eager_mode(**_: Any) -> None:
 
 
 def _complete_schema(using: str, **_: Any) -> None:
-    """Create the rest of the schema if migrations are turned off, as they are by `pytest --nomigrations`."""
+    """Create the database objects that the models don't define, if migrations are turned off.
+
+    For example, `pytest --nomigrations` turns them off.
+    """
     from django.db.migrations.loader import MigrationLoader
 
     module, _is_explicit = MigrationLoader.migrations_module(DurableConfig.label)

@@ -63,7 +63,7 @@ def check_driver(**_: Any) -> list[CheckMessage]:
 def check_database(**_: Any) -> list[CheckMessage]:
     """Report a database alias that is not PostgreSQL (E001) or does not exist (E004).
 
-    Any database will do in settings that replace the task backends with those for tests.
+    E001 is skipped if the settings have only task backends that are meant for tests.
     """
     if _is_switched_off():
         return []

@@ -41,7 +41,7 @@ def get_interpreter_flags() -> list[str]:
 
 
 def imitate_parent(description: dict[str, Any]) -> None:
-    """Take over the path, arguments and main module of another process, as `multiprocessing` does."""
+    """Adopt the parent process's `sys.path`, `sys.argv` and main module, as `multiprocessing` does."""
     from multiprocessing import spawn
 
     spawn.prepare(description)
@@ -75,7 +75,7 @@ def walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
 
 
 def walk_stack_of_query(frame: FrameType | None) -> Iterator[FrameType]:
-    """Given a frame within an execute wrapper, yield the frames that sent the query, without any wrappers."""
+    """Yield the frames that sent a query, starting from `frame` and skipping its execute wrappers."""
     return dropwhile(lambda each: each.f_code.co_name != "_execute_with_wrappers", walk_stack(frame))
 
 
@@ -292,7 +292,10 @@ def list_commit_hooks(connection: BaseDatabaseWrapper) -> Iterator[object]:
 
 
 def runs_commit_hooks(connection: Any) -> bool:
-    """Return whether atomic(), rather than the caller or a TestCase, will end the open transaction."""
+    """Return whether leaving the outermost atomic block will commit and run the `on_commit()` callbacks.
+
+    It won't if the transaction is managed manually or belongs to a TestCase.
+    """
     blocks = connection.atomic_blocks
     return bool(blocks) and connection.commit_on_exit and not blocks[0]._from_testcase
 

@@ -54,7 +54,7 @@ def list_task_modules() -> list[str]:
 
 
 def postpone(names: Iterable[str]) -> None:
-    """Import these modules along with the postponed ones."""
+    """Add these modules to those that `import_postponed()` will import, unless they are already loaded."""
     _postponed.update(name for name in names if name not in sys.modules)
 
 

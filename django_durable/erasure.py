@@ -42,7 +42,11 @@ class Report(TypedDict):
 
 
 class Progress(Report):
-    """The state of an erasure. Here `row_deleted` only says that there is no `delete()` left to call."""
+    """The internal state of an erasure, from which its public `Report` is built.
+
+    Here `row_deleted` means that `delete()` no longer has to be called on the person's row. After a soft
+    delete the row is still there, which `row_exists` records.
+    """
 
     row_exists: NotRequired[bool]  # Version 0.5.0 didn't record it.
 
@@ -50,10 +54,10 @@ class Progress(Report):
 def erase(
     person: models.Model | str, *, runs: AnyRun | Iterable[AnyRun] = (), queue: str | None = None
 ) -> Handle[Report]:
-    """Delete a person's row, cancel the runs about it, and enqueue a run that deletes those when it can.
+    """Delete a person's row, cancel the runs about it, and enqueue a cleanup run. Return that run's handle.
 
-    For a row that is already gone, pass a key such as "shop.person:7". `runs` adds runs that aren't about
-    the row, such as Celery tasks.
+    The cleanup run deletes the person's runs once no other work needs them. For a row that is already gone,
+    pass a key such as "shop.person:7". `runs` adds runs that aren't about the row, such as Celery tasks.
     """
     check_outside_workflow("erase()")
     if not isinstance(person, models.Model | str):
@@ -91,7 +95,10 @@ def erase_runs(keys: list[str], caller: str | None, report: Progress, pause: flo
 
 @step(name="erase")
 def _sweep(keys: list[str], caller: str | None, report: Progress) -> tuple[Progress, list[str]]:
-    """Erase what can be erased now. Return the new report, and the unfinished runs to wait for."""
+    """Delete the person's row and runs, except those that other work still needs.
+
+    Return the updated report, and the ids of the unfinished runs to wait for.
+    """
     if parse_row_key(keys[0]) is None:
         raise UnknownModel(keys[0].partition(":")[0])
     report, before = _sweep_once(keys, caller, report)
@@ -133,7 +140,7 @@ def _is_complete(report: Progress) -> bool:
 
 
 def _list_pending(kept: dict[str, str]) -> list[str]:
-    """Return the kept runs that are the person's own."""
+    """Return the ids in `kept` that still have to be erased, leaving out shared and other people's runs."""
     return [run for run, reason in kept.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
 
 
@@ -151,7 +158,10 @@ def _cancel(keys: Sequence[str], ids: Collection[str], caller: str | None, using
 def _delete_unless_held(
     row: models.Model, keys: Sequence[str], ids: Collection[str], caller: str | None
 ) -> dict[str, str]:
-    """Delete the row. If undos or other people's runs would fail without it, report those instead."""
+    """Delete the row unless an undo, or a run outside this erasure, needs it.
+
+    Return the blockers as {run id: reason}.
+    """
     database = router.db_for_write(row._meta.model, instance=row)
     rows = list(compat.iter_cascade(row, database))
     pks = {build_key(model, pk, database): pk for model, pk in rows}

@@ -63,7 +63,7 @@ def report(span: Span) -> None:
 
 
 def mark_as_expected(error: BaseException) -> None:
-    """Log the failure that this error causes as information, without a traceback."""
+    """Mark an error so that the failure it causes is logged at INFO level, without a traceback."""
     vars(error)["_is_expected"] = True
 
 

@@ -112,6 +112,6 @@ __all__ = [
 
 
 def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run from a step, without an ownership check. The caller must have made one."""
+    """Enqueue a run from a step. The caller must have checked that this worker still owns the step's run."""
     name = job.declaration.name
     enqueue_one(name, job.options, encoded(name, ((), kwargs)))

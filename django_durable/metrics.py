@@ -148,9 +148,9 @@ class Process:
 
 
 class SharedMetrics(Collector):
-    """Collects the metrics that all processes write to PROMETHEUS_MULTIPROC_DIR, and the rest of this one's.
+    """Merges this process's metrics with those that all processes write to PROMETHEUS_MULTIPROC_DIR.
 
-    The package's own metrics remain those of this worker, so that the sum over all ports is right.
+    The `durable_*` metrics come only from this process, so that summing over workers counts nothing twice.
     """
 
     def __init__(self, names: Collection[str] | None = None) -> None:

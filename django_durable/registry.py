@@ -122,7 +122,10 @@ def get_workflow_path(function: Callable[..., Any]) -> str:
 
 
 def several(name: str, given: Iterable[str]) -> tuple[str, ...]:
-    """Convert to a tuple. Raise InvalidOption for a single string, which would be split into characters."""
+    """Return the strings of the option `name` as a tuple.
+
+    Raise InvalidOption for a single string, which would be split into characters.
+    """
     if isinstance(given, str):
         raise InvalidOption(f"{name} must be a list of strings, such as [{quoted(given)}], got a string")
     return tuple(given)
@@ -245,7 +248,7 @@ class StepDeclaration:
             check_template("limit_key", self.limit_key, get_signature(self.function).parameters, self.title)
 
     def get_key_and_cost(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> tuple[str, int]:
-        """Return the limit key of a call, and how many starts each of its attempts counts as."""
+        """Return the limit key of a call, and how many units of that key's rate limit each attempt uses."""
         key, cost = self.limit_key, self.cost
         if is_template(key):
             key = str(key).format_map(_bind_arguments(self.function, args, kwargs))
@@ -255,7 +258,7 @@ class StepDeclaration:
 
     @property
     def path(self) -> str:
-        """The name under which an undo is stored."""
+        """The step's "module:name", which is stored to find it again when it is another step's undo."""
         return f"{getattr(self.function, '__module__', '')}:{self.name}"
 
     @property
@@ -264,7 +267,10 @@ class StepDeclaration:
         return _get_positional_names(self.function)
 
     def check_undo(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> str:
-        """Return the path of this step's undo. Raise an error if it could not undo this call."""
+        """Return the "module:name" path of the step that undoes this one.
+
+        Raise TypeError if it can't take these arguments, and DuplicateDeclaration if its path is ambiguous.
+        """
         undo = self.undo
         assert undo is not None
         if mismatch := undo.explain_undo_mismatch(args, kwargs):
@@ -283,7 +289,10 @@ class StepDeclaration:
         return explain_mismatch(self.function, len(args), (*kwargs, *supplied))
 
     def get_undo_parameters(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the parameters with which this undo asks about its step, and their defaults or None."""
+        """Return which of the parameters `step_result` and `step_idempotency_key` this undo step takes.
+
+        Each name maps to its default, or to None. Parameters that `args` or `kwargs` fill are left out.
+        """
         parameters = get_signature(self.function).parameters
         given = {*kwargs, *self.parameters[: len(args)]}
         asked = [parameters[name] for name in (STEP_RESULT, STEP_KEY) if name in parameters.keys() - given]
@@ -342,7 +351,10 @@ def check_about(about: object, function: Callable[..., Any], owner: str) -> tupl
 
 
 def find_row_keys(names: Iterable[str], arguments: Mapping[str, Any]) -> tuple[RowKey, ...]:
-    """Return the keys of the rows in these arguments. Raise InvalidOption for any other value but None."""
+    """Return the keys, such as "shop.order:7", of the model instances in the arguments called `names`.
+
+    None is skipped. Raise InvalidOption for a value that doesn't identify a row.
+    """
     return tuple(
         key for name in names for key in build_row_keys(arguments[name], f"the argument {name!r} in about=")
     )
@@ -388,7 +400,10 @@ class WorkflowDeclaration:
         return None
 
     def find_templates(self, options: Options) -> dict[str, str]:
-        """Return the decorator's key templates that `options` hasn't replaced, by option."""
+        """Return {option name: template} for the decorator's key templates, such as "account:{account_id}".
+
+        Those that `options` overrides are left out.
+        """
         own = ((name, getattr(self.options, name)) for name in KEYS)
         return {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
 
@@ -414,7 +429,7 @@ class WorkflowDeclaration:
     def fill_options_by_name(
         self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]
     ) -> Options:
-        """Return the options of a call by name, which takes only a few of them from the decorator."""
+        """Return `options` plus those of the decorator's options that apply to `enqueue_by_name()`."""
         own = find_row_keys(self.about, self.arguments(args, kwargs)) if self.about else ()
         about = (*own, *build_row_keys(options.about))
         missing = [name for name in list_options(Way.BY_NAME) if getattr(options, name) is None]

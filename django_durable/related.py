@@ -57,9 +57,9 @@ class Runs:
             self._connect(model)
 
     def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
-        """Watch the deletes from a table if its model or any of its proxies has this attribute.
+        """Connect the delete signals of every model that shares a table with one that has this attribute.
 
-        A delete sends its signals in the name of the class that it was made through.
+        Proxies need their own receivers, because the sender is the class through which the row is deleted.
         """
         concrete = sender._meta.concrete_model  # This is None until the class is complete.
         family = list(iter_subclasses(concrete)) if concrete else []
@@ -105,7 +105,10 @@ class Runs:
 
 
 class OuterRowKey(models.Func):
-    """One of the keys of the outer query's row. Its prefix depends on where the query is executed."""
+    """An SQL expression that builds a key such as "shop.order:7" for the outer query's row.
+
+    The possible prefixes depend on the database that executes the query, and `index` selects one of them.
+    """
 
     template = "%(expressions)s"
     arg_joiner = " || ',' || "
@@ -131,7 +134,10 @@ def _collect_key(sender: type[models.Model], instance: models.Model, using: str,
 
 
 def _cancel_runs(using: str, **kwargs: Any) -> None:
-    """Cancel the runs of all rows at once. Django sends every pre_delete before the first post_delete."""
+    """On the first post_delete of a deletion, cancel the runs about all of its rows.
+
+    Their keys have been collected by then, because Django sends every pre_delete first.
+    """
     from django_durable.runs.deleted_rows import cancel_runs_about
 
     deleted = _deleting.pop(compat.get_atomic_block(connections[using]), {})

@@ -159,7 +159,7 @@ class DurableAdmin(Admin):
         return RowLinks
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Load, for all rows of a page at once, what the columns of the list need."""
+        """Load extra column data for all rows of a list page at once. Subclasses override this."""
 
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None

@@ -178,13 +178,16 @@ def chip(word: Any, tone: str) -> SafeString:
 
 
 def status_chip(status: str) -> SafeString:
-    """Render a status or a label."""
+    """Render a coloured badge for a run's status, or for a more specific label such as "Retrying"."""
     words: dict[Any, Any] = WORDS | LABELS
     return chip(words.get(status, status), TONES.get(status, "quiet"))
 
 
 def get_label(run: Any) -> str:
-    """Return a run's status, or the label that says more. Call `explain()` first, to detect retries."""
+    """Return TIMED_OUT or RETRYING if either applies to the run, and otherwise its status.
+
+    Call `explain()` first, or retries aren't detected.
+    """
     if has_timed_out(run):
         return TIMED_OUT
     is_retrying = any(reason.cause == Cause.RETRY for reason in getattr(run, "reasons", ()))
@@ -192,7 +195,7 @@ def get_label(run: Any) -> str:
 
 
 def undo_chip(run: RunFacts) -> SafeString | str:
-    """Render what has become of a run's undo, if it has one."""
+    """Render a badge with the state of the run's undo, such as "Undo failed". Return "" if it has no undo."""
     if not run.is_undone:
         return ""
     if run.has_failed_undo:
@@ -201,7 +204,7 @@ def undo_chip(run: RunFacts) -> SafeString | str:
 
 
 def describe_follow_up(run: RunFacts, links: Links) -> SafeString | str:
-    """Name the run whose undo or failure handler this run is, if it is one."""
+    """Render "Undo of" or "Failure handler of" with a link to the original run. Return "" for other runs."""
     if run.follows is None:
         return ""
     text = _("Undo of {}") if run.name == UNDO_WORKFLOW else _("Failure handler of {}")
@@ -292,7 +295,7 @@ class Links:
         return f"{address}?{'&'.join(pairs)}" if pairs else address
 
     def resume(self, cause: str, queue: str | None, workflow: str | None) -> str:
-        """Return the URL that ends a pause, or an empty string if the cause is not a pause."""
+        """Return the URL that unpauses the queue or the workflow, or "" if `cause` is not a pause."""
         if cause == Cause.WORKFLOW_PAUSED:
             return self.to("queue", page="pauses", resume=workflow)
         return self.to("queue", queue, page="unpause") if cause == Cause.PAUSED else ""
@@ -358,7 +361,7 @@ def back(request: HttpRequest, otherwise: str) -> str:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class ShownReason:
-    """A reason that is ready for display.
+    """A reason why a run is waiting, prepared for a template.
 
     `links` holds (label, URL) pairs, and `unpause` is the URL of the unpause button.
     """
@@ -373,7 +376,7 @@ class ShownReason:
 
 
 class ReasonsOnPage:
-    """Adds links to reasons, and an unpause button if the user has the permission."""
+    """Prepares the reasons why runs wait for display, adding links and, if permitted, an unpause button."""
 
     def __init__(self, links: Links, *, may_pause: bool) -> None:
         self.links = links
@@ -421,7 +424,7 @@ class ReasonsOnPage:
 
 
 def explain(runs: Sequence[Any], using: str) -> None:
-    """Set `reasons` on each of the runs, loading the data that they share only once."""
+    """Set `reasons` on each run to why it is waiting. Data that the runs share is loaded only once."""
     from django_durable.diagnostics.waiting import reasons_in_brief
 
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)

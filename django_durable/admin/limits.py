@@ -1,4 +1,4 @@
-"""The admin for the limits of keys, and for their holds."""
+"""The admin for the concurrency and rate limits of keys, and for holds, which pause a key for a time."""
 
 from __future__ import annotations
 
@@ -102,7 +102,7 @@ class LimitAdmin(DurableAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the holds above the list, because their keys need not have a row in it."""
+        """Show the keys that are on hold above the list, because such a key may have no Limit row."""
         return super().changelist_view(request, self._describe_holds(request) | (extra_context or {}))
 
     def render_change_form(
@@ -113,7 +113,7 @@ class LimitAdmin(DurableAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def _describe_holds(self, request: HttpRequest, limit: Limit | None = None) -> dict[str, Any]:
-        """Return the template context for all holds, or for those on the keys that a limit applies to."""
+        """Return the template context that lists the keys on hold: all of them, or those under `limit`."""
         holds, links = read_holds(self.using), Links(self.admin_site.name)
         if holds and limit is not None:
             limits = read_limits(holds, self.using)
@@ -148,7 +148,10 @@ class LimitAdmin(DurableAdmin):
         return super().change_view(request, object_id, *args, **kwargs)
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `backlog` and `steps` on each limit. A pattern shows the usage of its busiest key."""
+        """Set `backlog` (queued runs) and `steps` (waiting steps) on each limit.
+
+        A limit whose key is a pattern shows the usage of its busiest key.
+        """
         (counts, is_partial), steps = self._count_queued(), count_waiting_steps(self.using, by_limit=True)
         of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)
         for limit in rows:

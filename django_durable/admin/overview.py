@@ -62,7 +62,7 @@ SMALL_HEIGHT = 24
 
 
 class ProblemRow(NamedTuple):
-    """A problem. `url` leads to the run, schedule or workers that it is about."""
+    """A health problem as the overview shows it. `url` leads to the affected run, schedule or workers."""
 
     problem: Problem
     runs: LinkedCount
@@ -112,7 +112,7 @@ class FailureRow:
 
 
 class Tick(NamedTuple):
-    """The start or end of a bar, as it is shown and as it is written in a URL."""
+    """A time at which a chart's bar starts or ends: `label` for display, and `iso` for URLs."""
 
     label: str
     iso: str
@@ -235,7 +235,10 @@ class Overview:
     def _build_failure(
         self, group: FailureGroup, error: str | None, refusal: Refusal | None, span: str, *, is_partial: bool
     ) -> FailureRow:
-        """Build the row of a group. `error` and `refusal` are those of its latest run."""
+        """Build the table row for a group of failed runs.
+
+        `error` is the latest run's error, and `refusal` is why that run can't be retried, or None if it can.
+        """
         cause = format_error_type(group.error)
         filters: dict[str, Any] = {
             "status": Status.ERROR,

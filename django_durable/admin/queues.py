@@ -182,7 +182,7 @@ class QueueAdmin(DurableAdmin):
         obj.save(using=self.using, update_fields=[*form.changed_data, "updated_at"] if change else None)
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `load` and `worker_count` on each queue."""
+        """Set `load` (its counts of queued and running runs) and `worker_count` on each queue."""
         loads = queues_at_work(self.using, MAX_COUNTED + 1, names=[queue.name for queue in rows])
         by_name, workers = {load.name: load for load in loads}, AbleWorkers(self.using)
         for queue in rows:

@@ -15,7 +15,10 @@ TESTED_VERSION = (2, 82)  # of pydantic-ai; the extra in pyproject.toml has the 
 
 
 def _check_version() -> None:
-    """Agents use private names of pydantic-ai, which older releases lack and newer ones may change."""
+    """Raise ImportError if pydantic-ai is older than the tested version, and log a warning if it is newer.
+
+    This package uses its private names, which may change in any release.
+    """
     import pydantic_ai
 
     installed, tested = pydantic_ai.__version__, ".".join(map(str, TESTED_VERSION))

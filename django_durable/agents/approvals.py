@@ -50,10 +50,10 @@ class Requests:
         }
 
     def choose_id(self, call_id: str, restarts: int) -> str:
-        """Return an id that no request of this run has used.
+        """Return an id, based on `call_id`, that no approval request of this run has used.
 
-        continue_as_new() forgets the ids of earlier rounds, so ids in later rounds always include the round
-        number.
+        continue_as_new() forgets the used ids, so after such a restart the id gets a suffix such as
+        "#round2".
         """
         first = f"{call_id}#round{restarts + 1}" if restarts else call_id
         candidates = chain([first], (f"{first}#{number}" for number in count(2)))
@@ -136,7 +136,10 @@ def _read_recorded_ids(workflow: WorkflowContext) -> set[str]:
 
 
 def _exclude_older_workers(workflow: WorkflowContext) -> None:
-    """Increase the run's `min_format` to SUFFIX_FORMAT. The caller must have locked the run's row."""
+    """Keep workers that don't support suffixed approval ids from executing the run.
+
+    This raises the run's `min_format` to SUFFIX_FORMAT. The caller must have locked the run's row.
+    """
     run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
     headers = run.values_list("headers", flat=True).get()
     if headers.get(FORMAT_HEADER, 0) < SUFFIX_FORMAT:

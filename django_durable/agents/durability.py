@@ -121,7 +121,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return _disable_client_retries
 
     def get_wrapper_model(self, model: Model) -> Model | None:
-        """Apply the provider's limit inside a step. A fallback model counts toward its first provider."""
+        """Return the model wrapped in its provider's rate limit, or None outside a step.
+
+        A fallback model counts toward its first provider.
+        """
         if not self.in_durable_unit:
             return None
         provider = model.system.removeprefix("fallback:").partition(",")[0]

@@ -85,7 +85,10 @@ def new_run_id(agent: str) -> str | None:
 
 
 def key_calls(operation: str, run_id: str | None = None) -> AbstractContextManager[None]:
-    """Key the durable calls in the block by the operation, the agent run and the tool call."""
+    """Return a `keyed()` block whose key identifies the agent run, the tool call and the operation.
+
+    A replay uses that key to match the block's durable calls to their records.
+    """
     workflow, run = current(), get_current_run_context()
     run_id = run_id or (run.run_id if run else None) or ""
     if workflow is not None:  # A fork has a different id, but must find the same records.

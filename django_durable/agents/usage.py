@@ -36,10 +36,10 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 @dataclass(slots=True)
 class UsageTotals:
-    """The usage of a run: that of its earlier rounds, and that of this execution, including its replays.
+    """A run's total requests, tokens and cost, including those from before continue_as_new() (`earlier`).
 
     A RunUsage that agents share counts once. What it held when this execution first saw it doesn't count,
-    because it may have been carried over from an earlier round.
+    because that may already be part of `earlier`.
     """
 
     earlier: dict[str, float]
@@ -72,7 +72,7 @@ def track_usage(workflow: WorkflowContext, usage: RunUsage) -> UsageTotals:
 
 
 def _get_earlier_usage(workflow: WorkflowContext) -> dict[str, float]:
-    """Return the totals at the run's last continue_as_new(). The attribute could hold anything."""
+    """Return the usage totals saved at the run's last continue_as_new(), ignoring malformed values."""
     stored = json.loads(workflow.run.headers).get(USAGE_HEADER) if workflow.run.restarts else None
     if not isinstance(stored, dict):
         return {}

@@ -251,7 +251,7 @@ class UnexpectedStep(DurableError):
 
 
 class CallLeftBehind(UnexpectedStep):
-    """The body skipped a call in its history that was made in an asyncio task or under a key."""
+    """A replay skipped a recorded call that had been made in an asyncio task or a `keyed()` block."""
 
     def __init__(self, workflow: str, number: int, recorded: str, key: str) -> None:
         DurableError.__init__(
@@ -267,7 +267,7 @@ class CallLeftBehind(UnexpectedStep):
 
 
 class ReplayFailed(UnexpectedStep):
-    """The body raised an exception before it had replayed its history, so it once got further than that."""
+    """During a replay, the workflow raised an exception before it reached a step that is already recorded."""
 
     def __init__(self, workflow: str, number: int, recorded: str, error: BaseException) -> None:
         DurableError.__init__(
@@ -463,7 +463,7 @@ class UncountedTask(DurableError, RuntimeError):
 
 
 class TooManyBranches(DurableError, RuntimeError):
-    """Two durable calls of an async body got the same number."""
+    """An async workflow made so many calls in nested asyncio tasks that two got the same step number."""
 
     def __init__(self, workflow_id: str, number: int) -> None:
         super().__init__(

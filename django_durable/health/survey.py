@@ -202,7 +202,10 @@ class Survey:
         yield Problem(Cause.NO_VERSION, Severity.OUTAGE, text)
 
     def _find_silent_workers(self) -> Iterator[Problem]:
-        """Report lost workers that still have runs. If recovery doesn't follow, that is a violation."""
+        """Report workers whose lease has expired but that still hold running runs.
+
+        This is only a notice, because another worker should recover the runs.
+        """
         lost = [each for each in self.workers.registered.values() if each not in self.workers.with_lease]
         if lost and (count := self._runs.filter(status=Status.PENDING, executor__in=lost).count()):
             text = ngettext(
@@ -313,7 +316,10 @@ class Survey:
                 yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)
 
     def _find_obstacles(self) -> Iterator[Problem]:
-        """Report the longest wait of each kind in each worker."""
+        """Report what has blocked a worker or its runs for too long, such as a lack of connections.
+
+        For each worker and kind of `Obstacle`, only the longest wait is reported.
+        """
         for worker in self._troubled_workers:
             for obstacle in Obstacle:
                 waits = [
@@ -329,7 +335,10 @@ class Survey:
                     yield Problem(obstacle, severity, text, todo, run=run or None)
 
     def _find_interrupted_runs(self) -> Iterator[Problem]:
-        """Report runs that shutdowns keep cutting off. Between two starts, they are first in their queues."""
+        """Report runs that keep starting over because their workers shut down before they finish.
+
+        Of the queued runs, only each queue's first is checked, since an interrupted run returns to the front.
+        """
         firsts = [queue.first for queue in self._busy_queues]
         params = {"queued": statements.text_array(firsts), "times": MAX_INTERRUPTIONS, "most": MAX_EXPLAINED}
         for (run,) in statements.fetch("select_interrupted_runs", params, self.using):
@@ -384,14 +393,17 @@ class Survey:
                 yield Problem("sequence", Severity.OUTAGE, text, f"run `migrate` on database {alias!r}.")
 
     def _find_future_heartbeats(self) -> Iterator[Problem]:
-        """Report workers that look alive only because the clock was set back, and nobody has noticed."""
+        """Report an outage if the last heartbeat of every live worker is in the future.
+
+        That means that none has responded since the database's clock was set back.
+        """
         workers = self.workers.alive
         if workers and all(worker.heartbeat_at > worker.clock + OVERDUE for worker in workers):
             text = _("No worker has responded since the database's clock was set back.")
             yield Problem("clock", Severity.OUTAGE, text, _("check that a worker is running."))
 
     def _find_future_timers(self) -> Iterator[Problem]:
-        """Report runs whose timers were set by a clock that was ahead. Their times may still be intended."""
+        """With `deep`, report runs that began to wait before the clock was set back, and so may wake late."""
         if not self.deep:
             return
         is_asleep = Q(status=Status.WAITING, wake_at__gt=Now())

@@ -61,7 +61,7 @@ class Divergence(NamedTuple):
 
 
 class Findings(NamedTuple):
-    """The cause of a run's mismatch, or "" if it has none, and the warnings of its replay."""
+    """The result of checking one run: why the code doesn't fit it ("" if it does), and any warnings."""
 
     cause: str = ""
     warnings: tuple[str, ...] = ()
@@ -237,9 +237,9 @@ def replay(workflow_id: str, using: str) -> Replay:
 
 
 def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus, Findings]]:
-    """Check these unfinished runs, and yield each with what was found.
+    """Check these unfinished runs against the current code, and yield each with its `Findings`.
 
-    A run of another app version never meets this code itself, so only its follow-ups are checked.
+    This code never executes a run of another app version, so only its undos and failure handler are checked.
     """
     is_known = cache(workflows.knows)  # Looking for an unknown name is slow.
     calls = StepOutput.objects.filter(workflow_id=OuterRef("pk"), step__gt=0)
@@ -310,7 +310,10 @@ def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
 
 
 def _check_undos(row: WorkflowStatus, using: str) -> str:
-    """Check the stored undos of a run or, if it is an undo itself, those that it has to call."""
+    """Return why this code can't load the run's stored undo calls, or "" if it can.
+
+    For a run that undoes another, check the undo calls of that other run.
+    """
     from django_durable.workflows.follow_ups import load_undo
 
     if row.name != UNDO_WORKFLOW and UNDO_HEADER not in row.headers:
@@ -328,7 +331,11 @@ def _check_messages(row: WorkflowStatus, using: str) -> str:
 
 
 def _check_loading(row: WorkflowStatus, loaders: list[Callable[[], object]]) -> str:
-    """Call functions that load what the run has stored, and describe the first error of the deploy."""
+    """Call the `loaders`, which decode the run's stored data, and return "" if this code can read it all.
+
+    Otherwise, describe the first error that is due to changed code, such as a removed model. References to
+    deleted rows are ignored.
+    """
     for load in loaders:
         with _decoding_as(row):
             try:
@@ -342,7 +349,10 @@ def _check_loading(row: WorkflowStatus, loaders: list[Callable[[], object]]) -> 
 
 
 def _describe_deploy_error(error: BaseException) -> str:
-    """Describe an error without quoting a payload, as that of a serializer might."""
+    """Describe an error from loading a run's stored data.
+
+    If its message could quote a payload, as a serializer's might, give only its type.
+    """
     if isinstance(error, exceptions.UnknownModel):
         return error.reason
     if isinstance(error, exceptions.UnknownUndo):

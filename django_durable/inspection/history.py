@@ -125,7 +125,7 @@ class Record(NamedTuple):
 
     @property
     def branch(self) -> str:
-        """Identify the asyncio task that made the call. The workflow function's own name is empty."""
+        """The id of the asyncio task or `keyed()` block that made the call, or "" for the body itself."""
         if self.key is not None:
             return self.key.rpartition(":")[0]
         return str(abs(self.step) // numbering.WIDTH) if abs(self.step) >= numbering.FIRST else ""
@@ -273,7 +273,10 @@ class History:
                 self._periods.append(Period(begin, self.end, State.WORKING))
 
     def _find_silence(self, heartbeat_at: datetime | None, end: datetime) -> Period:
-        """Return the period from a worker's last heartbeat, claim or record until `end`."""
+        """Return the period before `end` in which the worker gave no sign of life.
+
+        It begins at the last heartbeat, claim or recorded step.
+        """
         signs = [heartbeat_at or end, *self._claims, *(record.completed_at for record in self.records)]
         return Period(max((sign for sign in signs if sign < end), default=end), end, State.UNKNOWN)
 
@@ -304,7 +307,7 @@ class History:
         return self.run.wait_topic or ("any" if self.run.wait_topics else "")
 
     def _find_begin(self, record: Record) -> datetime:
-        """Return when the workflow reached a call whose start is not recorded: after the call before it."""
+        """Estimate when a call with no recorded start began, from the end of the call before it."""
         reached = self._reached.get(record.branch) or self._reached.get("")
         if record.started_at >= self.created_at:
             reached = max(reached or self.created_at, self._first_due)
@@ -337,7 +340,10 @@ class History:
         return call
 
     def _add_batches(self, cursor: Record) -> None:
-        """Add a call of in_batches(). Its record is only as long as its work. The rest was pauses."""
+        """Add a call of in_batches() to the history.
+
+        The duration of its record counts as work, and the rest of the call's time as waiting.
+        """
         begin, end = self._find_first_attempt(cursor), cursor.completed_at
         call = RunCall(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
         self.calls.append(self._finish(cursor, call, State.WAITING))
@@ -424,7 +430,10 @@ class History:
 
     @cached_property
     def _claims(self) -> list[datetime]:
-        """Return the known times at which a worker claimed the run. Those before a wait are overwritten."""
+        """Return the known times at which a worker claimed the run, in order.
+
+        Some are lost, because the claim after a wait overwrites the time of the previous one.
+        """
         earlier = [parse_time(entry.get("started_at")) for entry in (*self.activity, *self.failed_attempts)]
         return sorted(claim for claim in (*earlier, self.claimed_at, self.restarted_at) if claim)
 
@@ -435,7 +444,7 @@ class History:
 
     @cached_property
     def _first_due(self) -> datetime:
-        """Return when the run could first have started, or when its current round did."""
+        """Return when the run could first have started, or when continue_as_new() last restarted it."""
         if self.restarted_at:
             return self.restarted_at
         due = self.run.due_at and to_utc(self.run.due_at)
@@ -547,7 +556,10 @@ def parse_cursor(output: Payload | None) -> Cursor | None:
 
 
 def read_percent(run: Any) -> int | None:
-    """Return the percentage that a run has reported. It needs REPORTED_PROGRESS as `progress`."""
+    """Return the percentage that a run has reported with progress(), or None.
+
+    `run` must be annotated with `progress=REPORTED_PROGRESS`.
+    """
     return parse_percent(run.progress and convert_to_json(run.progress["start"], run.progress["tag"]))
 
 

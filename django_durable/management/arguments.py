@@ -195,7 +195,7 @@ def filter_runs(options: dict[str, Any], using: str) -> QuerySet[WorkflowStatus]
 
 
 def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
-    """Raise CommandError if --name is close to a known workflow, but names neither a workflow nor a run."""
+    """Raise CommandError if a --name matches no workflow and no run, but resembles a workflow's name."""
     known = [each.name for each in workflows]
     for name in options["name"] or ():
         meant = None if name in workflows else closest(name, known)

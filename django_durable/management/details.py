@@ -128,7 +128,7 @@ def describe_run(run: Any) -> Iterator[str]:
 
 
 def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
-    """Return the run's status, or the label that says more."""
+    """Return "Retrying" or "Timed out" if either applies to the run, and otherwise the name of its status."""
     if any(reason.cause == Cause.RETRY for reason in reasons):
         return "Retrying"
     return "Timed out" if has_timed_out(run) else LABELS[Status(run.status)]
@@ -262,7 +262,7 @@ def _shorten(text: str) -> str:
 def summarize_queues(
     queues: Sequence[QueueAtWork], reasons: dict[str, tuple[Reason, ...]], workers: AbleWorkers
 ) -> list[dict[str, Any]]:
-    """Return the load of each queue as JSON values."""
+    """Return a dict for each queue with its counts of runs and workers and why it waits, for JSON output."""
     return [
         {
             "queue": queue.name,

@@ -101,7 +101,10 @@ def check(row: Schedule) -> None:
 
 
 def is_in_code(row: Schedule) -> bool:
-    """Return whether workers of this release fire the schedule. Those of another release may differ."""
+    """Return whether this process's code declares the schedule.
+
+    For a schedule that was created at run time, return whether its workflow has `schedulable=True` here.
+    """
     return row.name in declared if row.code_owned else row.workflow in schedulable_names()
 
 
@@ -209,7 +212,10 @@ def _set_call(
 
 
 def _update_options(row: Schedule, target: ScheduleTarget) -> dict[str, Any]:
-    """Keep the options that `using()` set, and recompute a task's keys from its new arguments."""
+    """Return the schedule's options for `target`, which has its new arguments.
+
+    Options that `using()` set are kept, and keys that a task derives from its arguments are recomputed.
+    """
     if not row.options:
         return {}
     before = get_changed_options(resolve_target(row.workflow, _decode_call(row)))
@@ -266,7 +272,7 @@ def get_schedule(name: str) -> Schedule:
 
 
 def _mark_due(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
-    """Treat these occurrences as due now, without jitter."""
+    """Return a `Fired` with which `enqueue_runs()` starts these occurrences at once, without jitter."""
     due = DueSchedule(
         **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}
         | {"options": json.dumps(row.options), "jitter": None, "now": occurrences[-1]}

@@ -66,7 +66,7 @@ def sync(using: str, *, only_missing: bool = False) -> int:
 
 
 def _inherit_pauses(new_rows: list[Schedule], using: str) -> None:
-    """Pause each new schedule whose latest predecessor is paused."""
+    """Pause each new schedule that was renamed, if it was paused under its most recent former name."""
     dropped = list(_undeclared(using).order_by("-created_at"))
     for row in new_rows:
         predecessor = next((old for old in dropped if _is_renamed(old, row)), None)

@@ -116,7 +116,7 @@ class Drain:
                 return
 
     def raise_first_error(self) -> None:
-        """Raise the first exception that no other run has received as a result."""
+        """Raise the first exception of the executed runs, skipping those that a parent has received."""
         errors = self._find_step_errors() | self.errors
         results = StepOutput.objects.filter(name=RESULT, child__in=list(errors)).values_list("child")
         received = {child for using in self.databases for (child,) in results.using(using)}
@@ -189,7 +189,10 @@ class CommitCallbacks:
 
     @property
     def is_committed(self) -> bool:
-        """Whether the caller is on the test's thread, and outside any atomic block of a run."""
+        """Whether the caller's writes would already be committed in a real worker.
+
+        That is so on the test's thread, outside any atomic block that a run has opened.
+        """
         own = {connection.alias: depth for connection, depth, _ in self._open}
         return threading.get_ident() == self._thread and all(
             compat.get_atomic_depth(each) == own.get(each.alias, 0)

@@ -74,7 +74,10 @@ class Crash(Superseded):
 
 
 class CrashPoint(NamedTuple):
-    """The nth time that any run of a workflow gets to one of the PLACES."""
+    """A point at which to simulate a crash, such as the `nth` time that a workflow is about to call a step.
+
+    `moment` is a key of PLACES.
+    """
 
     moment: str
     workflow: str
@@ -131,7 +134,7 @@ class CrashPoints:
                 context.broken_by = Crash(context.fence)
 
     def _reach(self, moment: str, context: WorkflowContext, step: str = "") -> bool:
-        """Add the point to the list, and return whether to crash at it."""
+        """Add this crash point to `reached`, and return whether it is the one chosen for the crash."""
         place = (moment, context.run.name, step)
         self._counts[place] += 1
         self.reached.append(CrashPoint(*place, self._counts[place]))

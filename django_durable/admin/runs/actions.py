@@ -78,8 +78,9 @@ class CommandInput:
 class RunCommand:
     """A command that can be applied to runs.
 
-    `name` appears in URLs, and `verb` is what `runs.refusals` is asked about. `effect` and `button` are shown
-    on the confirmation page for many runs. `act` returns the ids of the runs that it changed or created.
+    `name` appears in URLs. `verb` is the operation that `runs.refusals` checks, to decide whether a run
+    allows the command. `effect` and `button` are shown on the confirmation page for many runs. `act` returns
+    the ids of the runs that it changed or created.
     """
 
     name: str
@@ -104,7 +105,7 @@ def _cancel(ids: list[str], given: CommandInput) -> list[str]:
 
 
 def _record(event: str, ids: list[str], **details: object) -> list[str]:
-    """Add an entry to the activity of these runs, for a command that does not record itself."""
+    """Add `event` to the activity log of these runs and return `ids`, for commands that add no entry."""
     entries, using = {each: {"event": event, **details} for each in ids}, routing.current()
     run_in_transaction(lambda: record_activity(entries, using), using)
     return ids
@@ -205,7 +206,7 @@ COMMANDS = {
 
 
 def find_next_command(run: refusals.RunFacts, permitted: Mapping[str, RunCommand]) -> RunCommand | None:
-    """Return the permitted command that gets the run going, if there is one."""
+    """Return the first permitted command that can retry, resume or start the run now, or None."""
     commands = (
         permitted[name] for name in ("retry", "resume", "retry_now", "start_now") if name in permitted
     )
@@ -216,7 +217,7 @@ class CommandResult(NamedTuple):
     """The result of a command.
 
     `ids` lists the runs that it changed, `failed` those for which it failed, and `copies` the runs that it
-    created. `skipped` counts the remaining runs by their refusal.
+    created. `skipped` counts the remaining runs by the reason why they didn't allow the command.
     """
 
     ids: list[str]
@@ -355,7 +356,7 @@ class RunCommands:
         self.facts = facts
 
     def do(self, name: str) -> HttpResponse:
-        """Apply a command on POST. If the command asks first, a GET request shows what it would do."""
+        """Apply a command on POST. If it needs confirmation, a GET request shows what it would do."""
         if name not in COMMANDS:
             raise Http404
         command = COMMANDS[name]
@@ -391,7 +392,7 @@ class RunCommands:
         )
 
     def _confirm_repeat(self, name: str, form: ReasonForm, from_step: int, refusal: str) -> HttpResponse:
-        """Ask before a fork or a rewind, and list the steps that it would repeat."""
+        """Render the confirmation page for a fork or a rewind, listing the steps that it would repeat."""
         history = History(self.run, self.using, around=from_step)
         repeated = [call for call in history.calls if call.number >= from_step]
         titles = {

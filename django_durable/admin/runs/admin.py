@@ -30,7 +30,10 @@ HEAVY = ("input", "output", "error", "attributes", "headers", "activity", "faile
 
 
 def _build_action(name: str, label: Any) -> Any:
-    """Build an admin action for a command. It asks first if it causes undos or all rows are selected."""
+    """Build the admin action that applies the command `name` to the selected runs.
+
+    The action asks for confirmation if it would undo steps, or if the user selected the runs of all pages.
+    """
 
     @admin.action(description=_("%(command)s selected runs") % {"command": label})
     def act(model_admin: Any, request: HttpRequest, runs: QuerySet[Any]) -> HttpResponse | None:

@@ -78,7 +78,7 @@ class BulkProgress:
 
     @property
     def changed_meanwhile(self) -> int:
-        """The number of runs that changed before their batch, and so left the selection."""
+        """The number of selected runs that were skipped because they changed after they were selected."""
         return max(self.total - self.done, 0) if self.has_succeeded and self.total <= MAX_COUNTED else 0
 
     @property
@@ -185,7 +185,7 @@ def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
 
 
 def _get_min_format(command: RunCommand, chosen: ChosenRuns) -> int:
-    """Return the format that a worker needs for this bulk change."""
+    """Return the lowest data format version that a worker must support to execute this bulk change."""
     return max(command.min_format, SEARCH_ANYWHERE_FORMAT if chosen.searches_anywhere else 0)
 
 
@@ -281,7 +281,10 @@ class ConfirmPage:
         return self._apply(given)
 
     def _has_counted_other_runs(self, from_step: int) -> bool:
-        """Return whether the confirmed page counted for another step, at which other runs are allowed."""
+        """Return whether `from_step` would affect other runs than the confirmation page counted.
+
+        That can happen if the user changed the step number before confirming.
+        """
         counted = FromStep(self.request.POST, prefix="counted")
         if not counted.is_valid() or counted.cleaned_data["from_step"] == from_step:
             return False

@@ -148,9 +148,10 @@ class BoundedList(RowLinks):
 
     @property
     def counts_url(self) -> str:
-        """The query string of this list with a count on each tab, or "" if it has the counts already.
+        """The query string that reloads this list with a count on each status tab, or "" if it has them.
 
-        With other filters, each count is a search of its own. The page's script therefore loads them later.
+        With filters besides the status, each count needs its own search, so the page's script loads them
+        later.
         """
         is_filtered = self.chosen.filters.keys() - {"status"}
         is_missing = is_filtered and COUNTS_VAR not in self.params
@@ -205,7 +206,7 @@ class BoundedList(RowLinks):
 
     @property
     def scanned_back_to(self) -> SafeString | str:
-        """The earliest creation time that was searched for ended runs, or "" if no run is older."""
+        """The creation time before which ended runs were not searched, or "" if no run is that old."""
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return moment(self.since) if self.since and runs.filter(created_at__lt=self.since).exists() else ""
 
@@ -287,7 +288,7 @@ class ListRows:
         return SafeString(f'<span class="durable-below durable-context">{" ".join(parts)}</span>')
 
     def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
-        """Render the state of the run's undo, the run that it follows, and its progress."""
+        """Render the run's undo state, whose undo or failure handler it is, and its progress."""
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
         if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
@@ -338,7 +339,11 @@ class ListRows:
         return ""
 
     def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
-        """Name the worker and the step. `running` dates from the last heartbeat, so it may have ended."""
+        """Describe where a run is executing, such as "Step charge on <worker>" or "After charge on <worker>".
+
+        `running` is the step that the last heartbeat reported, and `last` is the last recorded step. Each
+        begins with the step's number and name.
+        """
         if running and (last is None or running[0] > last[0]):
             return gettext("Step %(step)s on %(worker)s") % {
                 "step": describe_call(running[1])[0],

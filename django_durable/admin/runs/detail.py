@@ -401,7 +401,7 @@ class RunPage:
         return _("The next attempt starts when a worker is free.")
 
     def _list_buttons(self) -> list[Button]:
-        """Return the buttons that apply to the run. The one that gets it going again comes first."""
+        """Return the buttons that apply to the run. One that retries, resumes or starts it comes first."""
         run, buttons = self.run, self._list_undo_buttons()
         if command := find_next_command(self.facts, self.commands):
             address = self._link_to_command(command.name)
@@ -418,7 +418,7 @@ class RunPage:
         return buttons
 
     def _list_undo_buttons(self) -> list[Button]:
-        """Return the button that gets the run's undo going again, if that has not succeeded."""
+        """Return a button that retries or resumes the run's failed or cancelled undo, or an empty list."""
         ids = [run.pk for run in self._follow_ups if run.name == UNDO_WORKFLOW and self.facts.has_failed_undo]
         labels = {"retry": _("Retry the undo"), "resume": _("Resume the undo")}
         return [
@@ -463,7 +463,10 @@ class RunPage:
         ]
 
     def _list_undos(self, undo_run: WorkflowStatus) -> list[str]:
-        """Describe the first steps to undo. The undo run records one step for each, in the same order."""
+        """Return a sentence for each step to undo, up to MAX_SHOWN, that says whether it was undone.
+
+        `undo_run` records one step for each of them, in the same order.
+        """
         undos = Undo.objects.using(self.using).filter(workflow_id=self.run.pk).order_by("-id")
         records = StepOutput.objects.using(self.using).filter(workflow=undo_run, step__range=(1, MAX_SHOWN))
         succeeded = dict(records.annotate(is_ok=Q(error=None)).values_list("step", "is_ok"))

@@ -137,7 +137,10 @@ def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
 
 
 def _guess_filter(text: str, using: str) -> str | None:
-    """Recognize the name of a workflow, of a queue or of an error, or the key of a row."""
+    """Return a search term such as `queue:mail` if the text names a row, workflow, queue or error class.
+
+    Otherwise return None.
+    """
     with contextlib.suppress(InvalidOption):
         return f"about:{build_row_keys(text)[0]}"
     if text in list_workflow_names():
@@ -288,7 +291,7 @@ def _text(arguments: Any) -> str:
 
 @dataclass(frozen=True, slots=True)
 class ChosenRuns:
-    """The filters from a list's URL, fixed at one moment."""
+    """The runs that a list's URL filters select, excluding those that changed after the time `at`."""
 
     filters: Mapping[str, str]
     at: datetime
@@ -325,7 +328,7 @@ class ChosenRuns:
 
     @property
     def at_any_age(self) -> Q:
-        """The runs to which `since` doesn't apply, because an index finds them."""
+        """The condition for the runs that are exempt from the `since` cutoff, because an index finds them."""
         if self.searches_anywhere:
             return NOT_ENDED | _has_attribute(self.filters["q"].removeprefix("anywhere:"))
         return NOT_ENDED
@@ -361,7 +364,10 @@ class ChosenRuns:
 
 
 def may_search_payloads(request: HttpRequest) -> bool:
-    """Return whether a search may read payloads. It would reveal the parts that a project redacts."""
+    """Return whether this request may search the arguments and error messages of runs.
+
+    The user needs `view_payload`, and redaction must be off, because a search could reveal redacted text.
+    """
     return may(request, "view_payload") and not redacts()
 
 
@@ -412,7 +418,7 @@ def _status_in_words(value: str, using: str) -> str:
 
 
 def _within(column: str, words: Any) -> Filter:
-    """Build a filter that limits a time column to one of SPANS."""
+    """Build a filter that matches if the time in `column` lies in a recent period, chosen from SPANS."""
     return Filter(
         lambda value, at, using: Q((f"{column}__gt", at - SPANS[value][0])) if value in SPANS else None,
         lambda value, using: f"{words} {SPANS[value][1] if value in SPANS else value}",

@@ -30,9 +30,10 @@ class BoundedPaginator(Pages):
         return ids
 
     def _split_by_age(self) -> list[QuerySet[Any]]:
-        """Separate the recent runs of a limited scan from the older ones that it includes.
+        """Return querysets for the runs after the `since` cutoff, and for older ones exempt from it.
 
-        Asked for both at once, PostgreSQL may read all runs by age, in the hope of filling the list early.
+        In a single query, PostgreSQL might scan all runs by age. A list that has no cutoff, or isn't sorted
+        newest first, is not split.
         """
         rows: Any = self.object_list
         if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):

@@ -1,4 +1,4 @@
-"""Links the admin pages of the project's rows and those of the runs that are about them."""
+"""Adds links between the admin page of a project's model instance and the pages of the runs about it."""
 
 from __future__ import annotations
 
@@ -97,7 +97,7 @@ def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
 
 
 class RowPages:
-    """Finds the pages of many rows without loading them, so a page may say that its row doesn't exist."""
+    """Builds admin URLs from row keys such as "shop.order:7", without checking that the rows exist."""
 
     def __init__(self, site: AdminSite, request: HttpRequest) -> None:
         self.site, self.request = site, request
@@ -110,7 +110,10 @@ class RowPages:
         return _reverse_page(self.site, model, pk)
 
     def _list_visible_prefixes(self, model: type[Model]) -> list[str]:
-        """Return how the keys of the rows in this site begin. Other tenants and databases have their own."""
+        """Return the model's row key prefixes, such as "shop.order:", for the current tenant and database.
+
+        The list is empty unless the user may view the model in this admin site.
+        """
         is_visible = self.site.is_registered(model) and self.site.get_model_admin(
             model
         ).has_view_or_change_permission(self.request)

@@ -1,6 +1,7 @@
-"""Builds the conditions that search stored payloads.
+"""Builds the conditions that search the stored arguments, errors and attributes of runs.
 
-In an adapter's message they read only the descriptions of the arguments, with which a caller can hide them.
+For a task of an adapter such as Celery's, only the display text of the arguments (`argsrepr` and
+`kwargsrepr`) is searched, because a caller may have set that text to hide the real values.
 """
 
 from __future__ import annotations
@@ -66,7 +67,10 @@ def has_argument(name: str, value: str) -> Q:
 
 
 def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
-    """Apply the condition that fits each run. Most lack the text, which is much cheaper to find out."""
+    """Build a condition on a run's input: `in_message` for an adapter's tasks, and `in_call` for other runs.
+
+    The input must also contain `text`. That test is cheap, and rules out most runs.
+    """
     messages = [
         When(
             input__regex=adapter.message_pattern,
@@ -90,7 +94,7 @@ def _escape(text: str) -> str:
 
 
 def _find_positions(name: str) -> dict[int, list[str]]:
-    """Return the workflows that have a positional parameter with this name, by its position."""
+    """Return {position: workflow names} for the workflows that have a positional parameter called `name`."""
     positions: dict[int, list[str]] = defaultdict(list)
     for workflow in list_workflow_names():
         names = name_positions(workflow, len(list_parameters(workflow) or ()))
@@ -100,7 +104,10 @@ def _find_positions(name: str) -> dict[int, list[str]]:
 
 
 def _skip(count: int, string: str) -> str:
-    """Build a pattern for `count` values and their commas. Each value may have four levels of brackets."""
+    """Build a regular expression that skips `count` comma-separated values, nested up to four levels deep.
+
+    `string` is the regular expression for a quoted string.
+    """
     other, nested = f"][(){{}}{string[0]}", string
     for _ in range(4):
         nested = f"{string}|[[({{](?:[^{other}]|{nested})*[])}}]"

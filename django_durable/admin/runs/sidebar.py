@@ -34,7 +34,7 @@ class RunFilter(admin.SimpleListFilter):
         return choices if value is None or value in dict(choices) else [*choices, (value, value)]
 
     def choices(self, changelist: Any) -> Iterator[Any]:
-        """Encode the list's other parameters once. Django would do that again for each choice."""
+        """Yield the sidebar's choices as Django does, but encode the shared query parameters only once."""
         yield next(super().choices(changelist))  # "All"
         others = changelist.get_query_string({self.parameter_name: None})
         start, current = f"{others}{'' if others == '?' else '&'}{self.parameter_name}=", self.value()

@@ -128,7 +128,7 @@ def find_position(history: History, number: int) -> int:
 
 
 def find_start_near(history: History, number: int) -> int:
-    """Return the index at which a page starts that shows step `number` after some of the calls before it."""
+    """Return the index in `history.calls` at which to start a page that shows step `number` in context."""
     position = find_position(history, number)
     return position - STEPS_BEFORE_FAILURE if position >= STEPS_PER_PAGE else 0
 
@@ -304,12 +304,15 @@ class Steps:
             row.bars.append(TimelineBar(started, end, kind))
 
     def _find_awaited(self, kind: str) -> str | None:
-        """Return the topic, event or run that the run is or was last waiting for, if that is of this kind."""
+        """Return the topic, event or run that the run is or was last waiting for.
+
+        Return None unless the wait is of this `kind`, such as "message" or "event".
+        """
         waits_for, _space, what = self.history.wait_topic.partition(" ")
         return what if waits_for == kind else None
 
     def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
-        """Describe the time since the last record, unless another row already covers it."""
+        """Return a row for what the run has done since its last record, or None if no extra row is needed."""
         history, status = self.history, self.run.status
         begin = history.last_progress
         detail = self._find_awaited("message") or self._find_awaited("event") or ""

@@ -1,4 +1,4 @@
-"""The app configuration, which gives Celery's workers' duties to `run_queues`."""
+"""The Celery adapter's app configuration, which makes `run_queues` act as the Celery worker."""
 
 from __future__ import annotations
 

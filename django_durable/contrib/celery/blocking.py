@@ -1,4 +1,4 @@
-"""Gives a call its own thread and connection, where a broker would not be affected by the caller's."""
+"""Runs database calls on a separate thread and connection, outside the caller's event loop or transaction."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ R = TypeVar("R")
 
 
 def allow_on_event_loop(function: Callable[P, R]) -> Callable[P, R]:
-    """Let async code call the function, although Django refuses queries on an event loop."""
+    """Wrap a function so that calls from an event loop run on a thread where Django allows queries."""
 
     @wraps(function)
     def wrapper(*args: P.args, **kwargs: P.kwargs) -> R:

@@ -37,7 +37,10 @@ Ignored = Iterator[tuple[str, str]]  # what is ignored, and a hint
 
 
 def check_celery(**_: Any) -> list[CheckMessage]:
-    """Check the app as far as it is loaded. A worker checks again when it has imported the tasks."""
+    """Check the Celery app's settings and the tasks imported so far.
+
+    A worker checks again when it has imported all tasks.
+    """
     app = project.get_app()
     if app.conf.task_always_eager:
         return []
@@ -67,7 +70,10 @@ def _is_partly_configured(app: Any) -> bool:
 
 
 def _check_broker_urls(app: Any) -> Iterator[CheckMessage]:
-    """Refuse a URL that kombu prefers to the transport, because `celery call` can't ignore it."""
+    """Report a broker URL that makes kombu choose another transport than PostgreSQL (E032).
+
+    `celery call` would send tasks to that broker.
+    """
     names = ("broker_write_url", "broker_read_url", "broker_url")  # The first two default to the last.
     for name in {str(getattr(app.conf, name)): name for name in names}.values():
         transport = Connection(getattr(app.conf, name), transport=project.TRANSPORT).transport_cls

@@ -1,4 +1,4 @@
-"""The attempt that is executing, and how the adapter uses the database during it."""
+"""Tracks a Celery task's current attempt, and handles the adapter's transactions and lost connections."""
 
 from __future__ import annotations
 
@@ -79,7 +79,10 @@ def executing(attempt: Attempt) -> Iterator[Attempt]:
 
 
 def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> AttemptRecord:
-    """Return the ending of an attempt that `message` follows, by default at the time that it names."""
+    """Return the record of an attempt that ends in a retry, with `message` as the next attempt's message.
+
+    The retry is due after `delay` seconds or, without a delay, at the message's `eta` or at once.
+    """
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
     error = cause if isinstance(cause, BaseException) else reason
@@ -94,7 +97,10 @@ def describe_retry(reason: BaseException, message: Message, delay: float | None 
 
 
 def is_interruption(error: BaseException) -> bool:
-    """Return whether an error has merely interrupted the adapter's own work."""
+    """Return whether the error interrupted the adapter, rather than being a failure of the task.
+
+    That covers transient database errors, and a soft time limit that passes after the task's code has ended.
+    """
     if isinstance(error, SoftTimeLimitExceeded):
         attempt = current_attempt.get()
         return attempt is not None and attempt.is_concluding
@@ -102,9 +108,9 @@ def is_interruption(error: BaseException) -> bool:
 
 
 def recover_connection(error: BaseException) -> bool:
-    """Discard a caller's lost connections after an error. Return whether its query can be repeated.
+    """Discard lost database connections after `error`. Return whether the failed query can be repeated.
 
-    Django does that only between requests, which a process such as `celery beat` doesn't have.
+    Django discards them only between requests, which a process such as `celery beat` doesn't have.
     """
     if not integration.is_transient(error) or has_atomic_block():
         return False
@@ -113,10 +119,10 @@ def recover_connection(error: BaseException) -> bool:
 
 
 def keep_trying(action: Callable[[], R]) -> R:
-    """Call `action`. During an attempt, repeat it after an outage, so that the task doesn't fail of that.
+    """Return `action()`. During a task's attempt, repeat it after a database outage instead of failing.
 
     The task's time limits are paused meanwhile. Inside a transaction the error is raised, because only the
-    whole transaction can be repeated. Outside an attempt, it is repeated once, on a new connection.
+    whole transaction can be repeated. Outside an attempt, `action` is repeated once, on a new connection.
     """
     return integration.call_package_code(_keep_trying, action)
 
@@ -144,7 +150,11 @@ def _keep_trying(action: Callable[[], R]) -> R:
 
 @contextmanager
 def result_transaction(using: str) -> Iterator[None]:
-    """Open a transaction that stored states are part of, unlike one that a task has opened."""
+    """Open or join the adapter's own transaction. Task states that are stored in the block commit with it.
+
+    In contrast, they bypass a transaction that the task has opened. Raise TransactionLost if the block fails
+    with a closed connection.
+    """
     if _transaction_on.get() == using:
         yield
         return

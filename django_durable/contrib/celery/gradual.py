@@ -30,9 +30,9 @@ class AMQP(amqp.AMQP):  # type: ignore[misc]
         return send_to_its_queue
 
     def _has_moved(self, queue: Any, exchange: Any, routing_key: str | None) -> bool:
-        """Return whether a message goes to PostgreSQL.
+        """Return whether a message is routed to a queue in CELERY_DURABLE_QUEUES, and so goes to PostgreSQL.
 
-        Its exchange and routing key override its queue, which is merely the default one in a retry.
+        The exchange and routing key take precedence, because in a retry `queue` is merely the default queue.
         """
         moved = get_moved_queues(self.app)
         if not exchange and getattr(queue, "exchange", None) and queue.exchange.type != "direct":
@@ -54,7 +54,7 @@ class Control(control.Control):  # type: ignore[misc]
     def revoke(
         self, task_id: Any, destination: Any = None, terminate: bool = False, *args: Any, **kwargs: Any
     ) -> Any:
-        """Revoke the task on both sides, because its id doesn't say where it is."""
+        """Revoke the task in PostgreSQL and through the broker, as its id doesn't say where it is."""
         from django_durable.contrib.celery.executing import revocations
 
         revocations.revoke(task_id, terminate=terminate, signal=args[0] if args else kwargs.get("signal"))
@@ -62,7 +62,7 @@ class Control(control.Control):  # type: ignore[misc]
 
 
 class Celery(celery.Celery):  # type: ignore[misc]
-    """Use this in place of `celery.Celery` to move only the queues in CELERY_DURABLE_QUEUES."""
+    """Use this in place of `celery.Celery` to keep only the queues in CELERY_DURABLE_QUEUES in PostgreSQL."""
 
     amqp_cls = f"{__name__}:AMQP"
     control_cls = f"{__name__}:Control"

@@ -58,11 +58,11 @@ class Message:
 
     @cached_property
     def headers(self) -> dict[str, Any]:
-        """The headers, with kombu's markers turned back into dates, decimals and UUIDs."""
+        """The message's headers, with the dates, decimals and UUIDs that kombu encoded as JSON restored."""
         return dict(typed_json.loads(json.dumps(self.envelope["headers"])))
 
     def get_header(self, name: str) -> Any:
-        """Return one header, or None. Unless it may contain a marker, nothing has to be decoded."""
+        """Return one decoded header, or None. Scalar values need no decoding, so they skip it."""
         value = self.envelope["headers"].get(name)
         return self.headers[name] if isinstance(value, dict | list) else value
 
@@ -92,7 +92,7 @@ class Message:
         return is_same and self.headers["retries"] > other.headers["retries"]
 
     def find_descriptions(self) -> dict[str, str]:
-        """Return the headers `argsrepr` and `kwargsrepr`, unless they are just what Celery makes itself."""
+        """Return those of the headers `argsrepr` and `kwargsrepr` that differ from Celery's defaults."""
         headers = self.envelope["headers"]
         return {
             name: headers[name]
@@ -101,7 +101,7 @@ class Message:
         }
 
     def copy_descriptions(self, other: Message) -> None:
-        """Keep the descriptions that the caller gave an earlier attempt, because retry() drops them."""
+        """Copy a custom `argsrepr` and `kwargsrepr` from the message `other`, as retry() drops them."""
         own = self.find_descriptions() if self.envelope["body"] is None else {}
         self.envelope["headers"] |= other.find_descriptions() | own
         if self.envelope["body"] is not None:

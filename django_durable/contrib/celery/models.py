@@ -1,4 +1,4 @@
-"""Celery's results and chords. They can't be part of a run, because many ids never get one."""
+"""Models for Celery's results and chords. They are separate from runs, because many task ids have no run."""
 
 from __future__ import annotations
 
@@ -68,7 +68,7 @@ class Result(models.Model):
 
 
 class Chord(models.Model):
-    """Counts the members of a chord. Its row is locked while one of them arrives."""
+    """Counts the finished tasks in a chord's header. Each task locks the row while it is being counted."""
 
     id = models.TextField(primary_key=True)
     size = models.IntegerField(null=True)  # unknown until the last member is about to be sent
@@ -85,7 +85,7 @@ class Chord(models.Model):
 
 
 class ChordMember(models.Model):
-    """The result of a member, which the chord needs even if the task ignores its result."""
+    """The result of one task in a chord's header. The chord needs it even if the task has `ignore_result`."""
 
     chord = models.ForeignKey(Chord, models.CASCADE, related_name="members", db_index=False)
     task_id = models.TextField()

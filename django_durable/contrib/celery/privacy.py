@@ -25,7 +25,11 @@ MAPS = ("celery.map", "celery.starmap", "celery.chunks")  # Their arguments are 
 
 
 class CeleryAdapter:
-    """Shows only the call in a message. The envelope repeats it, and holds the arguments of later tasks."""
+    """Tells the main app how to display and erase the data of a Celery task.
+
+    Only the task's own arguments are shown. The rest of its message repeats them, and holds the arguments of
+    later tasks.
+    """
 
     message_pattern = r'^\{"(args": ?\[\], ?"kwargs": ?\{"args":|state": ?"RETRY")'
     args_pattern = f'"argsrepr": ?{JSON_STRING}'
@@ -131,7 +135,10 @@ def _parse_repr(text: str) -> Any:
 
 
 def _parse_result(text: Any) -> Any:
-    """Parse the repr() that a run stores, for redaction. Hide it if its fields can't be told apart."""
+    """Parse the stored repr() of a task's result, so that its fields can be redacted.
+
+    Return HIDDEN if it can't be parsed, and `text` unchanged if redaction is off.
+    """
     if not (isinstance(text, str) and integration.redacts()):
         return text
     value = _parse_repr(text)

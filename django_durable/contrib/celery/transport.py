@@ -34,7 +34,10 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 
 
 class WorkerRefusal(bootsteps.Step):  # type: ignore[misc]
-    """Fails while Celery creates a worker. `start_worker()` would wait forever for one that fails later."""
+    """A bootstep that keeps a Celery worker from starting if the app uses the PostgreSQL transport.
+
+    It raises while the worker is created, because `start_worker()` would wait forever after a later error.
+    """
 
     def __init__(self, parent: Any, **_: Any) -> None:
         if has_transport(parent.app):

@@ -73,7 +73,10 @@ def _check_no_workers(aliases: list[str]) -> None:
 
 
 def _describe_database(using: str) -> str:
-    """Ask the open connection, because the settings may only name a service."""
+    """Describe the database's name, host and port.
+
+    They come from the open connection, because the settings may only name a PostgreSQL service.
+    """
     info = connections[using].connection.info
     return f"the database {info.dbname!r} on {info.host}:{info.port}"
 
@@ -85,7 +88,7 @@ def _describe_plan(using: str) -> str:
 
 
 def _filter_unfinished(using: str) -> QuerySet[WorkflowStatus]:
-    """Include quarantined runs, because cancelling one would start its undo."""
+    """Return the unfinished runs. Quarantined ones count too, because cancelling one would start its undo."""
     runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
     return runs.filter(status__in=[*ACTIVE, PARKED])
 
@@ -96,7 +99,10 @@ def _pause_schedules(using: str) -> int:
 
 
 def _discard_runs(using: str) -> int:
-    """Delete the unfinished runs. Backfills are cancelled, because RequireBackfill accepts a missing one."""
+    """Delete the unfinished runs, and return how many there were.
+
+    Backfills are cancelled instead, because RequireBackfill would treat a deleted one as finished.
+    """
     unfinished = _filter_unfinished(using).select_for_update().values_list("pk", flat=True)
     backfills = list(unfinished.filter(headers__has_key=BACKFILL_HEADER))
     error = describe(WorkflowCancelled("", "discarded"))

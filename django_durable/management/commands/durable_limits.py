@@ -1,4 +1,4 @@
-"""List the limits of keys with their usage, set or clear them, and put keys on hold."""
+"""List the concurrency and rate limits of limit keys, set or clear them, and put keys on hold."""
 
 from __future__ import annotations
 

@@ -76,7 +76,11 @@ class Command(DurableCommand):
         self.stdout.write(f"{deleted:>10,} deleted")
 
     def _read_age(self, options: dict[str, Any]) -> timedelta:
-        """Parse --older-than. A bare number has always meant seconds, but people who type one mean days."""
+        """Return --older-than as a timedelta.
+
+        A number without a unit is rejected in interactive use, since the user may mean days. In a script it
+        means seconds, with a warning.
+        """
         text = str(options["older_than"]).strip()
         try:
             age = options["older_than"] if isinstance(options["older_than"], timedelta) else parse_age(text)

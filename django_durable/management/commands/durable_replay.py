@@ -27,7 +27,7 @@ EXAMPLES = 3  # how many ids are shown for each mismatch
 
 @dataclass
 class Mismatch:
-    """The runs of one workflow that have the same difference. `ids` has the first few."""
+    """The runs of one workflow whose replays fail for the same reason. `ids` has the first few."""
 
     name: str
     cause: str
@@ -36,7 +36,7 @@ class Mismatch:
 
 
 class Mismatches:
-    """Groups runs by their workflow and their difference. Iteration begins with the largest group."""
+    """Groups runs by workflow and by why their replay fails. Iteration begins with the largest group."""
 
     def __init__(self) -> None:
         self._groups: dict[tuple[str, str], Mismatch] = {}
@@ -149,10 +149,10 @@ class Command(DurableCommand):
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:
-    """Leave out the runs that can't meet this code.
+    """Keep the runs that workers of this app version could execute, undo or handle the failure of.
 
-    Workers with a version never take a run of another. They do take its undo and its failure handler, unless
-    that version still has a worker.
+    Workers with a version never take a run of another version. They do take its undo and its failure handler,
+    unless that version still has a worker.
     """
     if not (version := settings().app_version):
         return runs
@@ -165,7 +165,10 @@ def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatu
 
 
 def _find_unfinished(names: list[str]) -> list[QuerySet[WorkflowStatus]]:
-    """Return the unfinished runs of each database. Raise UnknownWorkflow for a name that nothing has."""
+    """Return a queryset of unfinished runs for each database, limited to the workflows in `names`, if any.
+
+    Raise UnknownWorkflow for a name that matches neither a workflow nor an unfinished run.
+    """
     databases = [WorkflowStatus.objects.using(alias).active() for alias in routing.visible()]
     wanted = set(names)
     for name in names:

@@ -194,7 +194,11 @@ class Command(BaseCommand):
         return ExitStatus(parent.run(), is_hung=False)
 
     def _run_forked(self, arguments: list[str], options: WorkerOptions, number: int) -> None:
-        """Be child process `number`. Before it has threads, it can fork a server that shares its memory."""
+        """Run a worker in the forked child process `number`.
+
+        Start the fork server for isolated steps first: before there are threads, it can be forked from this
+        process and share its memory.
+        """
         if options.core is not None:
             pin_to_core(options.core + number - 1)
         process_pool.fork_server.start_as_fork()

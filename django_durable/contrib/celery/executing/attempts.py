@@ -111,7 +111,10 @@ def _walk_options(value: Any) -> Iterator[Any]:
 
 
 def _check_may_start(attempt: Attempt) -> None:
-    """Raise Cancel if the task is revoked or has expired. The same query looks for a stored state."""
+    """Raise Cancel if the task is revoked or has expired.
+
+    If the task has no stored state, also set `attempt.missing_key`, which saves a later query.
+    """
     message, backend = attempt.message, attempt.task.backend
     note = revocations.PREFIX + message.id
     key = backend.get_key_for_task(message.id) if isinstance(backend, Backend) else None
@@ -124,7 +127,7 @@ def _check_may_start(attempt: Attempt) -> None:
 
 
 def _trace(task: Any, request: dict[str, Any]) -> tuple[str, Any]:
-    """Return the state in which the task has ended, and its exception or its result."""
+    """Execute the task through Celery's tracer. Return its final state, and its exception or result."""
     _set_up_tracing(app := task.app)
     call = (request["id"], request["args"], request["kwargs"], request)
     try:
@@ -142,7 +145,10 @@ def _set_up_tracing(app: Any) -> None:
 
 
 def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any) -> AttemptRecord:
-    """Do what a Celery worker does after its tracer. Raise the task's error if it has failed."""
+    """Turn the state that Celery's tracer returned, such as SUCCESS or REJECTED, into the attempt's record.
+
+    Return that record, or raise the task's error if it has failed.
+    """
     if isinstance(attempt.outcome, BaseException):
         raise attempt.outcome
     if attempt.outcome is not None:
@@ -174,9 +180,10 @@ def _fail(attempt: Attempt, request: dict[str, Any], error: Exception) -> NoRetu
 
 
 def handle_error(error: BaseException, message: Message, idempotency_key: str) -> AttemptRecord | None:
-    """In the worker, decide about an attempt that has raised an error without recording an outcome.
+    """Decide, in the worker, whether to repeat an attempt that raised an error without recording an outcome.
 
-    Return an ending that repeats it, or None if it has failed.
+    Return a retry record if so. Otherwise, note that Celery has yet to be told of the failure, and return
+    None.
     """
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if (loss := translate_loss(error)) is not None:

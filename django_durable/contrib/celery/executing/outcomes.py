@@ -1,8 +1,9 @@
 """Gives an attempt one outcome, which is recorded in its step before Celery acts on it.
 
 A success is committed together with the result, the next tasks and the count of a chord. A failure can't be,
-because Celery calls some errbacks in place. It is recorded first, and a note says that it is unreported until
-Celery has stored it and sent the errbacks. `runs.report_ending` reports a failure whose note is left.
+because Celery calls some errbacks synchronously. It is recorded first, and a row in `Result` marks it as
+unreported until Celery has stored it and sent the errbacks. If that row remains when the run ends,
+`runs.report_ending` reports the failure.
 """
 
 from __future__ import annotations
@@ -47,7 +48,10 @@ def commit(
     result: dict[str, Any] | None = None,
     writes: list[Callable[[], object]] | None = None,
 ) -> None:
-    """Record the outcome, in one transaction with the row of a `result` and with other `writes`."""
+    """Record the attempt's outcome as the result or error of its step.
+
+    The same transaction stores `result`, a row for the result backend, and calls the functions in `writes`.
+    """
     context = integration.get_run_context()
     seconds = time.monotonic() - attempt.started
     error = outcome if isinstance(outcome, BaseException) else None
@@ -70,10 +74,10 @@ def commit(
 
 
 def confirm(attempt: Attempt) -> None:
-    """Keep an outcome that was written in a transaction that the task had left open.
+    """Commit the attempt's outcome if it was written in a transaction that the task left open.
 
-    The task's hooks may have committed that transaction, and otherwise it is rolled back. The outcome is then
-    written again, with its result and the tasks that follow it, but the hooks aren't called again.
+    Unless the task's hooks have committed that transaction, it is rolled back. The outcome is then written
+    again, with its result and the tasks that follow it, but the hooks aren't called again.
     """
     if attempt.uncommitted is not None:
         integration.call_package_code(integration.reset_connections)
@@ -134,7 +138,10 @@ def forget_unreported(run_id: str) -> None:
 
 
 class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
-    """Lets the tracer act on an error only if that is the attempt's outcome."""
+    """Records a task's failure before Celery's tracer handles it.
+
+    Celery's handling is skipped if the attempt already has an outcome, or will be repeated.
+    """
 
     def handle_failure(self, task: Any, req: Any, *args: Any, **kwargs: Any) -> Any:
         if (attempt := current_attempt.get()) is None:
@@ -150,7 +157,7 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
 
 
 class TaskBackend(Proxy):  # type: ignore[misc]
-    """Stands in for a task's result backend, whichever that is, and ties its writes to the attempt."""
+    """Wraps a task's result backend, so that its writes agree with the current attempt's recorded outcome."""
 
     @staticmethod
     def install(task: Any) -> None:
@@ -196,7 +203,7 @@ class TaskBackend(Proxy):  # type: ignore[misc]
 
 
 def _find_attempt(request: Any) -> Attempt | None:
-    """Return the current attempt if this is its request, and not that of a task that it calls."""
+    """Return the current attempt if `request` belongs to it, or None, for example for an eager subtask."""
     attempt = current_attempt.get()
     if attempt is None or request is None or request.id != attempt.message.id or request.is_eager:
         return None
@@ -205,7 +212,10 @@ def _find_attempt(request: Any) -> Attempt | None:
 
 @allow_on_event_loop
 def _store_if_owned(store: Callable[[], Any]) -> Any:
-    """Store a state, unless the task has been terminated and its code merely runs on."""
+    """Call `store` to save a task's state, unless this worker no longer owns the task's run.
+
+    For example, the code of a terminated task may still be executing.
+    """
     if current_attempt.get() is None or keep_trying(integration.is_owned):
         return keep_trying(store)
     return None
@@ -217,7 +227,10 @@ def stores_errors(task: Any, request: Any) -> bool:
 
 
 def report_failure(task: Any, request: Context, error: BaseException) -> None:
-    """Do what Celery's worker does about an error that the tracer hasn't handled."""
+    """Report a failure that Celery's tracer hasn't handled, as Celery's worker would.
+
+    This marks the task as failed in the result backend, calls its hooks and sends `task_failure`.
+    """
     call = (request.id, request.args, request.kwargs)
     task.request_stack.push(request)
     try:

@@ -49,7 +49,10 @@ def is_prefork_worker() -> bool:
 
 
 def get_isolation(has_time_limit: bool) -> integration.Isolation:
-    """Return the option `isolated` of an attempt. If it is False, the attempt can't have time limits."""
+    """Return the `isolated` option for an attempt's step, which says where the task is executed.
+
+    "reuse" means a pooled process, True a new one, and False this process, where time limits don't apply.
+    """
     if is_prefork_worker():
         return "reuse"
     if not (has_time_limit and integration.can_fork()):

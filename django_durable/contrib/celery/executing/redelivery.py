@@ -22,14 +22,18 @@ def refuses_repeats(task: Any) -> bool:
 
 
 def is_forbidden(task: Any) -> bool:
-    """Return whether the task refuses repeats, and has already begun the current attempt."""
+    """Return whether the current attempt has begun before, and the task's options forbid repeating it."""
     return refuses_repeats(task) and keep_trying(integration.has_begun)
 
 
 def choose_next_attempt(
     attempt: Attempt, error: Exception, *, by_default: bool = False
 ) -> AttemptRecord | None:
-    """Return an ending that repeats the attempt if the task's options ask for that, or else `by_default`."""
+    """Return a retry record if the task should run again after a timeout or a lost process, or else None.
+
+    Options such as `acks_late` decide. With `by_default`, a lost process also causes a few repeats when no
+    option asks for them.
+    """
     task = attempt.task
     if is_forbidden(task):
         return None
@@ -59,7 +63,7 @@ def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> AttemptR
 
 
 def _retry(attempt: Attempt, error: Exception) -> AttemptRecord | None:
-    """Use one of the task's retries, and call its hooks."""
+    """Call `task.retry()` and the retry hooks. Return the retry record, or None if no retries are left."""
     task, request = attempt.task, Context(attempt.message.build_request(), called_directly=False)
     if task.max_retries is not None and request.retries >= task.max_retries:
         return None

@@ -1,4 +1,4 @@
-"""Sends the replacement of a task once, although Celery gives its parts new ids in a repeated attempt."""
+"""Makes `Task.replace()` send its new tasks only once, although a repeated attempt gives them new ids."""
 
 from __future__ import annotations
 
@@ -21,13 +21,16 @@ Hook = Callable[[Any, Any], Any]
 
 
 def prepare_task(task: Any, **_: Any) -> None:
-    """Wrap the task's `on_replace()`, as `task_annotations` would. Celery replaces an earlier wrapper."""
+    """Wrap the task's `on_replace()` so that its replacement is sent only once.
+
+    Calling this again is harmless, because Celery's `add_around()` discards the earlier wrapper.
+    """
     if current_attempt.get() is not None:
         task.add_around("on_replace", _send_once)
 
 
 def _send_once(on_replace: Hook) -> Hook:
-    """Collect the messages that the hook sends, and enqueue them together."""
+    """Return a wrapper for `on_replace` that collects the messages it sends and enqueues them together."""
 
     def replace(task: Any, signature: Any) -> Any:
         attempt = current_attempt.get()
@@ -52,7 +55,7 @@ def _send_once(on_replace: Hook) -> Hook:
 
 
 def _enqueue(messages: list[Message], sender: str) -> None:
-    """Enqueue all the messages, unless the sender has already enqueued a replacement."""
+    """Enqueue the messages of a replacement, unless the attempt that `sender` names has already done so."""
     if not messages:
         return
     alias = runs.get_database(messages[0].queue)

@@ -1,4 +1,4 @@
-"""Revokes tasks. Their ids are noted, because a later task of a chain has no run to cancel yet."""
+"""Revokes Celery tasks. Revoked ids are stored, because a later task of a chain has no run to cancel yet."""
 
 from __future__ import annotations
 
@@ -76,5 +76,5 @@ def _cancel_runs(task_id: str, alias: str, *, terminate: bool) -> bool:
 
 
 def forget(task_id: str) -> None:
-    """Delete the note once the task's run is cancelled, so that an operator can resume that run."""
+    """Delete the task's stored revocation, so that an operator can resume its cancelled run."""
     get_rows(Result).filter(key=PREFIX + task_id).delete()

@@ -55,7 +55,11 @@ _verified_origins: dict[str, float] = {}  # by database; see `_convert_times()`
 
 
 def send(message: Message) -> None:
-    """Enqueue a message that Celery has published, or leave that to the attempt that sends it."""
+    """Enqueue a message that Celery has published.
+
+    If it is the current task's retry, replacement, callback or next task in a chain, keep it on the attempt
+    instead, which handles it together with its outcome.
+    """
     attempt = current_attempt.get()
     if attempt is None:
         _enqueue_for_caller(message)
@@ -71,7 +75,10 @@ def send(message: Message) -> None:
 
 
 def _enqueue_for_caller(message: Message) -> None:
-    """Reconnect if necessary, as a broker's client does, but never send a task twice."""
+    """Enqueue a message that is sent from outside a task, trying once more if the connection was lost.
+
+    If a run with the task's id exists by then, raise the error rather than send the task twice.
+    """
     try:
         enqueue(message, None)
     except Error as error:
@@ -150,7 +157,10 @@ def declare(name: str) -> Workflow[..., Any]:
 
 
 def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
-    """Make attempts until the task stops retrying. Each can have other arguments and time limits."""
+    """The workflow of a Celery task: execute one step for each attempt, until the task stops retrying.
+
+    Each attempt can have different arguments and time limits.
+    """
     message = Message(args, kwargs, envelope)
     if (task := get_app().tasks.get(message.name)) is None:
         raise UnknownWorkflow(message.name)  # The run waits for a worker that has the task.
@@ -173,12 +183,15 @@ def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
 
 @step(name="move")
 def _move(message: Message, idempotency_key: str = "") -> str:
-    """Continue in a new run, for a retry that names another queue."""
+    """Enqueue a retry that names another queue as a new run. Return "retried as <run id>"."""
     return f"retried as {enqueue(message, idempotency_key)}"
 
 
 def _get_step(task: Any, message: Message) -> Step[..., AttemptRecord]:
-    """Return the step for an attempt. With a time limit it needs a process, which can be interrupted."""
+    """Return the step that executes an attempt, with the task's time limits and rate limit.
+
+    With a time limit, the step needs a separate process, which can be interrupted.
+    """
     hard, soft = limits.get_time_limits(task, message.headers.get("timelimit"))
     return _configure_step(pool.get_isolation(bool(hard or soft)), hard, soft, limits.get_limit_key(task))
 
@@ -229,7 +242,10 @@ def _report_ending(run: Handle, idempotency_key: str = "") -> None:
 
 @workflow(name="celery.report_ending", priority=HIGHEST_PRIORITY, keep=KEEP_OWN_RUNS)
 def report_ending(run: Handle) -> None:
-    """Tell Celery about an end that no attempt has reported, such as a cancel, a time limit or a crash."""
+    """Tell Celery that a task's run has ended without an attempt reporting it.
+
+    This is every task's failure handler. It covers cases such as a cancellation, a time limit or a crash.
+    """
     _report_ending(run)
 
 

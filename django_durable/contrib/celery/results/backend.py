@@ -51,7 +51,10 @@ _unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwri
 
 
 def _commit_at_once(write: Callable[[], object]) -> None:
-    """Write outside a transaction that a task has opened, or nobody would see its progress until the end."""
+    """Call `write`, on another connection if the task has opened a transaction.
+
+    Otherwise, nobody would see the task's progress until that transaction commits.
+    """
     attempt = current_attempt.get()
     if attempt is not None and attempt.has_opened_transaction:
         call_on_thread(partial(keep_trying, write))
@@ -71,7 +74,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     supports_result_compression = True
 
     def on_task_call(self, producer: Any, task_id: str) -> None:
-        """Refuse to send a task if the app has connected before `ignore_broker_url()` could be applied."""
+        """Raise ImproperlyConfigured if a leftover broker URL would send the task elsewhere than PostgreSQL.
+
+        That happens if the app has connected before `ignore_broker_url()` could be applied.
+        """
         connection = producer.connection
         if connection.uri_prefix and project.has_transport(self.app) and self._is_default(connection):
             raise ImproperlyConfigured(LEFTOVER_URL.format(connection.transport_cls))
@@ -113,7 +119,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         _commit_at_once(lambda: get_rows(Result).filter(key=key).delete())
 
     def exception_safe_to_retry(self, exc: Exception) -> bool:
-        """Celery asks this if `result_backend_always_retry` is set."""
+        """Return whether the error is transient and outside a transaction, and if so discard the connection.
+
+        Celery calls this if `result_backend_always_retry` is set.
+        """
         if not integration.is_transient(exc) or has_atomic_block():
             return False
         allow_on_event_loop(integration.discard_connection)(get_results_alias())
@@ -193,7 +202,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         get_rows(Chord).filter(id=chord_id).update(added=F("added") + 1)
 
     def on_chord_part_return(self, request: Any, state: str, result: Any, **kwargs: Any) -> None:
-        """Count each member once. The last one sends the body, in the transaction that counts it."""
+        """Count a finished task of a chord's header once. If it is the last, send the chord's body.
+
+        Both happen in one transaction.
+        """
         if not (request.group and request.id):
             return
         value = self.encode({"status": state, "result": self.encode_result(result, state)})
@@ -230,7 +242,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return True
 
     def _call_task_errbacks(self, *args: Any) -> None:
-        """Use a savepoint, so that a failed query in an errback doesn't break a chord's transaction."""
+        """Call the errbacks. In a chord's transaction, a savepoint contains their failed queries."""
         using = get_results_alias()
         with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
             super()._call_task_errbacks(*args)

@@ -76,7 +76,10 @@ class ResultWait:
         return max(self._deadline - time.monotonic(), 0)
 
     def lend_slot(self) -> None:
-        """Call this between two reads, in place of `on_interval`."""
+        """Call `on_interval` and, unless the wait has only just begun, offer the caller's slot to other runs.
+
+        Pass this to Celery as `on_interval`, so that it is called between polls for the result.
+        """
         if self._on_interval is not None:
             self._on_interval()
         if time.monotonic() - self._began >= LONGEST_PAUSE:
@@ -84,7 +87,10 @@ class ResultWait:
             self._close_connections()
 
     def pause(self) -> None:
-        """Like `lend_slot()`, but also take the place of Celery's fixed sleep and its timeout."""
+        """Call `lend_slot()`, and sleep until the next poll. Raise an error if the timeout has passed.
+
+        This replaces Celery's fixed polling interval with one that grows during the wait.
+        """
         self.lend_slot()
         if not self.seconds_left:
             if self._is_in_transaction:
@@ -95,7 +101,7 @@ class ResultWait:
         time.sleep(min(seconds + self._lenders / CONNECTIONS_PER_SECOND, self.seconds_left))
 
     def iterate(self, results: Iterable[T]) -> Iterator[T]:
-        """Yield the results of a group. The caller has its slot while it handles each."""
+        """Yield the results of a group, taking the caller's worker slot back before each one."""
         with self:
             for each in results:
                 self._take_slot(is_urgent=False)
@@ -114,7 +120,7 @@ class ResultWait:
 
 
 class OtherBackend(Proxy):  # type: ignore[misc]
-    """Stands in for a result backend other than ours, and lends the caller's slot while that waits."""
+    """Wraps another result backend, so that other runs can use a task's slot while it awaits a result."""
 
     def wait_for_pending(self, awaited: Any, on_interval: Any = None, **options: Any) -> Any:
         with ResultWait(options.get("timeout"), on_interval) as wait:
@@ -127,7 +133,7 @@ class OtherBackend(Proxy):  # type: ignore[misc]
 
 
 def adapt_results(app: Any) -> None:
-    """Give an app with another result backend classes of results that wait through `OtherBackend`."""
+    """Replace the app's `AsyncResult` and `GroupResult` with subclasses that wait through `OtherBackend`."""
 
     class AsyncResult(app.AsyncResult):  # type: ignore[misc]
         backend: Any

@@ -31,7 +31,10 @@ logger = logging.getLogger("django_durable.celery")
 
 
 def replaces_beat(app: Any) -> bool:
-    """Return whether `run_queues` fires the entries. A custom scheduler may have others, or change them."""
+    """Return whether `run_queues` fires the app's `beat_schedule` in place of `celery beat`.
+
+    It doesn't if the app has a custom scheduler, which may add or change entries.
+    """
     return has_transport(app) and app.conf.beat_scheduler == DEFAULTS["beat_scheduler"]
 
 
@@ -65,7 +68,10 @@ def get_times(entry: dict[str, Any]) -> dict[str, Any] | None:
 
 
 def _has_both_days(when: Any) -> bool:
-    """Return whether days of the month and of the week are given. Celery needs both, and cron either."""
+    """Return whether a crontab restricts both the day of the month and the day of the week.
+
+    Celery then fires only when both match, whereas cron fires when either does.
+    """
     days = ("day_of_month", "day_of_week")
     return isinstance(when, schedules.crontab) and all(
         len(getattr(when, each)) < CRON_FIELDS[each] for each in days
@@ -135,7 +141,11 @@ def _send_entry(name: str) -> str | None:
 
 
 def _is_crontab_due(entry: ScheduleEntry) -> bool:
-    """Apply the two rules of Celery's crontabs that a schedule can't express."""
+    """Return whether Celery would send this occurrence of a crontab entry.
+
+    The weekday must match as well as the day of the month, and the occurrence must not be later than
+    `beat_cron_starting_deadline` allows. This package's schedules can't express either rule.
+    """
     due_at = (occurrence() or datetime.now(UTC)).astimezone(entry.app.timezone)
     if _has_both_days(entry.schedule) and due_at.isoweekday() % 7 not in entry.schedule.day_of_week:
         return False

@@ -191,7 +191,7 @@ def _query_tasks(node: Node, ids: Any, **_: Any) -> dict[str, tuple[str, dict[st
 
 
 def _list_registered(node: Node, **arguments: Any) -> list[str]:
-    """Workers don't record their tasks, so these are the ones in the caller's version of the code."""
+    """List the tasks that are registered in this process, because workers don't record their own."""
     return list(registered(SimpleNamespace(app=get_app()), **arguments))
 
 
@@ -203,7 +203,10 @@ def _list_queues(node: Node, **_: Any) -> list[dict[str, Any]]:
 
 
 def _list_revoked(node: Node, **_: Any) -> list[str]:
-    """Return the recently revoked ids. A task's note is deleted once its run has been cancelled."""
+    """Return the ids of recently revoked tasks.
+
+    The stored revocations alone aren't enough, because each is deleted once its run has been cancelled.
+    """
     notes = get_rows(Result).filter(key__startswith=revocations.PREFIX, expires_at__gt=Now())
     ids = {key.removeprefix(revocations.PREFIX) for key in notes.values_list("key", flat=True)}
     since = Now() - timedelta(seconds=REVOKE_EXPIRES)
