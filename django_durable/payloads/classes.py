@@ -48,7 +48,7 @@ def find_class(path: str, *, importing: bool = False) -> type | None:
 
 
 def is_importable(cls: type) -> bool:
-    """Return whether another process can import the class. Its `__main__` would be a different module."""
+    """Return whether another process can import the class by name. A class in `__main__` never counts."""
     path = get_class_path(cls)
     return not path.startswith("__main__:") and find_class(path) is cls
 
@@ -94,7 +94,10 @@ def is_namedtuple(kind: type) -> bool:
 
 
 def dump_enum(member: Enum) -> list[Any]:
-    """Store an enum member by name, so that its value may change. Store flags by their number."""
+    """Return [class path, member name] for an enum member, or [class path, number] for a flag.
+
+    Storing the name allows the member's value to change later.
+    """
     kind = type(member)
     path = _get_importable_path(kind)
     if isinstance(member, Flag):
@@ -113,7 +116,7 @@ def load_enum(data: list[Any]) -> Enum:
 
 
 def dump_dataclass(instance: Any) -> StoredInstance:
-    """Store all fields and other attributes of a dataclass, except values that a descriptor cached."""
+    """Return the class path and attributes of a dataclass instance, without values cached by descriptors."""
     kind = type(instance)
     path = _get_importable_path(kind)
     if native_base(kind) is not object:
@@ -165,7 +168,10 @@ def _get_importable_path(kind: type) -> str:
 
 
 def _split_record(data: list[Any]) -> tuple[Any, Any]:
-    """Split stored data into the class that it names and its content: a member's key or field values."""
+    """Turn stored [class path, content] into (class, content).
+
+    The content is an enum key or field values.
+    """
     path, content = data
     if type(path) is not str or type(content) not in (str, int, dict):
         raise TypeError("expected a class path, followed by an enum member or field values")

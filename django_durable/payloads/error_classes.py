@@ -103,7 +103,7 @@ WRAPPERS = {UserDict: dict, UserList: list}
 
 
 def get_base_paths(kind: type) -> Iterator[str]:
-    """Yield the paths of the importable exceptions that a class extends, to be used as fallbacks."""
+    """Yield the paths of an exception's importable base classes, for use if its own class disappears."""
     for base in kind.__mro__[1:]:
         if issubclass(base, BaseException) and is_importable(base):
             yield get_class_path(base)
@@ -133,7 +133,10 @@ def find_error_class(data: dict[str, Any], *, in_body: bool) -> type[BaseExcepti
 
 
 def is_class_missing(error: BaseException) -> bool:
-    """Return whether the error was rebuilt without its class, although that was not local to a function."""
+    """Return whether a restored error has a substitute class because its original one no longer exists.
+
+    A class that was defined inside a function doesn't count, because it could never be imported.
+    """
     return REPLACEMENT in vars(type(error)) and "<locals>" not in type(error).__qualname__
 
 
@@ -182,7 +185,7 @@ def create_error(kind: type, args: tuple[Any, ...] = ()) -> Any:
 
 @dataclass
 class Parts:
-    """An object in reduced form: its construction arguments, its state and its members.
+    """An object split up as by `__reduce_ex__()`: its construction arguments, its state and its members.
 
     `new` holds the arguments for the class itself if `call` is true, and for `__new__` otherwise.
     """
@@ -197,7 +200,7 @@ class Parts:
 
 
 class StandIn:
-    """Stands in for an object whose class a record is not allowed to instantiate.
+    """Replaces an object inside a restored error if its class isn't safe to instantiate from stored data.
 
     It has the same class name, attributes and string representation. If the original was a kind of dict,
     list, string or number, so is the stand-in.
@@ -225,7 +228,10 @@ class StandIn:
 
 
 def create(parts: Parts, *, is_registered: bool) -> Any:
-    """Create the object before its state is read, because the state may refer back to it."""
+    """Create an object that a recorded error holds, or a `StandIn` if its class isn't safe to instantiate.
+
+    `fill()` adds its state afterwards, because the state may refer back to the object.
+    """
     kind: Any = _find(parts.path)
     if kind in CONSTRUCTORS:
         return CONSTRUCTORS[kind](*_check_plain(parts.new))
@@ -266,7 +272,7 @@ def fill(value: Any, parts: Parts) -> None:
 
 
 def _get_members(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
-    """Return the members of an object that extends one of WRAPPERS, or else an empty container."""
+    """Return the `data` of a recorded UserDict or UserList, or an empty `base` for any other object."""
     kind, data = _find(parts.path), attributes.get("data")
     return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
 
@@ -292,7 +298,7 @@ def _make_stand_in_class(path: str, base: type) -> type:
 
 
 def _extract_attributes(value: Any, state: Any) -> dict[str, Any]:
-    """Find the attributes in the forms of state that Python, dataclasses and pydantic use."""
+    """Return a dict of the attributes in the pickle state of an object, dataclass or pydantic model."""
     found: dict[Any, Any] = {}
     if type(state) is list and is_dataclass(type(value)):  # a frozen dataclass with slots
         found = dict(zip((each.name for each in fields(value)), state, strict=True))

@@ -90,7 +90,7 @@ LOST = object()
 
 
 class Unwritable(TypeError):
-    """No other process could rebuild the object, as with a socket, a generator or an unimportable class."""
+    """Raised for an object in an error that no other process could rebuild, such as a socket."""
 
 
 class ObjectWriter:
@@ -144,7 +144,7 @@ class ObjectWriter:
         return written | {"args": args, "state": {name: one for name, one in kept.items() if one is not LOST}}
 
     def _write_argument(self, name: str, value: Any) -> Any:
-        """Serialize an argument, falling back to its repr. An `except` clause needs only the error's type."""
+        """Serialize one of the error's `args`, or its repr if the value itself can't be stored."""
         if isinstance(value, str) and (len(value) > MAX_ARGUMENT or not _is_storable(value)):
             value = excerpt(value, MAX_ARGUMENT)
         written = self._write_attribute(name, value)
@@ -190,7 +190,10 @@ class ObjectWriter:
         return shown
 
     def _forget(self, count: int) -> None:
-        """Forget all but the first `count` objects, because the value that held them is dropped."""
+        """Unregister all but the first `count` serialized objects, so that later data can't refer to them.
+
+        This is needed when the value that contained them is left out of the record.
+        """
         for forgotten in self._objects[count:]:
             del self._numbers[id(forgotten)]
         del self._objects[count:]
@@ -236,7 +239,7 @@ class ObjectWriter:
 
 
 class ObjectReader:
-    """Reads what an ObjectWriter wrote."""
+    """Rebuilds an error and the objects that it holds from the JSON data of an `ObjectWriter`."""
 
     def __init__(self) -> None:
         self._objects: list[Any] = []
@@ -253,7 +256,10 @@ class ObjectReader:
         return error
 
     def read(self, written: Any) -> Any:
-        """Rebuild a value. Raise LookupError, TypeError, or whatever a class that has changed raises."""
+        """Rebuild a value from the output of `ObjectWriter.write()`.
+
+        This may raise any exception if the value's class has been removed or changed since.
+        """
         match written:
             case {"value": text}:
                 return from_json(text)
@@ -309,7 +315,10 @@ def _encode(value: Any) -> Data:
 
 
 def _get_texts(value: Any) -> dict[str, str]:
-    """Return the object's str() and repr() for its stand-in, omitting the defaults of `object`."""
+    """Return {"str": …, "repr": …} for an object, so that its `StandIn` can print like it.
+
+    Omit a text that is too long, fails to render, or is just the default of `object`.
+    """
     kind, texts = type(value), {}
     for name, show in (("str", str), ("repr", repr)):
         if getattr(kind, f"__{name}__") is not getattr(object, f"__{name}__"):

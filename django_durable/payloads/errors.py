@@ -104,17 +104,26 @@ def _seal(record: str) -> str:
 
 
 def seal(record: str | None) -> str | None:
-    """Pass a stored error through the project's serializer, unless that has been done."""
+    """Return a stored error encoded by the project's serializer, which may encrypt it.
+
+    Return None or an already encoded error unchanged.
+    """
     return record if record is None or SEALED in _parse_outside(record) else _seal(record)
 
 
 def may_be_sealed(text: str | None) -> bool:
-    """Return whether reading a record may call the project's serializer. False positives are possible."""
+    """Return whether a stored error may be encoded by the project's serializer.
+
+    False positives are possible.
+    """
     return text is not None and f'"{SEALED}":' in text
 
 
 def unseal(text: str) -> str:
-    """Return the record inside an envelope, or any other string as it is. May raise PayloadUnreadable."""
+    """Decode a stored error that the project's serializer has encoded, or raise PayloadUnreadable.
+
+    Return any other string unchanged.
+    """
     envelope = _parse_outside(text) if may_be_sealed(text) else {}
     if SEALED not in envelope:
         return text
@@ -141,7 +150,7 @@ def _describe(error: BaseException, beside: Mapping[str, Any] | None = None) -> 
 
 
 def summary(text: str) -> Failure:
-    """Return the readable parts of a recorded error, and never raise.
+    """Return the type, message and traceback of a recorded error, and never raise.
 
     A string that is not a valid record is returned as the message.
     """
@@ -167,7 +176,7 @@ def _unwrap(data: Data) -> Data:
 
 
 def read_metadata(text: str) -> Data:
-    """Return the data that was passed to `describe` as `beside`."""
+    """Return the extra data stored with an error (the `beside` argument of `describe()`), or {}."""
     kept = _parse_outside(text).get("beside")
     return kept if isinstance(kept, dict) else {}
 
@@ -205,7 +214,7 @@ def as_recorded(error: BaseException, text: str) -> BaseException:
 
 
 def is_recorded(error: BaseException) -> bool:
-    """Return whether the error was rebuilt from a record."""
+    """Return whether the error was rebuilt from its serialized form, rather than being the original."""
     return RECORDED_TRACEBACK in vars(error)
 
 
@@ -425,7 +434,7 @@ def _parse(text: str) -> Data:
 
 
 def _parse_outside(text: str) -> Data:
-    """Work like `_parse`, but leave an envelope closed."""
+    """Parse a stored error like `_parse()`, without decoding what the project's serializer encoded."""
     try:
         data = json.loads(text)
     except (RecursionError, TypeError, ValueError):

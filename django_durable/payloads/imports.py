@@ -29,7 +29,7 @@ MAIN_GUARD = "__name__ == '__main__'"
 
 
 class ImportRefused(ImportError):
-    """The module exists, but it may not be imported for a stored name."""
+    """Raised if a name from the database refers to a module that isn't considered safe to import."""
 
 
 def find_stored(module_name: str, qualname: str) -> object:
@@ -127,7 +127,7 @@ def _defines(module: ast.Module, name: str) -> bool:
 
 
 def _only_declares(module: ast.Module) -> bool:
-    """Return whether a module has none of the top-level statements that are typical of scripts."""
+    """Return whether a module has no top-level loops, `with` blocks or bare calls, as a script would."""
     return not any(
         isinstance(statement, ast.For | ast.While | ast.With)
         or (isinstance(statement, ast.Expr) and not isinstance(statement.value, ast.Constant))

@@ -20,7 +20,10 @@ def find_model(label: str) -> type[Model] | None:
 
 
 def get_model(label: str, using: str) -> type[Model]:
-    """Return the model of stored rows. Raise UnknownModel if it or their database is unknown."""
+    """Return the model with this current or former label.
+
+    Raise UnknownModel if there is none, or if the database alias `using` isn't configured.
+    """
     if (model := find_model(label)) is None:
         raise UnknownModel(label)
     if using not in connections:
@@ -34,7 +37,10 @@ def list_labels(model: type[Model]) -> list[str]:
 
 
 def check_renamed_models() -> None:
-    """Raise ImproperlyConfigured unless each old label stands for exactly one table."""
+    """Check DURABLE["RENAMED_MODELS"], and raise ImproperlyConfigured if an entry is invalid.
+
+    Each old label must map to an installed model, and must not itself name a model with another table.
+    """
     for old, new in settings().renamed_models.items():
         model, namesake = find_model(old), _find_installed(old)
         entry = f"DURABLE['RENAMED_MODELS'] maps {old!r} to {new!r}"

@@ -57,7 +57,7 @@ def may_hold(text: str | None) -> bool:
 
 @contextmanager
 def collect_references() -> Iterator[list[Reference]]:
-    """Collect the references that are decoded in the block."""
+    """Yield a list that collects every lazy model instance (`Reference`) that is decoded in the block."""
     references: list[Reference] = []
     token = _pending.set(references)
     try:
@@ -138,7 +138,7 @@ class Reference(Lazy):
 
 
 def forget_key(reference: Reference) -> None:
-    """Make even the primary key of this instance raise ReferenceLost while its row is missing."""
+    """Make reading the reference's primary key raise ReferenceLost if its row is gone, as other fields do."""
     reference.__dict__["_keeps_key"] = False
 
 
@@ -164,20 +164,26 @@ def find_missing(references: Sequence[Reference]) -> list[int]:
 
 
 def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
-    """Return the label, primary key and database of a `Reference` that has not been used yet."""
+    """Return (model label, primary key, database) for a `Reference` whose row isn't loaded yet, else None."""
     is_unfetched = type(value) is Reference and value.__dict__.get("_wrapped", empty) is empty
     return value._reference if is_unfetched else None
 
 
 def get_stored(value: Any) -> tuple[str, Any, str] | None:
-    """Work like `get_unfetched()`, but also for a `Reference` whose `delete()` has cleared its key."""
+    """Return the (model label, primary key, database) that a `Reference` was created with, or None.
+
+    They are returned only if its row isn't loaded yet, or if `delete()` has cleared its primary key.
+    """
     if type(value) is Reference and (get_unfetched(value) or (value.pk is None and not value._state.adding)):
         return value._reference
     return None
 
 
 def restore_keys(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-    """Give a step's arguments back the primary keys that `delete()` has cleared, as a replay would."""
+    """Restore the primary keys of the `Reference` arguments on which a step has called `delete()`.
+
+    A replay skips the step and so keeps those keys. The first execution must see the same values.
+    """
     for value in (*args, *kwargs.values()):
         if get_unfetched(value) is None and (stored := get_stored(value)) is not None:
             for name, part in _name_key(value._meta.model, stored[1]).items():
@@ -240,7 +246,7 @@ def _create_reference(label: str, key: Any, using: str, keeps_key: bool) -> Refe
 
 
 def _name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
-    """Return the attributes of an instance that its primary key determines."""
+    """Return {attribute name: value} for a primary key: `pk`, its fields, and inherited ones such as `id`."""
     fields = model._meta.pk_fields
     if len(fields) > 1:
         parts = {field.attname: field.to_python(part) for field, part in zip(fields, key, strict=True)}

@@ -59,7 +59,7 @@ SCALARS: dict[type, Callable[[Any], str]] = {
 
 
 def build_outline(value: Any, budget: int = MAX_VALUES) -> Outline:
-    """Return the outline of a value. It covers at most `budget` of the values that are nested in it."""
+    """Summarize a value as a list of strings, reading at most `budget` of the values nested in it."""
     kind = type(value)  # isinstance() would evaluate a lazy object.
     if type(kind) is type and kind in SCALARS:  # A metaclass can make its classes unhashable.
         return [SCALARS[kind](value)]
@@ -81,7 +81,10 @@ def build_outline(value: Any, budget: int = MAX_VALUES) -> Outline:
 
 
 def _outline_in_order(length: int, members: Iterable[Any], budget: int) -> Outline:
-    """Outline the first members. Each may use half of the budget that is left, which also ends a cycle."""
+    """Summarize a sequence as strings: its length, followed by as many members as `budget` allows.
+
+    Each member may use half of the remaining budget, so even a circular structure ends.
+    """
     outline = [f"[{length}"]
     for member in members:
         if len(outline) > budget:
@@ -91,7 +94,7 @@ def _outline_in_order(length: int, members: Iterable[Any], budget: int) -> Outli
 
 
 def _outline_unordered(collection: dict[Any, Any] | set[Any] | frozenset[Any], budget: int) -> Outline:
-    """Outline a set or a dict regardless of its order. If it is too large to sort, use only its length."""
+    """Summarize a set or a dict as strings, regardless of its order. Above `budget`, use only its length."""
     outline = [f"{{{len(collection)}"]
     if len(collection) > budget:
         return outline
@@ -105,7 +108,10 @@ def _outline_unordered(collection: dict[Any, Any] | set[Any] | frozenset[Any], b
 
 
 def _outline_instance(instance: Model, budget: int) -> Outline:
-    """Outline a model instance like a reference to it, by its primary key. Its model may be renamed."""
+    """Summarize a model instance by its primary key alone, or as OPAQUE if it is unsaved.
+
+    The result is the same as for a `Reference` to the row, and doesn't change if the model is renamed.
+    """
     parts = tuple(vars(instance).get(field.attname) for field in instance._meta.pk_fields)
     if instance._state.adding or any(part is None for part in parts):
         return [OPAQUE]
@@ -113,7 +119,7 @@ def _outline_instance(instance: Model, budget: int) -> Outline:
 
 
 def _outline_record(record: Any, budget: int) -> Outline:
-    """Outline the required fields of a dataclass or a named tuple.
+    """Summarize a dataclass or a named tuple as strings, using only the fields that have no default.
 
     A deploy may add fields with defaults, and a client keeps its caches and counters in them. A record that
     holds an opaque value, such as a connection, is opaque as a whole.

@@ -1,4 +1,4 @@
-"""Names the rows that a run is about, with keys such as "shop.order:7".
+"""Builds the keys, such as "shop.order:7", of the model rows that a run is linked to with `about=`.
 
 The same primary key can mean another row in another database or for another tenant. The key of such a row
 starts with its place, as in "@archive/shop.order:7" or "acme/shop.order:7".
@@ -48,13 +48,13 @@ Rows = Model | str | Iterable[Model | str] | None
 
 
 class RowKey(str):
-    """A key that has been checked and normalized."""
+    """A validated and normalized string that identifies a model row, such as "shop.order:7"."""
 
     __slots__ = ()
 
 
 def build_row_keys(rows: Any, name: str = "about") -> tuple[RowKey, ...]:
-    """Return the keys of one or more rows, or raise InvalidOption."""
+    """Return keys such as "shop.order:7" for one or more instances or key strings, or raise InvalidOption."""
     if rows is None:
         return ()
     is_one = (
@@ -69,9 +69,9 @@ def build_key(model: type[Model], pk: Any, using: str) -> RowKey:
 
 
 def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
-    """Return all keys under which runs about these rows may be stored.
+    """Return the row keys, plus their equivalents with the labels of parent, child and renamed models.
 
-    Without `parents`, the row of a child model doesn't stand for that of its parent.
+    A run may be linked to a row under any of these. With `parents=False`, leave out the parent models.
     """
 
     @cache
@@ -88,12 +88,12 @@ def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
 
 
 def list_prefixes(model: type[Model], using: str) -> list[str]:
-    """Return what may precede the primary key in the keys of the rows that are read from `using`."""
+    """Return the key prefixes, such as "shop.order:", that this model's rows in `using` may have."""
     return expand_row_keys([_build_prefix(model, find_primary(model, using))])
 
 
 def list_keyed_models(model: type[Model]) -> list[type[Model]]:
-    """Return the concrete model, and the ancestors in which its rows have another primary key."""
+    """Return the concrete model, and those of its parent models whose primary key it doesn't share."""
     model = model._meta.concrete_model or model
     by_root: dict[type[Model], type[Model]] = {}
     for each in (model, *model._meta.get_parent_list()):
@@ -109,7 +109,7 @@ def iter_subclasses(model: type[Model]) -> Iterator[type[Model]]:
 
 
 def find_primary(model: type[Model], using: str | None, row: Any = None) -> str:
-    """Return the database of a row that was read from `using`, which routers may know to be a replica."""
+    """Return the database alias that takes writes for a row read from `using`, which may be a replica."""
     model = model._meta.concrete_model or model
     if using is not None and (row is None or get_unfetched(row) is not None):
         row = _UnloadedRow(model, using, row)
@@ -122,7 +122,10 @@ def find_primary(model: type[Model], using: str | None, row: Any = None) -> str:
 
 
 class _UnloadedRow:
-    """The `instance` hint for a row that isn't loaded. Most routers only ask where it was read from."""
+    """Stands in for an unloaded row as the `instance` hint of a database router.
+
+    Most routers only read `_state.db`, which this object provides without a query.
+    """
 
     def __init__(self, model: type[Model], using: str, reference: Model | None) -> None:
         self._meta, self._state, self._reference = model._meta, ModelState(), reference
@@ -141,13 +144,19 @@ class _UnloadedRow:
 
 
 def parse_row_key(key: str) -> tuple[type[Model], str] | None:
-    """Return the model and the primary key in a key, or None if this project has no such model."""
+    """Split a key such as "shop.order:7" into (model, primary key).
+
+    Return None if it names no known model.
+    """
     match = KEY.fullmatch(key)
     return (model, match["pk"]) if match and (model := find_model(match["label"])) else None
 
 
 def check_stored_key(key: str) -> None:
-    """Raise UnknownModel if no row would find the runs that are stored under this key."""
+    """Raise UnknownModel if a stored row key has a model label or database that lookups no longer use.
+
+    The runs that are stored under that key could then not be found from their row.
+    """
     if match := KEY.fullmatch(key):
         model = find_model(match["label"])
         if model is None or match["label"] not in _list_key_labels(list_key_owners(model)[0]):
@@ -179,7 +188,7 @@ def _build_prefix(model: type[Model], using: str) -> str:
 
 
 def _build_keys(row: Any, name: str) -> list[RowKey]:
-    """Return the key of one row, and its keys in any parent tables that number their rows separately."""
+    """Return the key of one row, followed by its keys in parent models that have a separate primary key."""
     if type(row) is RowKey:
         return [row]
     if (reference := get_stored(row)) is not None:
@@ -218,7 +227,7 @@ def _normalize(model: type[Model], pk: Any) -> str:
 
 
 def _format_value(field: Field[Any, Any], value: Any) -> str:
-    """Give all the values that a column takes for equal the same text."""
+    """Format a field's value as canonical text, so that equal database values give equal strings."""
     field = _get_target(field)
     value = field.get_prep_value(field.to_python(value))
     if isinstance(field, DecimalField):

@@ -167,10 +167,7 @@ def _build_unstorable_error(where: str, serializer: Serializer, what: str) -> No
 
 
 def by_tag(tag: str) -> Serializer:
-    """Return the serializer that a row was written with.
-
-    Raise UnknownSerialization if this process lacks it. That error leaves the row untouched.
-    """
+    """Return the serializer that a stored tag names. Raise UnknownSerialization if this process lacks it."""
     if (configured := own()).tag == tag:
         return configured
     if tag == json_serializer.tag:
@@ -215,12 +212,12 @@ def is_outdated(tag: str) -> bool:
 
 
 def convert_from_json(text: str) -> str:
-    """Return a payload of the default serializer as the configured one would store it."""
+    """Re-encode a payload from the default JSON serializer with the project's configured serializer."""
     return encode(decode(text, NATIVE), "a copied payload", own().tag)
 
 
 def is_same(text: str, tag: str, other: str, other_tag: str) -> bool:
-    """Return whether two payloads hold the same value. Encryption gives a different string each time."""
+    """Return whether two payloads decode to the same value, even if encryption has made their text differ."""
     if (text, tag) == (other, other_tag):
         return True
     plain = convert_to_json(text, tag)
@@ -231,5 +228,8 @@ encode_error = describe
 
 
 def decode_error(text: str, *, in_body: bool = False) -> BaseException:
-    """Work like `restore`, but raise PayloadUnreadable rather than return less than the whole error."""
+    """Rebuild a stored error. Raise PayloadUnreadable if the project's serializer can't decode it.
+
+    In that case, `restore()` would return a placeholder error instead.
+    """
     return restore(unseal(text), in_body=in_body)

@@ -29,7 +29,7 @@ StoredMoment = str | dict[str, str | int]
 
 
 def dump_moment(moment: datetime | time) -> StoredMoment:
-    """Return an ISO 8601 string, or a dict that adds what it cannot express: a named zone or `fold`."""
+    """Return an ISO 8601 string for a datetime or time, or a dict that adds its zone's name or `fold`."""
     added = _dump_zone(moment.tzinfo)
     if moment.fold:
         added["fold"] = moment.fold
@@ -56,7 +56,7 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
 
 
 def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
-    """Return what ISO 8601 loses of a fixed zone: a custom name, or an offset with fractional seconds."""
+    """Return a fixed zone's offset and custom name as a dict, or {} if ISO 8601 preserves the zone."""
     offset = zone.utcoffset(None)
     name, usual = zone.tzname(None), timezone(offset).tzname(None)
     written: dict[str, str | int] = {"offset": offset // timedelta(microseconds=1)}

@@ -1,4 +1,4 @@
-"""Registers the errors of well-known packages whose state Python can neither copy nor set.
+"""Registers how to store third-party errors that can't be copied attribute by attribute, such as pydantic's.
 
 This module does not import those packages up front. A process that records such an error has already loaded
 its package.
@@ -33,7 +33,10 @@ class ErrorLog(list[SimpleNamespace]):
 
 
 def _check_type(kind: type, value: Any) -> Any:
-    """Check the type of stored data before using it, so that no method of an arbitrary object is called."""
+    """Return stored data if its type is exactly `kind`, or else raise TypeError.
+
+    This prevents calling the methods of an arbitrary object from the database.
+    """
     if type(value) is not kind:
         raise TypeError(f"expected a {kind.__name__}")
     return value
@@ -79,7 +82,10 @@ class ResponseBody(BytesIO):
 
 
 def _write_response(error: Any) -> tuple[Any, ...]:
-    """Store a urllib HTTPError. It is an open response, so read the start of its body and put that back."""
+    """Return the (url, code, message, headers, start of the body) to store for a urllib HTTPError.
+
+    Reading consumes the error's response, so give the error an in-memory copy of what was read.
+    """
     try:
         with error:
             body = error.file.read(TEXT)

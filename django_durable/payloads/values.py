@@ -102,7 +102,10 @@ UNREADABLE = (ArithmeticError, AttributeError, LookupError, TypeError, ValueErro
 
 
 class ValueAtPath(NamedTuple):
-    """A value and its path. `label` extends the path of the parent, `parent`. `depth` is the JSON nesting."""
+    """A nested value and its location in the data being serialized, for error messages.
+
+    `label` is the last part of its path, such as "[0]" or ".name". `depth` is its nesting level in the JSON.
+    """
 
     value: Any
     parent: ValueAtPath | None
@@ -127,12 +130,15 @@ class ValueAtPath(NamedTuple):
 
 
 def to_tree(value: Any) -> Any:
-    """Convert a value to JSON's own types, or raise NotSerializable with an empty `where`."""
+    """Convert a value to JSON's own types, or raise NotSerializable.
+
+    The error's `where`, which says what was being serialized, is left for the caller to fill in.
+    """
     return _Builder(_Size()).build(value)
 
 
 class _Size:
-    """A lower bound of the size of a value's JSON, which refuses a value that is far too large to be stored.
+    """Adds up a minimum size for a value's JSON, and raises PayloadTooLarge once it is far above `limit`.
 
     A shared string is written once per reference, so encoding such a value could exhaust memory.
     """
@@ -148,7 +154,10 @@ class _Size:
             raise PayloadTooLarge(self.where, self.total, self.limit)
 
     def add_members(self, members: list[Any], kinds: set[type]) -> None:
-        """Add the members that aren't containers. `kinds` are their types."""
+        """Add the sizes of the members that aren't containers to the total.
+
+        `kinds` are the members' types.
+        """
         for kind in kinds & SINGLE:
             same = members if len(kinds) == 1 else [member for member in members if type(member) is kind]
             if kind in (str, bytes, bytearray):
@@ -269,7 +278,10 @@ class _Builder:
 
 
 def from_object(written: dict[str, Any]) -> Any:
-    """Decode a JSON object that may be a tagged value. Its members are already decoded."""
+    """Decode a {"$": tag, "v": data} object into its original value. Return any other dict unchanged.
+
+    The object's members have already been decoded.
+    """
     if MARK not in written:
         return written
     if written.keys() != {MARK, DATA}:
@@ -290,7 +302,7 @@ def from_object(written: dict[str, Any]) -> Any:
 
 
 def tagged_leaf(value: Any) -> dict[str, Any]:
-    """Return the tagged form of a value whose data needs no further codec."""
+    """Return {"$": tag, "v": data} for a simple value that JSON lacks, such as a date or a UUID."""
     codec = codec_for(type(value))
     if codec is None:
         raise TypeError(f"{type_name(type(value))} cannot be stored")
@@ -345,7 +357,7 @@ PLAIN_DECODER = json.JSONDecoder()
 
 
 def to_json(value: Any, where: str = ROOT, limit: int | None = None) -> str:
-    """Serialize a value to a JSON string, or raise NotSerializable with an empty `where`.
+    """Serialize a value to a JSON string, or raise NotSerializable, whose `where` the caller fills in.
 
     Raise PayloadTooLarge as soon as it is clear that the string would be far longer than `limit`.
     """
@@ -380,7 +392,7 @@ def from_json(text: str) -> Any:
 
 
 def is_plain_text(text: str) -> bool:
-    """Return whether the JSON text is certain to contain no tagged values."""
+    """Return whether the JSON text certainly has no {"$": tag} objects, and so is ordinary JSON."""
     return WRITTEN not in text and ESCAPED not in text
 
 
@@ -414,7 +426,10 @@ def _encode_tree(value: Any, size: _Size) -> str:
 
 
 def is_plain(value: Any) -> bool:
-    """Return whether the encoder can take the value as it is."""
+    """Return whether the value can go straight to the JSON encoder, without being converted first.
+
+    It must consist only of lists, dicts with string keys, and simple values such as numbers, dates and UUIDs.
+    """
     try:
         return _check_plain(value, _Size())
     except NotSerializable:
@@ -422,7 +437,10 @@ def is_plain(value: Any) -> bool:
 
 
 def _check_plain(value: Any, size: _Size) -> bool:
-    """Return whether the value is plain, by checking exact types level by level. Raise if it is too large."""
+    """Return whether the value consists only of lists, dicts with string keys, and simple values.
+
+    Raise NotSerializable or PayloadTooLarge if it is too large.
+    """
     if type(value) in SINGLE:
         return True
     level, seen = [value], 0

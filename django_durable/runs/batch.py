@@ -51,13 +51,13 @@ Pending = list[tuple[Receipt, Any]]  # receipts, each with its write or, for an 
 def build_batches(
     receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False
 ) -> Iterator[Batch]:
-    """Yield the batches for some writes. Send and read each one before asking for the next.
+    """Group the writes into batches of SQL statements, and yield each batch.
 
-    Most writes are checkpoints, and one statement is enough for those. If it can't write a checkpoint, the
-    general statements find out why.
+    Send a batch and read its results before asking for the next. Most writes are checkpoints, for which one
+    statement is enough. Any that it couldn't write go into a general batch, which finds out why.
 
-    With `waits`, there is one checkpoint or change, inside a longer transaction. It then does wait for its
-    locks, so that PostgreSQL can detect a deadlock.
+    Pass `waits` for a single checkpoint or change inside a longer transaction. The batch then waits for its
+    locks instead of skipping the write, so that PostgreSQL can detect a deadlock.
     """
     if all(type(receipt.write) is Checkpoint for receipt in receipts):
         batch = CheckpointBatch(receipts, witnesses)
@@ -69,7 +69,10 @@ def build_batches(
 
 
 class Batch:
-    """The statements for some writes. Pass their rows to `read`, and call `confirm` after the commit."""
+    """The SQL statements that perform a group of writes in one round trip.
+
+    Execute `statements`, pass the resulting rows to `read()`, and call `confirm()` after the commit.
+    """
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses) -> None:
         self.statements: list[Statement] = []
@@ -110,10 +113,10 @@ class Batch:
 
 
 class CheckpointBatch(Batch):
-    """A faster batch for checkpoints, which needs only one statement.
+    """A faster batch for writes that are all checkpoints, which needs only one statement.
 
-    That statement can verify only one earlier checkpoint per run. If there is more to verify, the batch stays
-    empty.
+    That statement also checks that a failover hasn't lost each run's previous checkpoint. If a run has other
+    earlier writes to check, the batch has no statements, and a `MixedBatch` must be used.
     """
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses) -> None:
@@ -186,7 +189,10 @@ class MixedBatch(Batch):
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
 
     def _answer(self, pending: Pending, answer: Any, verb: str | None = None) -> None:
-        """Store the answer for each write that wasn't skipped. `verb` names their status change, if any."""
+        """Set `answer` as the result of each of these writes, unless the batch skipped its run.
+
+        `verb` names the status change that the writes made, if any, for the `transition` signal.
+        """
         written = [
             each for each, _ in pending if not self._skipped or each.fence.workflow_id not in self._skipped
         ]

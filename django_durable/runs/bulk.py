@@ -27,7 +27,10 @@ class BatchResult(NamedTuple):
 def apply_to_batch(
     name: str, act: Callable[[list[str]], list[str]], ids: Sequence[str], using: str
 ) -> BatchResult:
-    """Call `act` in one transaction. After an error, try each half to find the runs that cause it."""
+    """Call `act` with the run ids in one transaction. Return the ids it changed and those it failed for.
+
+    After an error, retry each half of the ids separately, until the runs that cause it are found.
+    """
     result = BatchResult([], [])
     parts = [list(ids)] if ids else []
     while parts:

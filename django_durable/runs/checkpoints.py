@@ -16,14 +16,15 @@ from django_durable.database.statements import plain_array, text_array
 class StepNumber(int):
     """The position of a durable call among the calls of its run.
 
-    In a task or a `keyed()` block, a replay finds the checkpoint by `key`. Elsewhere it uses the number.
+    For a call in an asyncio task or a `keyed()` block, a replay finds the checkpoint by `key`. Elsewhere it
+    uses the number.
     """
 
     key: str | None = None
 
 
 class StoredCheckpoint(NamedTuple):
-    """One checkpoint of the history."""
+    """The recorded result of one durable call, as read from a run's history in the database."""
 
     step: int
     name: str
@@ -39,7 +40,10 @@ class StoredCheckpoint(NamedTuple):
 
 
 class Checkpoint(NamedTuple):
-    """The result of one durable call; `seconds` is how long it took."""
+    """The result of one durable call, to be written to its run's history.
+
+    `seconds` is the call's duration.
+    """
 
     workflow_id: str
     token: UUID
@@ -153,9 +157,10 @@ class FailureOrigin(NamedTuple):
 
 
 class SeenFailure(NamedTuple):
-    """A recorded failure that the body saw. `reach` is the last step number assigned at that point.
+    """A recorded error that a durable call has passed to the workflow function.
 
-    Calls up to `reach` did not depend on this failure, so a retry can keep them.
+    `reach` is the last step number that had been assigned by then. Calls up to `reach` did not depend on this
+    failure, so a retry can keep them.
     """
 
     error: BaseException  # kept alive, so that its id() is not reused
@@ -169,7 +174,10 @@ class SeenFailure(NamedTuple):
 
 @dataclass(slots=True)
 class SeenFailures:
-    """The recorded failures that the body has seen during one execution."""
+    """The errors that durable calls have passed to the workflow function in one execution.
+
+    They are used to trace the error that ends a run back to the steps that caused it.
+    """
 
     _by_error_id: dict[int, SeenFailure] = field(default_factory=dict)
 

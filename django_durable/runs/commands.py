@@ -79,7 +79,7 @@ def acting_as(user: str, reason: str = "") -> Iterator[None]:
 
 
 def record_activity(entries: Mapping[str, Mapping[str, object]], using: str) -> None:
-    """Append an entry to the activity of each run, by id. Every entry needs the key "event"."""
+    """Append entries, given as {run id: entry}, to the runs' activity logs. Each needs the key "event"."""
     if entries:
         attributed = [{**_attribution.get({}), **entry} for entry in entries.values()]
         texts = [
@@ -94,7 +94,10 @@ def _make_storable(value: object) -> object:
 
 
 def check_step(name: str, value: object) -> int:
-    """Return the number of the first step to drop, or raise InvalidOption. None means to drop nothing."""
+    """Validate and return the `from_step` of a fork or the `to_step` of a rewind, or raise InvalidOption.
+
+    None becomes a number above every step, so that the whole history is kept.
+    """
     return LARGEST_INTEGER if value is None else check_integer(name, value)
 
 
@@ -114,7 +117,10 @@ def lock_allowed(verb: str, ids: Sequence[str], using: str, from_step: int = 1) 
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """What a command did. `changed` includes cancelled descendants. For a fork, it lists the copies."""
+    """The ids of the runs that a command changed, and of those that it refused to change.
+
+    After a cancel, `changed` includes descendants. After a fork, it lists the new copies.
+    """
 
     verb: str
     changed: list[str]
@@ -137,7 +143,7 @@ class Changes:
 
 
 class Preview(NamedTuple):
-    """What a command would do to some runs now."""
+    """The result of a command's dry run: the runs that it would change, and its refusals by reason."""
 
     allowed: list[str]
     refused: Counter[refusals.Refusal]
@@ -191,7 +197,10 @@ def _update(
 
 
 def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
-    """Cancel the runs that have not ended, and wake their waiters. Call this in a transaction."""
+    """Cancel the unfinished runs among `ids`, wake the runs that wait for them, and return the cancelled ids.
+
+    Call this in a transaction.
+    """
     allowed = lock_allowed("cancel", ids, using)
     rows = _change("cancel", "update_cancelled", allowed, {"error": error}, using)
     ended = [row[0] for row in rows]
@@ -295,7 +304,8 @@ def fork(
 def delete(ids: Sequence[str], *, using: str) -> Changes:
     """Delete ended runs and their related rows.
 
-    If the body of a cancelled run is still executing, a stand-in keeps its turn and its place in limits.
+    If a cancelled run's code is still executing, a placeholder row remains. It counts toward the run's
+    limits, and holds back the runs that are ordered behind it.
     """
 
     def write() -> list[str]:
@@ -346,10 +356,10 @@ def read_origin(error: str | None) -> FailureOrigin | None:
 def reset_failed_steps(
     origins: Origins, using: str, *, delay: timedelta | None = None, is_rewind: bool = False
 ) -> None:
-    """Drop the failed steps, and retry failed descendants after `delay`. The caller must lock the runs.
+    """Delete these runs' failed steps, and retry the failed descendants behind them after `delay`.
 
-    If a run's origin is unknown, the failures after its last successful step are dropped. A retry warns about
-    successful steps that it drops; a rewind drops them on purpose.
+    The caller must lock the runs. `origins` maps each run id to the steps to delete, or to None for the
+    failures after its last successful step. Deleting a successful step logs a warning, unless `is_rewind`.
     """
     while origins:
         rows = [
@@ -366,7 +376,7 @@ def reset_failed_steps(
 
 
 def _split(origins: Origins) -> Iterator[Origins]:
-    """Split the runs into batches that stay cheap even if PostgreSQL has no statistics."""
+    """Yield `origins` in parts of RUNS_PER_STATEMENT runs, so queries stay fast without table statistics."""
     left = iter(origins.items())
     while part := dict(islice(left, RUNS_PER_STATEMENT)):
         yield part
@@ -411,7 +421,7 @@ def _record_restarts(verb: str, rows: Sequence[tuple[Any, ...]], using: str) -> 
 
 
 def resume(ids: Sequence[str], *, queue: str | None = None, using: str) -> Changes:
-    """Enqueue cancelled, parked or queued runs again, and reset their counters and deadlines.
+    """Enqueue cancelled, quarantined or queued runs again, and reset their counters and deadlines.
 
     If a run's deduplication id is in use in `queue`, raise Deduplicated and change nothing.
     """

@@ -57,7 +57,10 @@ def convert_runs(ids: Sequence[str], using: str) -> None:
 
 
 def _hide_hashes(row: Any) -> dict[str, Any]:
-    """Return column values that replace a row's unkeyed hashes, which could reveal its arguments."""
+    """Return column updates that remove a row's plain hashes of arguments, or rehash them with SECRET_KEY.
+
+    A plain hash would let someone confirm a guess at the encrypted arguments.
+    """
     match row:
         case WorkflowStatus():  # A copy has no deduplication id, so nothing looks it up by its call.
             return {"headers": {key: value for key, value in row.headers.items() if key != CALL_HEADER}}

@@ -131,7 +131,10 @@ def find_existing(
 
 
 def list_runs_in_turn(key: str, using: str) -> list[str]:
-    """Return the ids of the unfinished runs that take turns on this key, except undos and handlers."""
+    """Return the ids of the unfinished runs that execute one at a time under this key.
+
+    Undos and failure handlers are left out.
+    """
     places = Turn.objects.using(using).filter(key=key).exclude(state="left")
     ids = list(places.values_list("workflow_id", flat=True))
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("id", "status", "headers")
@@ -139,7 +142,10 @@ def list_runs_in_turn(key: str, using: str) -> list[str]:
 
 
 def build_turn_headers(options: Options) -> dict[str, Any]:
-    """Return the headers that make a run wait for its turn, if its options ask for that."""
+    """Return the headers that make a run wait for earlier runs with the same key, or an empty dict.
+
+    They apply with `ordered=True`, and with on_duplicate="follow" or "replace".
+    """
     if not options.takes_turns:
         return {}
     if options.ordered:
@@ -151,9 +157,10 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
 
 
 def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
-    """Given an existing run's headers, return those that make a new run take turns on the same key.
+    """Given an existing run's headers, return those that queue a new run under the same ordering key.
 
-    Return no headers if the existing run takes turns only because of a failure handler or an undo.
+    Runs with one key execute one at a time. Return an empty dict if the existing run has no key, or has one
+    only because of a failure handler or an undo.
     """
     key = headers.get(TURN_HEADER, "")
     if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
@@ -166,7 +173,7 @@ def build_turn_key(queue: str, deduplication_id: str) -> str:
 
 
 def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
-    """Filter for the runs that have a CALL_HEADER, and annotate each with its value as `call_hash`."""
+    """Filter for the runs whose headers hold a hash of a unique task's call. Annotate it as `call_hash`."""
     call_hash = Cast(KeyTextTransform(CALL_HEADER, "headers"), TextField())
     return runs.filter(headers__has_key=CALL_HEADER).annotate(call_hash=call_hash)
 
@@ -216,7 +223,10 @@ def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) ->
 
 
 def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
-    """Warn that the run has different arguments, and store the new ones for its page in the admin."""
+    """Warn that an enqueue's arguments were ignored, because a run with its id exists with other ones.
+
+    Store the ignored arguments, so that the admin can show them on that run's page.
+    """
     logger.warning(OTHER_ARGUMENTS, workflow_id)
     messages = Message.objects.using(using).filter(
         workflow_id=workflow_id, topic=DROPPED_ARGUMENTS, consumed_step=None
@@ -240,7 +250,7 @@ class EnqueueResult(NamedTuple):
 
 
 class ScheduledRun(NamedTuple):
-    """A run of a schedule.
+    """A run to enqueue for one occurrence of a schedule.
 
     `input` holds its encoded arguments. `starts_at` is set if jitter delays the run past its occurrence.
     """
@@ -425,7 +435,10 @@ def _insert_all(ids: list[str], params: dict[str, Any], using: str) -> None:
 
 
 def encoded(name: str, call: Call) -> str:
-    """Serialize the arguments. An error names the parameter if the workflow is registered."""
+    """Return the serialized arguments for a run of the workflow `name`.
+
+    If an argument can't be stored, the error names its parameter, provided that the workflow is registered.
+    """
     return serializer.encode_call(*call, names=workflows.get(name).parameters if name in workflows else ())
 
 
@@ -476,7 +489,7 @@ def _announce(ids: list[str], params: dict[str, Any], using: str, *, queue_exist
 
 
 def warn_about_missing_queue(queue: str, existing: Iterable[str] = ()) -> None:
-    """Log a warning that suggests a similar queue. A caller that can't query leaves out `existing`."""
+    """Warn that the queue doesn't exist, and suggest a similar name from `existing` or the settings."""
     known = {DEFAULT_QUEUE, *existing, *settings().queues}
     similar = None if queue in known else closest(queue, known)
     logger.warning(NO_QUEUE, queue, did_you_mean(similar) or ".")

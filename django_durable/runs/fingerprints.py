@@ -1,4 +1,4 @@
-"""Hashes calls, so that a repeated call is recognized.
+"""Hashes the name and arguments of a call into a fingerprint, by which a repeated call is recognized.
 
 A hash depends on the serializer, on SECRET_KEY and on how the rows among the arguments are written. Stored
 hashes can't be recomputed, and earlier releases compare them too. A call is therefore stored under its
@@ -39,10 +39,10 @@ _ENCODER = json.JSONEncoder(sort_keys=True)
 
 @dataclass(slots=True)
 class Fingerprints:
-    """The contents of the `fingerprints` column of an enqueue's checkpoint.
+    """The hashes of an enqueue's arguments, as stored in the `fingerprints` column of its checkpoint.
 
-    A workflow records one key for the whole call. A task records one for each run, in the order of the ids
-    in the checkpoint's output. Checkpoints of earlier releases have no keys.
+    In `keys`, a workflow records one hash for the whole call. A task records one for each run, in the order
+    of the ids in the checkpoint's output. Checkpoints of earlier releases have none.
     """
 
     keys: list[str] | None = None
@@ -62,7 +62,10 @@ class Fingerprints:
 
 
 def build_publisher_mark(publisher: str) -> str:
-    """Return the value that marks a checkpoint as a copy of this run's event, so `erase()` finds it."""
+    """Return the JSON that marks a get_event() checkpoint as holding an event of the run `publisher`.
+
+    `erase()` uses the mark to find such copies of that run's data.
+    """
     return json.dumps({"event_of": publisher})
 
 
@@ -97,7 +100,10 @@ def dump_call(call: Call) -> str:
 
 
 def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator[str]:
-    """Yield the current fingerprint of the encoded calls, followed by their possible older ones."""
+    """Yield a hash of the name, the chosen id and the JSON arguments in `texts`, and then its older forms.
+
+    The same call may have been hashed with another secret, or with another label for one of its models.
+    """
     if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
     for calls in _iter_equal_calls(texts):
@@ -108,12 +114,18 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
 
 
 def add_key(fingerprint: str, secret: Secret = None) -> str:
-    """Hash a fingerprint again with a secret. This is needed when a copy of its run is encrypted."""
+    """Return the fingerprint hashed again with `secret`, or by default with SECRET_KEY.
+
+    This keeps it from revealing the arguments when its run is copied and the copy is encrypted.
+    """
     return hash_text(fingerprint[:LENGTH], secret or settings.SECRET_KEY)[:LENGTH] + fingerprint[LENGTH:]
 
 
 def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
-    """Yield each fingerprint, followed by the result of `add_key()` for each known secret."""
+    """Yield each fingerprint, followed by the forms that it could have in an encrypted copy of its run.
+
+    Those are the results of `add_key()` for each known secret.
+    """
     for fingerprint in fingerprints:
         yield fingerprint
         yield from (add_key(fingerprint, secret) for secret in iter_secrets() if secret)

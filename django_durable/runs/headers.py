@@ -1,4 +1,7 @@
-"""Builds the headers of a run, and restores the caller's context from them when the run executes."""
+"""Builds a run's headers, which are its JSON metadata, and restores the caller's context from them.
+
+That context consists of the language, the time zone and the values of the DURABLE["CONTEXT"] hooks.
+"""
 
 from __future__ import annotations
 
@@ -76,7 +79,7 @@ class ContextHook(Protocol):
 
 
 def capture() -> dict[str, Any]:
-    """Capture the current context as the headers of a new run, in plain JSON values."""
+    """Return headers for a new run with the current language, time zone and values of the context hooks."""
     if (inherited := _inherited.get()) is not None:
         return inherited
     headers: dict[str, Any] = {}
@@ -91,7 +94,7 @@ def capture() -> dict[str, Any]:
 
 
 def capture_without_locale() -> dict[str, Any]:
-    """Capture the current context, except for the language and the time zone."""
+    """Return headers for a new run with the values of the context hooks, but no language or time zone."""
     inherited = _inherited.get()
     if inherited is None:
         return _capture_hooks()
@@ -130,7 +133,7 @@ def omitting_locale() -> AbstractContextManager[None]:
 
 
 def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, Any]:
-    """Return the options that are declared to be stored in headers."""
+    """Return, as headers, those of a run's options that are stored there rather than in a column."""
     return {
         name: round(value.total_seconds()) if isinstance(value, timedelta) else value
         for name in list_options(way, Storage.HEADER)
@@ -220,8 +223,8 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
 def default_context(using: str) -> Context:
     """Build a `contextvars` context for this database, with Django's default language and time zone.
 
-    Django keeps the language and time zone behind a lock that all threads share. In this context, `restored`
-    can avoid that lock by setting only what a run overrides.
+    Django keeps the language and time zone behind a lock that all threads share. In this context,
+    `restored()` can avoid that lock by setting only what a run overrides.
     """
     context = Context()
     context.run(_has_defaults.set, True)
@@ -230,7 +233,7 @@ def default_context(using: str) -> Context:
 
 
 def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContextManager[None]:
-    """Activate the context that was captured at enqueue for a block, then restore the previous one."""
+    """Return a context manager that activates the language, time zone and hook values in a run's headers."""
     has_defaults = _has_defaults.get()
     if has_defaults:
         # The body may change the defaults and then be executed again in this context.

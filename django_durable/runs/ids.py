@@ -70,7 +70,10 @@ TIMES_PER_QUERY = 100
 
 
 def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
-    """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed."""
+    """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed.
+
+    `time` is a counter that tells apart repeated uses of a step number, as after a retry.
+    """
     parent_id, number = parent
     tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
     if len(parent_id.encode()) + len(tail) <= MAX_BYTES:
@@ -81,7 +84,11 @@ def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: i
 def find_free_ids(
     parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1
 ) -> list[str]:
-    """Return an unused child id for each index. All get the same suffix, the lowest free one from `time`."""
+    """Return an unused child id for each index.
+
+    The ids share a repeat counter (see `build_child_id()`): the lowest, from `time` up, for which all are
+    free.
+    """
     while True:
         ids = [build_child_id(parent, index, time=time) for index in indexes]
         if not _find_taken(ids, using):
@@ -90,7 +97,7 @@ def find_free_ids(
 
 
 def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
-    """Return the next suffix after `time` for which the first child's id is unused."""
+    """Return the lowest repeat counter above `time` that gives the child at index `first` an unused id."""
     for start in count(time + 1, TIMES_PER_QUERY):
         ids = {
             build_child_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)

@@ -30,7 +30,10 @@ from django_durable.database.statements import plain_array, text_array
 
 
 class Witness(NamedTuple):
-    """Evidence of a commit: either the number of a checkpoint, or a server's start time and a transaction."""
+    """Evidence of a commit, which is checked later to detect whether a failover has lost that commit.
+
+    It is either a checkpoint's step number, or the database server's start time and a transaction id.
+    """
 
     confirmed_at: float
     step: int | None = None
@@ -46,12 +49,15 @@ class Witnesses:
         self._lock = threading.Lock()
 
     def find(self, fences: Iterable[Fence]) -> dict[Fence, tuple[Witness, ...]]:
-        """Return the witnesses of these executions, leaving out the executions that have none."""
+        """Return the evidence of past commits for each of these executions, omitting those that have none."""
         known = self._witnesses
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
 
     def add_step(self, fence: Fence, step: int, checked: Sequence[Witness]) -> None:
-        """Remember a committed checkpoint, and forget the older witnesses that its write has verified."""
+        """Remember a committed checkpoint, so that later writes can check that it still exists.
+
+        Forget the older evidence in `checked`, which the checkpoint's own write has verified.
+        """
         with self._lock:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness not in checked]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), step))
@@ -68,14 +74,14 @@ class Witnesses:
 
 
 def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
-    """Return whether each of these executions has just one witness, which is a checkpoint."""
+    """Return whether the only earlier commit to verify for each of these executions is one checkpoint."""
     return all(len(witnesses) == 1 and witnesses[0].step is not None for witnesses in expected.values())
 
 
 def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages: bool) -> dict[str, str]:
-    """Build the parameters of the SQL fragment `lost_commits`.
+    """Build the parameters of the SQL fragment `lost_commits`, which finds commits that a failover has lost.
 
-    Pass `with_ages` inside a longer transaction, whose snapshot may be older than some of the witnesses.
+    Pass `with_ages` inside a longer transaction, whose snapshot may be too old to see the latest commits.
     """
     rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]
     ids, times, steps, servers, xids = zip(*rows, strict=True) if rows else [()] * 5

@@ -128,7 +128,11 @@ class PersonalRuns:
         return any(each and each.isdisjoint(self.keys) for each in owners)
 
     def _find_owners(self, key: str) -> set[str]:
-        """Return the keys of the people who own a row. For example, an order is owned by its customer."""
+        """Return the row keys of the people who own the row `key`, as a customer owns an order.
+
+        A person is a row of a model that is being erased. Ownership follows cascading and protecting foreign
+        keys.
+        """
         if _get_label(key) in self._labels:
             return {key}
         if key not in self._owners:
@@ -139,7 +143,10 @@ class PersonalRuns:
         return self._owners[key]
 
     def _find_users(self) -> set[str]:
-        """Record in `needs` which runs depend on which. Return the dependent runs outside the snapshot."""
+        """Fill `needs` with the dependencies on the person's runs.
+
+        Return the ids of the other runs that depend on them and may still continue.
+        """
         if not self.runs:
             return set()
         uses: defaultdict[str, set[str]] = defaultdict(set)
@@ -163,7 +170,7 @@ class PersonalRuns:
         return users - self.runs.keys()
 
     def _iter_waits(self) -> Iterator[tuple[str, str]]:
-        """Yield (waiter, run) for each wait for the result or an event of a run in the snapshot."""
+        """Yield (waiting run id, awaited run id) for each wait for a result or event of the person's runs."""
         is_for_run = Q(wait_topic__in=["any", *(f"run {run}" for run in self.runs)])
         waiters = self.rows.filter(is_for_run | Q(wait_topic__startswith="event "), status=Status.WAITING)
         for waiter, topic, several in waiters.values_list("pk", "wait_topic", "wait_topics"):
@@ -175,7 +182,7 @@ class PersonalRuns:
                     yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
 
     def _iter_mentions(self) -> Iterator[tuple[str, str]]:
-        """Yield (holder, run) for each unfinished run whose payloads contain an id from the snapshot."""
+        """Yield (other run id, person's run id) wherever an unfinished run's data contains such an id."""
         # The caller may have the ids only to pass them to erase(), and may be waiting for the erasure.
         unfinished = (
             self.rows.filter(status__in=ACTIVE).exclude(pk__in=[*self.runs, self.caller]).values("pk")
@@ -188,9 +195,10 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the runs that are linked to one of these rows, and may still load it by primary key.
+        """Return the ids of the person's runs that may still load one of these rows by its primary key.
 
-        For a run that the erasure cancels, only the payloads of its undo are considered.
+        `pks` maps row keys to primary keys. A run counts if it is linked to the row and its stored data
+        contains the primary key. For a run that the erasure cancels, only the data for its undo is searched.
         """
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
@@ -222,14 +230,17 @@ class PersonalRuns:
         self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != Kept.SHARED), reason)
 
     def _keep_needed(self, users: Collection[str]) -> None:
-        """Keep the runs that these runs depend on, directly or indirectly."""
+        """Exclude from the erasure the runs that the runs in `users` depend on, directly or indirectly."""
         while users:
             needed = {each for user in users for each in self.needs[user] if each in self.runs}
             users = needed - self.kept.keys()
             self._keep(users, Kept.NEEDED)
 
     def erase(self) -> int:
-        """Delete the erasable runs, and other runs' copies of their results. Call this in a transaction."""
+        """Delete the person's runs that aren't in `kept`, and other runs' copies of their results and events.
+
+        Return the number of deleted runs. Call this in a transaction.
+        """
         wanted = sorted(self.runs.keys() - self.kept.keys())
         ids = commands.lock_allowed("delete", wanted, self.using)
         self._keep(set(wanted).difference(ids), Kept.UNFINISHED)  # They have just been restarted.
@@ -282,9 +293,10 @@ def _iter_required_rows(row: Any) -> Iterator[Model]:
 
 
 def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
-    """Return two sets: all runs that may still load one of these rows, and the runs whose undo may.
+    """Return the ids of the runs that may still load one of these rows, and the subset whose undo may.
 
-    A run can hold an instance without `about=`, so this reads the payloads of all unfinished runs.
+    A run can have an instance in its stored data without `about=`, so this reads the payloads of all
+    unfinished runs.
     """
     runs = WorkflowStatus.objects.using(using)
     unfinished = runs.filter(status__in=[*ACTIVE, PARKED])
@@ -297,7 +309,7 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
 
 
 def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[StoredPayload]:
-    """Yield the payloads that these runs may still read."""
+    """Yield these runs' stored arguments, step results, undo arguments, events, messages and streams."""
     for rows, columns in iter_payload_tables(runs, using):
         yield from _read_payloads(rows, columns[0])
 

@@ -50,7 +50,7 @@ class RunFacts(NamedTuple):
 
     @property
     def has_failed_undo(self) -> bool:
-        """Whether its undo has failed, was cancelled or is quarantined."""
+        """Whether the run's undo has failed, was cancelled or is quarantined."""
         return self.undo_status in FINAL - {Status.SUCCESS}
 
 

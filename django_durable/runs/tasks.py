@@ -38,15 +38,15 @@ class AnyTaskResult(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BaseTaskDeclaration(WorkflowDeclaration, ABC):
-    """The declaration of a task."""
+    """The abstract declaration of a Django task, through which the engine sends `task_finished` signal."""
 
     may_do_without_steps: ClassVar[bool] = True
 
     @abstractmethod
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
-        """Return whether `log_finished()` can be called instead of `send_finished()` for this outcome.
+        """Return whether the task succeeded, and Django's logger is the only receiver of `task_finished`.
 
-        That method neither blocks nor runs any of the project's code.
+        If so, `log_finished()` can replace `send_finished()`. It neither blocks nor runs the project's code.
         """
 
     @abstractmethod
@@ -82,7 +82,7 @@ def send_finished_for_row(row: WorkflowStatus, cause: BaseException | None = Non
 
 
 def send_finished(ids: Sequence[str], using: str) -> None:
-    """Send `task_finished` for the tasks among these runs, which were cancelled or parked."""
+    """Send `task_finished` for the tasks among these runs, which were cancelled or quarantined."""
     if not ids or not uses_tasks():
         return
     try:

@@ -37,13 +37,16 @@ def resolve_duplicate(
     headers: Mapping[str, Any],
     caller: str | None,
 ) -> EnqueueResult:
-    """Call `insert`, and handle a duplicate as on_duplicate="follow" or "replace" requires.
+    """Enqueue a run with `insert()`, handling a duplicate as on_duplicate="follow" or "replace" requires.
 
-    `caller` is the id of the run that makes the call. It is never cancelled; the new run waits for it.
+    "follow" updates the run that is waiting with the deduplication id, or else queues a new one behind the
+    run that has started. "replace" cancels the other runs with the id, except for the calling run, `caller`,
+    for which the new run waits.
+
     Raise Deduplicated if the id belongs to an ordered run, or a run of another workflow is waiting with it.
 
-    A run that follows is shared by its callers, so it is nobody's child, and it keeps its start time. Once it
-    is ready, over five seconds old and still has callers waiting for its lock, later calls go to a new run
+    A "follow" run is shared by its callers, so it is nobody's child, and it keeps its start time. Once it is
+    ready, over five seconds old and still has callers waiting for its lock, later calls go to a new run
     behind it. A retry or a fork waits behind the other runs of the id, and a schedule skips an occurrence
     while the id is in use.
     """
@@ -90,7 +93,7 @@ def resolve_duplicate(
 
 
 def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> tuple[str | None, str | None]:
-    """Choose among a call's equivalent deduplication ids and hashes.
+    """Return the (deduplication id, call hash) to store for a call, given their current and older forms.
 
     Prefer the id and the hash that an unfinished run is using. Otherwise, return the first of each.
     """
@@ -117,7 +120,10 @@ def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> t
 
 
 def _lock_holder(workflow_id: str, using: str, *, skip_locked: bool = False) -> WorkflowStatus | None:
-    """Lock a run and return it, unless it has given up its deduplication id in the meantime."""
+    """Lock and return the run's row, or return None if it no longer has a deduplication id.
+
+    With `skip_locked`, also return None if another transaction has locked it.
+    """
     runs = WorkflowStatus.objects.using(using).filter(
         unindexed(deduplication_id__isnull=False), pk=workflow_id
     )

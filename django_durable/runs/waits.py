@@ -38,7 +38,7 @@ def build_wake_params(ended: Sequence[str], topics: Sequence[Topic]) -> dict[str
 
 
 def build_suspend_params(waits: Sequence[tuple[Fence, Wait]]) -> dict[str, str]:
-    """Build the parameters of lock_waits and update_suspended."""
+    """Build the parameters of the SQL statements that suspend runs, `lock_waits` and `update_suspended`."""
     conditions = [
         (fence.workflow_id, *condition)
         for fence, wait in waits

@@ -43,7 +43,7 @@ class Writer:
         self.blocked: set[Fence] = set()  # executions whose writes are set aside because a row stays locked
 
     def submit(self, *receipts: Receipt) -> None:
-        """Send the writes in order, and store each one's answer or error in its receipt."""
+        """Send the writes in order, and store each one's result or error in its receipt."""
         for rows in batch_slices([receipt.write.size for receipt in receipts]):
             left = receipts[rows]
             attempts = 0
@@ -61,7 +61,10 @@ class Writer:
                 attempts += 1
 
     def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
-        """Write an execution's outcome after its other writes, and then call `then(was_owned)`."""
+        """Write an execution's outcome after its other writes, and then call `then`.
+
+        Its argument is True if the outcome was stored, and False if the execution no longer owned its run.
+        """
         receipt = Receipt(ending)
         if isinstance(ending.outcome, NoLongerOwned):
             self.submit(receipt)  # If the run was cancelled, this stops it counting toward limits.
@@ -71,7 +74,7 @@ class Writer:
             self.submit(receipt)
 
     def release(self, runs: Iterable[Run], *, is_unstarted: bool = True) -> None:
-        """Return runs to their old positions in the queue, without counting their claims.
+        """Put claimed runs back at their old positions in the queue, as if they hadn't been claimed.
 
         In a worker, this method may return before the write has committed.
         """
@@ -81,11 +84,14 @@ class Writer:
         """Do nothing. A worker's writer overrides this to exit a forked child, which has no writer thread."""
 
     def resume(self, fence: Fence) -> None:
-        """Accept an execution's writes again after a failed write. Call this before its body restarts."""
+        """Do nothing. A worker's writer overrides this to accept an execution's writes after one has failed.
+
+        Call this before the workflow function is called again.
+        """
 
     @contextmanager
     def joining(self) -> Iterator[Callable[[Write], Any]]:
-        """Yield a function that writes in the caller's transaction and returns the answer.
+        """Yield a function that executes a write in the caller's transaction and returns its result.
 
         The transaction should end within the block, because its writes count as committed afterwards. Writing
         a checkpoint that exists raises CommittedBefore.

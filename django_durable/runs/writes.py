@@ -57,7 +57,7 @@ class Evidence(Enum):
 
 
 class Change(NamedTuple):
-    """A write that runs one statement from sql/batch/. Its answer is the rows that are returned.
+    """A write that runs one statement from sql/batch/. Its result is the rows that the statement returns.
 
     Without a statement, the change only checks that the execution still owns its run.
     """
@@ -102,9 +102,9 @@ Write = Checkpoint | Children | Change | Ending
 
 
 class Receipt:
-    """A write that has been submitted. Any thread can wait for its answer.
+    """Tracks a write that was submitted to the writer. Any thread can wait for its result, `answer`.
 
-    The answer of a checkpoint or of children is False if an earlier attempt had already committed them.
+    For a `Checkpoint` or `Children`, the result is False if an earlier try had already committed the write.
     """
 
     __slots__ = (
@@ -133,7 +133,7 @@ class Receipt:
         self._callbacks: list[Callable[[], object]] = []
 
     def wait(self) -> Any:
-        """Wait for the commit and return the answer, or raise the error that prevented the write."""
+        """Wait for the commit and return the write's result, or raise the error that prevented the write."""
         if not self.is_done:
             done = threading.Lock()
             done.acquire()

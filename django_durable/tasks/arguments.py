@@ -37,7 +37,10 @@ def normalize_call(task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]
 
 
 def normalize_result(task: AnyTask, value: Any) -> Any:
-    """Convert a return value. Raise TypeError or ValueError if it can't be stored."""
+    """Return a task's return value in its stored form.
+
+    Raise TypeError or ValueError if it can't be stored.
+    """
     normalizer = _Normalizer(task, "the result")
     converted = normalizer.normalize(value)
     if not normalizer.is_json and _has_default_serializer():
@@ -52,12 +55,18 @@ def check_storable(call: TaskCall) -> None:
 
 
 def _has_default_serializer() -> bool:
-    """Another serializer can't be used for a mere check, because it may block or write to a storage."""
+    """Return whether the project uses the default JSON serializer.
+
+    Only that one may be called just to validate a value. Another may block or write to a storage.
+    """
     return serializer.own() is serializer.json_serializer
 
 
 class _Normalizer:
-    """Converts each container only once, so that shared references can't expand to exhaust memory."""
+    """Converts a task's arguments or result as Django does: sequences to lists, mappings to dicts.
+
+    Each container is converted only once, so that shared references can't expand to exhaust memory.
+    """
 
     def __init__(self, task: AnyTask, where: str) -> None:
         self.keeps_types = keeps_types(task)
@@ -72,7 +81,10 @@ class _Normalizer:
             raise NotSerializable(self.where, ROOT, type(value).__name__, TOO_DEEP) from None
 
     def _convert(self, value: Any) -> Any:
-        """Convert a value. This uses loops, because a comprehension would take a second frame per level."""
+        """Return the value with nested sequences as lists, mappings as dicts, and bytes as strings.
+
+        This uses loops, because a comprehension would take a second stack frame for each level of nesting.
+        """
         if type(value) in SCALARS:
             return value
         if type(value) is Reference and self.keeps_types:  # isinstance() would fetch its row.

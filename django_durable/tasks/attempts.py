@@ -1,4 +1,4 @@
-"""What a task knows about its attempts, and how it asks for another one."""
+"""`TaskContext`, which tells a task about its attempts, and `Retry`, which it raises to request another."""
 
 from __future__ import annotations
 
@@ -12,7 +12,7 @@ from django_durable.tasks.contract import AnyTask, AnyTaskContext, TaskResult
 
 
 class Retry(Exception):
-    """Raise this in a task to use its next attempt, regardless of `retry_on`.
+    """Raise this in a task to be retried, regardless of `retry_on`. The retry uses one attempt.
 
     That attempt starts `after` this delay, or by default after the task's back-off. If there are no attempts
     left, the task fails with this exception.
@@ -43,5 +43,5 @@ class TaskContext(AnyTaskContext):  # type: ignore[misc]  # The stubs omit that 
 
 
 def build_context(task: AnyTask, result: TaskResult[..., Any], max_attempts: int) -> tuple[TaskContext, ...]:
-    """Return the arguments that precede the caller's: the context, if the task takes one."""
+    """Return the leading arguments for the task's function: (TaskContext,) if it takes a context, else ()."""
     return (TaskContext(task_result=result, max_attempts=max_attempts),) if task.takes_context else ()

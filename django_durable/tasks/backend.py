@@ -68,7 +68,7 @@ ID_FUNCTIONS = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
 
 class BaseBackend(BaseTaskBackend):
-    """Accepts the options of DurableTask, and the queues that are declared in DURABLE["QUEUES"]."""
+    """The base of this package's task backends. It accepts DurableTask's options and DURABLE["QUEUES"]."""
 
     task_class = DurableTask
 
@@ -84,7 +84,7 @@ class BaseBackend(BaseTaskBackend):
         super().validate_task(task)
 
     def prepare_call(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskCall:
-        """Validate the task and its arguments, and return those as the function will receive them."""
+        """Validate the task and its arguments. Return the arguments as its function will receive them."""
         self.validate_task(task)
         if keeps_types(task):
             check_call(task, args, kwargs)
@@ -92,7 +92,10 @@ class BaseBackend(BaseTaskBackend):
 
 
 class LocalBackend(BaseBackend):
-    """The base of the backends for tests. Django's own can't hold arguments that aren't JSON."""
+    """The base of the in-process backends for tests.
+
+    Unlike Django's, they accept arguments that aren't JSON.
+    """
 
     def create_result(
         self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]
@@ -228,7 +231,10 @@ class DurableBackend(BaseBackend):
     def _identify_call(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]
     ) -> tuple[list[str], list[str]]:
-        """Return the deduplication ids and the call hashes of a call, starting with those to store."""
+        """Return the lists of deduplication ids and argument hashes by which `unique` recognizes this call.
+
+        The first of each list is the one to store. The rest are forms that an earlier equal call may have.
+        """
         unique = self._fill_key(task, "unique", args, kwargs)
         if unique is not True:
             return list_deduplication_ids(task, unique) if unique else [], []
@@ -261,7 +267,10 @@ class DurableBackend(BaseBackend):
         )
 
     def _get_run_timeout(self, task: AnyTask) -> Any:
-        """Return the timeout of the whole run. A timeout that goes with isolation limits only one attempt."""
+        """Return the timeout of the task's whole run, or None.
+
+        An isolated task has none, because its `timeout` applies to each attempt instead.
+        """
         if get_limits(task) is not None:
             return None
         if self.options.get("isolated"):  # The task has opted out of the project's limits.

@@ -120,7 +120,10 @@ class UsingOptions(TaskOptions, total=False):
 
 
 class ScheduledTask:
-    """A task with its schedule's arguments. Lookups are lazy, because its module may still be loading."""
+    """A task, with the arguments that a schedule passes to it.
+
+    Its declaration and options are looked up on access, because its module may still be loading.
+    """
 
     def __init__(self, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
         self.name = get_run_name(task)
@@ -241,7 +244,10 @@ class DurableTask(TaskFields[P, R]):
             )
 
         def call(self, /, *args: Any, **kwargs: Any) -> Any:
-            """Call the function here. If it takes a context and none is passed, it gets a new one."""
+            """Call the task's function directly, without enqueueing it, and return its result.
+
+            If the function takes a context and none is passed, it gets a new one.
+            """
             return AnyTask.call(self, *_supply_context(self, args, kwargs), *args, **kwargs)
 
         async def acall(self, /, *args: Any, **kwargs: Any) -> Any:
@@ -275,7 +281,7 @@ def get_chosen_names(task: AnyTask) -> tuple[str, ...]:
 
 
 def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[TaskContext, ...]:
-    """Return the context to put before the arguments of a direct call, unless the caller has passed one."""
+    """Return (TaskContext,) to put before a direct call's arguments, or () if it has or needs no context."""
     if not (task.takes_context and keeps_types(task)) or "context" in kwargs:
         return ()
     if args and isinstance(args[0], contract.TaskContext):
@@ -347,17 +353,17 @@ def get_isolation_changes(task: AnyTask) -> dict[str, Any]:
 
 
 def get_handler(task: AnyTask) -> WorkflowDeclaration | None:
-    """Return the task's failure handler, or raise InvalidOption."""
+    """Return the task's `on_failure` workflow, or None. Raise InvalidOption if that option is invalid."""
     return check_handler(getattr(task, "on_failure", None))
 
 
 def get_about(task: AnyTask) -> tuple[str, ...]:
-    """Return the parameters that the task's `about` names, or raise InvalidOption."""
+    """Return the parameter names in the task's `about` option. Raise InvalidOption if they are invalid."""
     return check_about(getattr(task, "about", None), task.func, f"task {task.module_path!r}")
 
 
 def list_row_keys(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> tuple[RowKey, ...]:
-    """Return the keys of the rows that one call of the task is about."""
+    """Return the keys, such as "shop.order:7", of the rows that `about` links to this call of the task."""
     keys: tuple[RowKey, ...] = getattr(task, "row_keys", ())
     if names := get_about(task):
         bound = bind_call(task, args, kwargs)
@@ -389,7 +395,10 @@ def takes_task_result(backoff: object) -> TypeGuard[TaskBackOff]:
 
 
 def build_retry_policy(options: Mapping[str, Any]) -> RetryPolicy:
-    """Build a task's retry policy from its options. The caller applies a `backoff` that takes the result."""
+    """Build a task's retry policy from its options.
+
+    A `backoff` function of (exception, task_result) is left out, so the caller must apply it separately.
+    """
     given = {name: options[name] for name in RETRIES if options.get(name) is not None}
     if takes_task_result(given.get("backoff")):
         del given["backoff"]

@@ -92,12 +92,12 @@ _isolated_task: ContextVar[tuple[str, set[str]]] = ContextVar("durable_isolated_
 
 
 class UnstorableResult(Exception):
-    """Why a task's return value can't be stored. The task isn't retried, because its work is already done."""
+    """The error for a return value that can't be stored. The task isn't retried, since its work is done."""
 
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class TaskDeclaration(BaseTaskDeclaration):
-    """A task of django.tasks as a workflow function."""
+    """Declares a task of django.tasks as a workflow, so that a worker can execute it like any other run."""
 
     task: AnyTask
 
@@ -213,7 +213,10 @@ def _wrap(task: AnyTask) -> Callable[..., Any]:
 
 
 def _wrap_async(task: AnyTask) -> Callable[..., Any]:
-    """Wrap an async task. Results and signals run in a thread, because they may query the database."""
+    """Return the async workflow function that makes one attempt of an async task.
+
+    It builds the TaskResult and sends `task_started` on a thread, because both may query the database.
+    """
 
     async def body(*args: Any, **kwargs: Any) -> Any:
         attempt = await sync_to_async(TaskAttempt.begin)(args, kwargs)
@@ -241,7 +244,10 @@ async def _acall(
 
 
 def _normalize(task: AnyTask, value: Any) -> Any:
-    """Return the value in its stored form, or an UnstorableResult, which can leave an isolated process."""
+    """Return a task's return value in its stored form, or an UnstorableResult if it can't be stored.
+
+    The error is returned rather than raised, so that it reaches the worker intact from an isolated process.
+    """
     try:
         return normalize_result(task, value)
     except (TypeError, ValueError) as error:
@@ -272,7 +278,7 @@ def _read_result(run: Run) -> TaskResult[..., Any]:
 
 
 def bind_task(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
-    """Prepare the call of an isolated task. This runs in the task's process."""
+    """In an isolated task's process, return a function that calls the task with these arguments."""
     context, result = _load_result(args, kwargs)
     _isolated_task.set((result.task.module_path, set()))
     if _warn_about_step not in around_steps:
@@ -290,7 +296,10 @@ def _warn_about_step(step: StepContext) -> AbstractContextManager[None]:
 
 
 class TaskAttempt:
-    """One attempt of a task. It sends `task_started`, and decides whether the task gets a process."""
+    """One attempt of a task.
+
+    It sends `task_started`, and decides whether to run the task in a separate process.
+    """
 
     def __init__(self, context: WorkflowContext, result: TaskResult[..., Any]) -> None:
         self.context = context
@@ -316,7 +325,10 @@ class TaskAttempt:
         return attempt
 
     def _may_start_process(self) -> bool:
-        """Return False for most tests, because a process would see neither their rows nor their mocks."""
+        """Return whether an isolated task should really run in a separate process.
+
+        It always does in a worker, but not in most tests, whose rows and mocks another process wouldn't see.
+        """
         if self.context.in_worker:
             return True
         if is_eager.get() or connections[self.context.using].in_atomic_block:
@@ -340,14 +352,20 @@ class TaskAttempt:
 
 
 def _send(signal: Signal, result: TaskResult[..., Any]) -> None:
-    """Send a signal outside any body, so that receivers add no steps. Their errors are logged."""
+    """Send a task signal as if outside the run, so that its receivers' calls aren't recorded as steps.
+
+    Errors of the receivers are logged, not raised.
+    """
     with running_workflow(None):
         signal.send_robust(type(_get_shared_backend(result.backend)), task_result=result)
 
 
 @cache
 def _get_shared_backend(alias: str) -> BaseTaskBackend:
-    """Return a backend whose class and options any thread may read. Django would create one for each run."""
+    """Return a cached instance of the task backend, which all threads share to read its class and options.
+
+    Without the cache, Django would create a new instance for each run.
+    """
     return task_backends[alias]
 
 

@@ -18,7 +18,7 @@ TIMES = ("enqueued_at", "started_at", "finished_at", "last_attempted_at")
 def create_result(
     task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any], **fields: Any
 ) -> TaskResult[..., Any]:
-    """Create a result. By default, it is that of a task that hasn't started."""
+    """Create a TaskResult with these fields. The defaults describe a task that hasn't started."""
     defaults = {"status": TaskResultStatus.READY, "backend": task.backend, "errors": [], "worker_ids": []}
     fields = dict.fromkeys(TIMES) | defaults | fields
     result = TaskResult(task=task, args=[], kwargs={}, **fields)
@@ -27,7 +27,7 @@ def create_result(
 
 
 def create_local_result(task: AnyTask, args: Sequence[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
-    """Create the result of a task that has no run, because it is only called or kept in this process."""
+    """Create a TaskResult for a task that isn't stored in the database, as in `call()` or a test backend."""
     return create_result(task, args, kwargs, id=uuid4().hex, enqueued_at=timezone.now())
 
 
@@ -38,7 +38,7 @@ def mark_started(result: TaskResult[..., Any], worker_id: str) -> None:
 
 
 def update_result(result: TaskResult[..., Any], **fields: Any) -> None:
-    """Change the fields of a result, which is frozen, as Django's own backends do."""
+    """Set fields of a frozen TaskResult in place, as Django's own backends do."""
     for name, value in fields.items():
         object.__setattr__(result, name, value)
 

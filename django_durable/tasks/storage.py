@@ -129,9 +129,9 @@ def _build_call_headers(task: AnyTask, call: TaskCall) -> dict[str, Any]:
 def _identify(
     task: AnyTask, options: Options, headers: dict[str, Any], ids: list[str], hashes: list[str]
 ) -> Options:
-    """Take the id and the hash of an equal call that is unfinished, so that the insert conflicts with it.
+    """Return the options with the call's deduplication id, and add its argument hash to `headers`.
 
-    Add the hash to `headers`, and return the options with the id.
+    If an equal call is still unfinished, use its id and hash, so that the insert detects the duplicate.
     """
     deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
     if call_hash is not None:

@@ -25,7 +25,11 @@ from django_durable.tasks.declaration import bind_call, get_run_name
 
 
 def list_deduplication_ids(task: AnyTask, *call: Any) -> list[str]:
-    """Build ids from the task's name and the call, hashing them if they are too long or secret."""
+    """Return a call's deduplication id, followed by the older forms that an equal call may have.
+
+    An id is the JSON of the task's name and `call`. It is hashed if it is too long or could reveal arguments
+    that the project's serializer may encrypt.
+    """
     ids, texts = _describe_call(task, call, ensure_ascii=False)
     for text in texts:
         readable = [text] if len(text.encode()) <= MAX_BYTES else []
@@ -35,10 +39,11 @@ def list_deduplication_ids(task: AnyTask, *call: Any) -> list[str]:
 
 
 def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> list[str]:
-    """Hash a call so that it does not matter whether an argument is positional, a keyword or the default.
+    """Return the hash of a call's arguments, followed by the older forms that an equal call may have.
 
-    The deduplication id cannot be normalized in this way. It has to match the ids that earlier releases
-    stored, so it holds the call as it was written.
+    The hash is the same whether an argument is positional, a keyword or left at its default. The
+    deduplication id cannot be normalized in this way. It has to match the ids that earlier releases stored,
+    so it holds the call as it was written.
     """
     signature = get_signature(task.func)
     call: object
@@ -56,7 +61,10 @@ def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> 
 
 
 def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> tuple[list[str], list[str]]:
-    """Return the keyed hashes of a call if it needs them, and strings that are the same for equal calls."""
+    """Return two lists that identify a call: hashes made with secret keys, and canonical JSON strings.
+
+    The first is empty unless the project has its own serializer and the arguments are plain JSON.
+    """
     name = get_run_name(task)
     try:
         text = _dump([name, *call], ensure_ascii=ensure_ascii)
@@ -68,7 +76,7 @@ def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) ->
 
 
 def _is_default(value: Any, default: Any) -> bool:
-    """Compare as JSON, where 1 differs from True and from 1.0."""
+    """Return whether an argument equals its default, compared as JSON, where 1 differs from True and 1.0."""
     try:
         return _dump(value) == _dump(default)
     except (TypeError, ValueError):  # One of them isn't JSON, or the parameter has no default.

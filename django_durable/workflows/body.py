@@ -1,4 +1,4 @@
-"""Decodes the arguments of a run and calls its body.
+"""Decodes the arguments of a run and calls its body: the workflow or task function.
 
 A worker runs all its async bodies on one event loop. Without that loop (in tests, dry runs and `start()`),
 the coroutine gets a loop of its own, and its database work runs on the calling thread.
@@ -109,13 +109,17 @@ class Body:
                     await threads.wait_for_threads(context)
 
     def get_retry_delay(self, error: BaseException) -> float | None:
-        """Return the seconds until the next attempt after this error, or None if there is none."""
+        """Return the seconds until the run's next attempt after this error, or None if there is none."""
         if self._delay is not None and self._delay[0] is error:
             return self._delay[1]
         return self.declaration.get_retry_delay(self.context.run, error)
 
     def _choose_retry_delay(self, error: BaseException) -> None:
-        """Call a task's `backoff` function now, while the context hooks of this attempt are still active."""
+        """Compute and cache a task's retry delay, if the error is its own fault.
+
+        This happens before the attempt ends, so that its `backoff` function still sees what the context hooks
+        have restored, such as the tenant.
+        """
         context = self.context
         if context.is_dry_run or context.broken_by is not None or not isinstance(error, Exception):
             return
@@ -183,7 +187,7 @@ class Body:
             raise ArgumentMismatch(str(mismatch)) from None
 
     async def _cancel_branches(self) -> None:
-        """Cancel the branches that outlived the body, and wait for them.
+        """Cancel the asyncio tasks that have made durable calls and outlived the body, and await them.
 
         Tasks that made no durable call keep running, as they would on any event loop.
         """

@@ -37,9 +37,10 @@ def is_owned() -> bool:
 
 
 def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
-    """Return whether the engine would repeat the current step if it raised this error.
+    """Return whether the current step would be repeated without using an attempt if it raised this error.
 
-    Without `after_outage`, an outage counts as the step's own failure, which the step has to record itself.
+    With `after_outage=False`, return False for an outage, which the step then has to record as its own
+    failure.
     """
     context = get_run_context()
     remember_outage(error, context.using)  # The engine must get the same answer.
@@ -61,7 +62,7 @@ def read_error(run_id: str) -> BaseException | None:
 
 @contextmanager
 def default_locale() -> Iterator[None]:
-    """Ignore the language and time zone that the current run has inherited, if any."""
+    """Within the block, use the project's default language and time zone instead of the run's own."""
     headers = json.loads(get_run_context().run.headers)
     with ExitStack() as stack:
         if LANGUAGE_HEADER in headers:

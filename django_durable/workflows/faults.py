@@ -93,14 +93,17 @@ def report_outage(error: BaseException, cause: BaseException) -> None:
 
 
 def blame_process(*, has_started: bool, was_signalled: bool) -> Fault:
-    """Return whose fault it is that the process of an isolated call has failed."""
+    """Classify a process's failure: INFRASTRUCTURE if it never started or got a stop signal, else CODE."""
     if not has_started or was_signalled:  # The programs of the code have probably died of the stop signal.
         return Fault.INFRASTRUCTURE
     return Fault.CODE
 
 
 def find_deploy_error(error: BaseException, run: Run) -> BaseException | None:
-    """Return the cause of this error that comes from a deploy, or None. This never blocks."""
+    """Return the exception in this error's chain which shows that the code doesn't fit the run, or None.
+
+    Examples are an unknown workflow and a changed order of steps. This function never blocks.
+    """
     return next((cause for cause in _list_causes(error) if _comes_from_deploy(cause, run)), None)
 
 
@@ -143,10 +146,10 @@ def is_row_missing(error: BaseException) -> bool:
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
-    """Return whether an error that a deploy has caused should defer the run instead of failing it.
+    """Return whether to defer a run until the next deploy, rather than fail it, when the code doesn't fit it.
 
-    Most such errors defer the run. A mismatch fails it, because the body may just not be deterministic, and
-    `may_fail` treats any error that way. But a run is always deferred if failing could start an undo.
+    The answer is normally True. It is False if steps or arguments don't match, since the workflow may just
+    not be deterministic, or if `may_fail` is set. It is always True if a failure could start an undo.
     """
     if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
         return _has_undos(run.id, using)

@@ -64,7 +64,7 @@ def _lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -
 
 
 def _has_old_serializer(context: WorkflowContext) -> bool:
-    """Return whether this is a follow-up that was planned before the project configured its serializer."""
+    """Return whether this undo or failure-handler run predates the project's own serializer."""
     return context.run.follows is not None and serializer.is_outdated(context.run.serialization)
 
 
@@ -109,7 +109,7 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
 
 
 def build_owner_mark(context: WorkflowContext) -> str:
-    """Return the value that marks a checkpoint's step as one that this run is responsible for undoing."""
+    """Return the JSON for a step's checkpoint that names this run as the one to undo the step."""
     return json.dumps({"undone_with": context.run.id})
 
 
@@ -181,7 +181,7 @@ class UndoneRun:
 
     @cached_property
     def _results(self) -> dict[int, StoredCheckpoint]:
-        """The successful checkpoints, by the id of their undo."""
+        """Maps the id of each `Undo` row to the checkpoint of its step, if that step succeeded."""
         by_key = {
             self._build_key(number, recorded.key, recorded.name): recorded
             for number, recorded in self._history.items()

@@ -71,7 +71,7 @@ logger = logging.getLogger("django_durable.worker")
 def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
     """Turn the body's value or error into an outcome. Return None if the body must be called again.
 
-    Raise if the run must be left to another worker, or if a receiver rejects a suspension or a retry.
+    Raise if the run must be left to another worker, or if a signal receiver rejects a suspension or a retry.
     """
     context = body.context
     run = body.context.run
@@ -128,7 +128,10 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
 
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
-    """Raise the error, so that the run waits for a deploy. Return `Failed` if a deploy may not help."""
+    """Handle an error which shows that the deployed code doesn't fit the run.
+
+    Normally raise it again, so that the run is deferred. Return `Failed` if another deploy may not fix it.
+    """
     run = context.run
     origin = context.get_failure_origin(error)
     # Another program may have enqueued the run with JSON that no code can read.
@@ -142,7 +145,7 @@ def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_i
 
 
 def _suspend(context: WorkflowContext, suspended: exceptions.Suspended) -> Outcome | None:
-    """Suspend the run. Return None if its wait turns out to be over."""
+    """Return the `Waiting` outcome that suspends the run, or None if what it waits for has happened."""
     wait = suspended.wait
     if has_long_history(context):  # The run has replayed it, and will have to do so again.
         warn_about_long_replay(context)
@@ -211,9 +214,10 @@ def _encode(error: BaseException, origin: FailureOrigin | None) -> str:
 
 
 def _drop_steps(context: WorkflowContext, origin: FailureOrigin, delay: float) -> None:
-    """Drop the failed steps before the run is deferred.
+    """Remove the failed steps from the run's history, so that its retry executes them again.
 
-    If the worker crashes in between, the steps are repeated, just as they would be by the retry.
+    This is committed before the retry is scheduled. If the worker crashes in between, the steps are repeated,
+    just as they would be by the retry.
     """
     with context.joining() as write, transaction(context.using):
         write(Change(context.fence, evidence=Evidence.DELETION))
@@ -240,13 +244,16 @@ class Deferrals:
         return self._skipped
 
     def after(self, least: float, now: float) -> float:
-        """Return a delay of at least `least` seconds that puts the next run after those already deferred."""
+        """Return how many seconds to defer one more run: at least `least`, more after many deferrals."""
         with self._lock:
             self._last = max(self._last, now) + 1 / DEFERRALS_PER_SECOND
             return max(least, self._last - now)
 
     def leave_to_others(self, run: Run, reason: BaseException) -> Outcome:
-        """Defer a run for a worker that has its code. The back-off is a tenth of the run's age."""
+        """Return an outcome that defers a run whose code this worker lacks, for another worker to take.
+
+        The delay is normally a tenth of the run's age, between SHORTEST_DEFERRAL and LONGEST_DEFERRAL.
+        """
         with instrument("workflow.unknown", workflow=run.name, id=run.id, problem=str(reason)):
             age = (run.started_at - run.created_at).total_seconds()
         if isinstance(reason, exceptions.UnknownWorkflow) and reason.name == run.name:

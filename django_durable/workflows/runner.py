@@ -137,7 +137,10 @@ class Execution:
             self._report(None, crash)
 
     def written(self, was_owned: bool) -> None:
-        """Report the outcome after its write, so that the logs never show one that was not written."""
+        """Call `on_written` and report the run's outcome, once the writer has tried to store it.
+
+        If `was_owned` is False, the outcome wasn't stored, so report that the run is no longer owned instead.
+        """
         try:
             self._on_written(self, was_owned)
         finally:
@@ -178,7 +181,7 @@ class Runner:
         self._endings: dict[str, Future[None]] = {}
 
     def run(self, run: Run) -> Outcome:
-        """Execute a run without a completion callback."""
+        """Execute a claimed run on this runner's database, and return its outcome."""
         with routing.DatabaseScope(self.using):
             return self.execute(Execution(run))
 
@@ -225,7 +228,10 @@ class Runner:
         self._end(execution, Deferred(DELAY_AFTER_CRASH, keeps_position=True))
 
     def _begin(self, execution: Execution) -> Parked | Deferred | None:
-        """Start the execution's clock. Return an outcome if the run must not be executed now."""
+        """Record the execution's start time, and return None if the run may execute.
+
+        Return `Deferred` if this worker is still executing it, or `Parked` if it has crashed too often.
+        """
         execution.started_at = time.monotonic()
         run = execution.run
         previous = self._executions.get(run.id) if run.crashes else None
@@ -336,7 +342,10 @@ class Runner:
         return context
 
     def _defer_or_raise(self, execution: Execution, error: BaseException) -> Outcome:
-        """Defer a run that cannot continue here and now. Any other error is a crash, and is raised."""
+        """Return an outcome that defers the run if `error` means that it can continue later or elsewhere.
+
+        Report any other error as a crash, and raise it.
+        """
         if isinstance(error, LockedOut):
             return Deferred(0, forgiven=1, keeps_position=True)
         if isinstance(error, WorkerStopping):
@@ -351,7 +360,11 @@ class Runner:
         raise error
 
     def _end(self, execution: Execution, outcome: Outcome) -> Future[bool] | None:
-        """Hand the outcome to the writer. Return a future for the write if `task_finished` must follow."""
+        """Hand the run's outcome to the writer.
+
+        If the caller must send `task_finished` afterwards, return a future that says whether the outcome was
+        stored. Otherwise return None.
+        """
         execution.end()
         execution.outcome = outcome
         ending = Ending(execution.fence, outcome)
@@ -373,7 +386,10 @@ class Runner:
         return written
 
     def _send_task_finished(self, execution: Execution, was_owned: bool) -> None:
-        """Send `task_finished` before marking the run as done, so that a stopping worker waits for it."""
+        """Send `task_finished` if the outcome was stored, then tell the worker that the execution is over.
+
+        In that order, a stopping worker waits for the signal's receivers.
+        """
         stored = WorkflowStatus.objects.using(self.using).filter(pk=execution.run.id)
         try:
             if not was_owned:

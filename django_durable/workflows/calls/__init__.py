@@ -1,1 +1,1 @@
-"""The durable calls other than steps."""
+"""The calls other than steps that a workflow records in its history, like sleep(), send() and enqueue()."""

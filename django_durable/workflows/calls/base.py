@@ -73,7 +73,10 @@ def find_database(workflow_id: str, known: str | None = None) -> str:
 
 
 def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
-    """Group the ids by database. There is always at least one group."""
+    """Return the runs' ids, grouped by database alias.
+
+    Without runs, return an empty group for the current one.
+    """
     groups: dict[str, list[str]] = {}
     for run, using in zip(runs, find_databases(runs), strict=True):
         groups.setdefault(using, []).append(run.id)
@@ -81,7 +84,10 @@ def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
 
 
 def add_database_hint(error: E, using: str) -> E | WorkflowNotFound:
-    """If the error is a WorkflowNotFound, add a hint that a body can only reach runs in its own database."""
+    """Return the error, replacing a WorkflowNotFound with a more helpful one if there are several databases.
+
+    The new error explains that a workflow function can only reach runs in its own database.
+    """
     if not isinstance(error, WorkflowNotFound) or not routing.has_several():
         return error
     return WorkflowNotFound(
@@ -142,7 +148,10 @@ def build_checkpoint(
 
 
 def record_result(context: WorkflowContext, number: int, name: str, result: Any) -> Any:
-    """Record and return the result of a call that has no side effect. It is a value or a `Raised`."""
+    """Record and return the result of a call that has no side effect.
+
+    `result` is the call's value, or its error wrapped in `Raised`.
+    """
     if not isinstance(result, Raised):
         context.record(build_checkpoint(context, number, name, result))
         return result
@@ -153,7 +162,7 @@ def record_result(context: WorkflowContext, number: int, name: str, result: Any)
 
 
 def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Operation:
-    """Read a value that may change, and record it. This takes one step number."""
+    """Call `read()` and record its value as one step, so that every replay gets that same value."""
     return record_call(
         context,
         name,
@@ -164,7 +173,10 @@ def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Ope
 def build_change(
     context: WorkflowContext, number: int, name: str | None, statement: str, params: Mapping[str, Any]
 ) -> Change:
-    """Build a write whose statement also inserts the call's checkpoint, unless `name` is None."""
+    """Build a write for the named SQL statement, which both makes a call's change and inserts its checkpoint.
+
+    If `name` is None, no checkpoint is inserted.
+    """
     call = {
         "step": number,
         "name": name,
@@ -245,7 +257,10 @@ def transact(
 
 
 def guarded(act: Callable[[], R], *, own_row_first: bool = True) -> R:
-    """Call `act`. Inside a step, do so in a transaction that commits only if the run is still owned."""
+    """Call `act` and return its value.
+
+    Inside a step, it runs in a transaction that commits only if this worker still owns the step's run.
+    """
     context = enclosing_workflow()
     if context is None or current() is not None:
         return act()
@@ -258,7 +273,10 @@ def depth(using: str) -> int:
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """Run a command such as `retry`. Inside a body it is a step, and happens exactly once."""
+    """Call `act`, which performs a command such as `retry`, and return its result converted by `becomes`.
+
+    Inside a workflow function, the command is recorded as a step, and happens exactly once.
+    """
     if is_plain_call():
         return becomes(act())
     return perform(f"{verb}()", lambda: converted(_begin(verb, act), becomes))
@@ -277,9 +295,9 @@ def _begin(verb: str, act: Callable[[], Any]) -> Operation:
 
 
 def change_each(runs: Sequence[RunAddress], command: Callable[..., Changes]) -> list[str]:
-    """Call `command(ids, using=…)` once for each database, and return all ids that it changed.
+    """Call `command(ids, using=…)` once for each database, and return the ids of all runs that it changed.
 
-    This serves `Handle` and `control`, which raise an exception if they are given one run and it is refused.
+    If only one run is given and the command refuses to change it, raise an exception that says why.
     """
     changed: list[str] = []
     for using, ids in by_database(runs).items():
@@ -291,7 +309,10 @@ def change_each(runs: Sequence[RunAddress], command: Callable[..., Changes]) -> 
 
 
 def cancel(runs: Sequence[RunAddress], *, reason: str, cascade: bool) -> Any:
-    """Cancel runs, as a step inside a body. The caller's own run ends last, by raising Cancel."""
+    """Cancel runs and return their ids. Inside a workflow function, this is a recorded step.
+
+    If the calling run is among them, cancel the others first, and then raise Cancel to end it.
+    """
     context = current()
     ids = [run.id for run in runs]
     own = None if context is None else context.run.id

@@ -86,7 +86,10 @@ def _enqueue(name: str, options: Options, call: Call) -> Handle:
 def enqueue_unrecorded(
     name: str, options: Options, call: Call, headers: Mapping[str, Any] = NO_HEADERS, **kept: Any
 ) -> EnqueueResult:
-    """Enqueue a run that is not a child. Extra keyword arguments are passed to `enqueue_one()`."""
+    """Enqueue a run without recording the call in a workflow's history, or making the run its child.
+
+    Extra keyword arguments are passed to `enqueue_one()`.
+    """
     given = enqueue_runs.encoded(name, call)
     context = enclosing_workflow()
     insert = partial(enqueue_runs.enqueue_one, name, options, given, headers=headers, **kept)
@@ -178,7 +181,10 @@ def _start(
 
 
 def inherit_rows(context: WorkflowContext, options: Options) -> Options:
-    """Add the parent's `about` rows to a child's options, except with on_duplicate="follow"."""
+    """Return a child's options, adding the model rows that its parent is linked to by the `about` option.
+
+    A run with on_duplicate="follow" is shared by many callers, so its options stay unchanged.
+    """
     keys = read_row_keys(context.run.headers)
     if not keys or options.on_duplicate == "follow":
         return options

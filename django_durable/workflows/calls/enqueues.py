@@ -52,7 +52,10 @@ from django_durable.workflows.runtime.guards import warn_about_arguments
 
 
 def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]:
-    """Add a suffix such as ".2" to repeated fingerprints, so that identical calls get distinct keys."""
+    """Return the fingerprints with a suffix such as ".2" on repeats, so that each is a distinct key.
+
+    `seen` counts how often each fingerprint has occurred so far, and is updated.
+    """
     keys = []
     for fingerprint in fingerprints:
         seen[fingerprint] += 1
@@ -61,12 +64,12 @@ def number_repeats(fingerprints: Iterable[str], seen: Counter[str]) -> list[str]
 
 
 def are_same_calls(keys: list[str], others: list[str]) -> bool:
-    """Return whether two lists of keys stand for the same arguments, ignoring how repeats are numbered."""
+    """Return whether two lists of argument fingerprints are equal, ignoring repeat suffixes like ".2"."""
     return [key[:LENGTH] for key in keys] == [key[:LENGTH] for key in others]
 
 
 class Enqueue(NamedTuple):
-    """One call that enqueues runs of the workflow `name`."""
+    """Describes one enqueue(), enqueue_many() or debounce() of the workflow `name`, made inside a run."""
 
     step_name: str
     name: str
@@ -83,7 +86,11 @@ class Enqueue(NamedTuple):
             return None
 
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
-        """Return the calls' fingerprint, preferring an older form of it that appears in `recorded`."""
+        """Return a hash of the workflow's name, any chosen run id, and the JSON arguments in `texts`.
+
+        If `recorded` has the hash only in an older form, such as under a previous SECRET_KEY, return that
+        form.
+        """
         chosen_id = None if self.options is None else self.options.id
         fingerprints = with_copies(iter_fingerprints(self.name, chosen_id, *texts))
         current = next(fingerprints)
@@ -92,7 +99,7 @@ class Enqueue(NamedTuple):
         return next((each for each in fingerprints if each in recorded), current)
 
     def get_value(self, ids: list[str]) -> Any:
-        """Return the value of the call, given the ids of its runs."""
+        """Return this enqueue's result: all run ids for enqueue_many(), otherwise the only one."""
         return ids if self.step_name == ENQUEUE_MANY else ids[0]
 
     def build_checkpoint(self, context: WorkflowContext, number: int, ids: list[str]) -> Checkpoint:
@@ -101,7 +108,10 @@ class Enqueue(NamedTuple):
 
 
 def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
-    """Enqueue once, taking one step number. Return the run's id, or a list of ids for `enqueue_many`."""
+    """Enqueue runs as one recorded step, which a replay doesn't repeat.
+
+    The operation returns the run's id, or a list of ids for `enqueue_many`.
+    """
     number, recorded = context.begin_call(enqueue.step_name, title=enqueue.step_name, waits=False)
     if recorded is None:
         context.awaited.has_new_starts = True
@@ -159,8 +169,9 @@ def _enqueue_in_workflow(
 def _start_children(
     context: WorkflowContext, enqueue: Enqueue, number: int, to_write: Callable[[Checkpoint], Checkpoint]
 ) -> Any:
-    """Insert children in the writer's batch, or in a separate transaction if their ids may be taken.
+    """Insert the child runs and the enqueue's checkpoint. Return the run's id, or all ids for enqueue_many().
 
+    They join the writer's shared batch if possible, but get a separate transaction if their ids may be taken.
     An insert waits for any open transaction that has inserted the same id, which a batch must never do.
     """
     options = enqueue.options
@@ -184,7 +195,7 @@ def _start_children(
 
 
 def _submit(context: WorkflowContext, children: Children) -> bool:
-    """Hand children to the writer. Return False if they are rejected, as when a retry finds their ids taken.
+    """Submit new child runs to the writer. Return False if it rejects them, as when their ids already exist.
 
     A sync workflow doesn't wait to find out. If they are rejected, its body starts over instead.
     """
@@ -297,7 +308,10 @@ class TaskState:
         }
 
     def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
-        """Register an enqueue of this execution, and return a unique key for each run that it asks for."""
+        """Note that the task enqueued runs at `step`.
+
+        Return their fingerprints, numbering repeats so that identical calls get distinct keys.
+        """
         with self._lock:
             self.last_step = max(self.last_step, step)
             return number_repeats(fingerprints, self._seen)
@@ -312,13 +326,13 @@ class TaskState:
         return row.step <= self.suspended_after or not self._awaited.isdisjoint(self._ids[row.step])
 
     def runs_at(self, step: int) -> dict[str, str]:
-        """Return the ids of all runs that earlier executions enqueued at this step, by key."""
+        """Return {argument fingerprint: run id} for runs that earlier executions enqueued at this step."""
         fingerprints = self.fingerprints[step]
         return fingerprints.earlier | dict(zip(fingerprints.keys or (), self._ids[step], strict=False))
 
     @cached_property
     def runs(self) -> dict[str, str]:
-        """The ids of all runs that earlier executions enqueued, by key."""
+        """Maps argument fingerprints to the ids of runs that earlier executions of the task enqueued."""
         return {key: run for step in self._rows for key, run in self.runs_at(step).items()}
 
     @cached_property

@@ -53,7 +53,10 @@ def set_event(key: str, value: Any) -> DurableCall:
 
 
 def set_from_step(key: str, value: Any) -> None:
-    """Set an event if the run is still owned. This is not recorded, so a repeated step sets it again."""
+    """Set an event from inside a step, provided that this worker still owns the run.
+
+    The call is not recorded, so a repeated step sets the event again.
+    """
     context = enclosing_workflow() or required("set_event()")
     change = base.build_unrecorded_change(context, "insert_event", _build_params(context, key, value))
     with context.joining() as write:

@@ -160,9 +160,10 @@ def _wait_first(
     timer: tuple[int, float] | None,
     known: str | None,
 ) -> Operation:
-    """Wait, and return what came first in its recorded form: a run's id, {"topic": …} or None.
+    """Wait for the first run to end or message to arrive, and record which it was.
 
-    `known` is the id of the first run to end, if an earlier poll has already shown that.
+    Return the run's id, {"topic": …} for a message, or None on timeout. `known` is the id of the first run to
+    end, if an earlier poll has already shown that.
     """
     recorded = context.find(number, WAIT_FIRST)
     if recorded is not None:

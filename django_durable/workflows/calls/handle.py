@@ -103,7 +103,7 @@ def get_address(run: AnyRun) -> RunAddress:
 
 
 def get_addresses(runs: AnyRun | Iterable[AnyRun]) -> list[RunAddress]:
-    """Return the addresses of one or several runs."""
+    """Return a `RunAddress` (the id, and the database if known) for each of one or several runs."""
     return [get_address(run) for run in to_list("run id", runs)]
 
 
@@ -117,7 +117,10 @@ def to_list(kind: str, given: Any) -> list[Any]:
 
 
 class Handle(Generic[R]):
-    """A reference to a run whose result has the type `R`. Each access queries the database."""
+    """A reference to a run whose result has the type `R`.
+
+    Its status and result are queried on each access.
+    """
 
     def __init__(self, id: AnyRun, using: str | None = None) -> None:
         self.id = get_run_id(id)
@@ -215,7 +218,7 @@ class Handle(Generic[R]):
         return perform("steps()", lambda: records.at_once(lambda: read_steps(self.record.id, self.using)))
 
     def follow_ups(self) -> list[Handle]:
-        """Return the runs that were enqueued because this one ended badly: its undo and failure handlers."""
+        """Return handles for the undo and failure-handler runs that were enqueued for this run."""
         check_outside_workflow("follow_ups()")
         return perform("follow_ups()", lambda: records.at_once(self._read_follow_ups))
 
@@ -232,7 +235,10 @@ class Handle(Generic[R]):
     def fork(
         self, from_step: int | None = 1, *, new_id: str | None = None, app_version: str | None = None
     ) -> Handle[R]:
-        """Start a copy that keeps the results before `from_step`, or all results if that is None."""
+        """Enqueue a copy of this run, and return its handle.
+
+        The copy reuses the recorded results of the steps before `from_step`, or of all steps if that is None.
+        """
         fork = partial(commands.fork, from_step=from_step, new_id=new_id, app_version=app_version)
         return calls.as_step("fork", lambda: self._apply(fork), lambda ids: Handle(ids[0], self._using))
 

@@ -130,7 +130,10 @@ def _recv(
 
 
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
-    """Receive and record the oldest message. The branches of an async body share one query for the topics."""
+    """Receive, record and return the oldest message on the awaited topic. Return `wait` if there is none.
+
+    The asyncio tasks of an async body share one query for the topics that have messages.
+    """
     (topic,) = wait.mailboxes
     mailbox = context.mailbox
     if context.is_async and time.monotonic() >= mailbox.expires_at:

@@ -1,4 +1,4 @@
-"""Decides whether a parent of many runs keeps its slot while it waits for the next of them.
+"""Decides whether a run with many children stays in its worker slot or is suspended while it awaits one.
 
 Each suspension costs a replay, which takes longer the more children there are. A parent that was suspended
 after every child would therefore need quadratic time.
@@ -22,7 +22,10 @@ MAX_SECONDS = 2.0
 
 
 class Patience:
-    """Decides how long a parent keeps its slot during one wait. Create it when the wait begins."""
+    """Decides how long a run that waits for other runs keeps its worker slot before it is suspended.
+
+    Create an instance at the start of each wait.
+    """
 
     def __init__(self, context: WorkflowContext) -> None:
         self._context = context

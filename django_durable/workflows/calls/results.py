@@ -64,7 +64,7 @@ logger = logging.getLogger("django_durable.result")
 
 
 class RunResult(NamedTuple):
-    """The status of a run, with its payloads if it has ended."""
+    """The status of a run, with its serialized output or error if it has ended."""
 
     id: str
     status: str
@@ -80,7 +80,7 @@ class RunResult(NamedTuple):
 
     @property
     def has_result(self) -> bool:
-        """Whether the run has ended, and its payloads were read."""
+        """Whether the run has ended, and its output or error, if it has any, has been loaded."""
         return self.has_ended and (not self.size or self.output is not None or self.error is not None)
 
     def outcome(self) -> Any:
@@ -105,9 +105,9 @@ class RunResult(NamedTuple):
 
 
 def read_results(ids: Sequence[str], using: str, most: float = math.inf) -> dict[str, RunResult]:
-    """Return the runs that exist, in order of completion.
+    """Return {id: RunResult} for those of the runs that exist, in order of completion.
 
-    Payloads are read only if all have ended, and together they have at most `most` bytes.
+    Outputs and errors are loaded only if all runs have ended, and together they have at most `most` bytes.
     """
     params = _build_params(ids, most)
     return {row[0]: RunResult(*row) for row in statements.fetch("select_results", params, using)}
@@ -150,7 +150,10 @@ def _load_payloads(context: WorkflowContext, runs: Sequence[RunResult]) -> dict[
 
 
 def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> None:
-    """Cache the polled runs for the body's next calls, unless it has tasks, which could change them."""
+    """Cache the polled statuses and results for the body's next result() and wait_first() calls.
+
+    Do nothing if the body has started asyncio tasks, which could retry or delete those runs in the meantime.
+    """
     if not context.numbering.has_tasks:
         ended = {run.id: run for run in found.values() if run.has_ended}
         context.awaited.remember(ended, found.keys() - ended.keys())
@@ -173,7 +176,7 @@ def _take_remembered(context: WorkflowContext, workflow_id: str) -> RunResult | 
 
 
 def _count_final_bytes(found: dict[str, RunResult]) -> int:
-    """Return the size of the payloads, or 0 while a run is still active."""
+    """Return the total size in bytes of the runs' outputs and errors, or 0 if any run hasn't ended."""
     return sum(run.size for run in found.values()) if all(run.has_ended for run in found.values()) else 0
 
 
@@ -199,7 +202,10 @@ def check_not_own_run(context: WorkflowContext | None, ids: Sequence[str], call:
 def find_runs_behind(
     context: WorkflowContext | None, ids: Sequence[str]
 ) -> dict[str, exceptions.InvalidOption]:
-    """Find the runs that wait for their turn behind the caller's run. Return an error for each, by id."""
+    """Return {run id: error} for those of `ids` that can't start until the calling run has ended.
+
+    They are queued behind it under the same key, so waiting for them would be a deadlock.
+    """
     if context is None:
         return {}
     # The headers are those of the claim. An ordinary run gets its turn later, when another one follows it.
@@ -261,7 +267,7 @@ def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: fl
 
 
 def _explain_wait(workflow_id: str, using: str) -> None:
-    """Log a warning if the wait needs an operator, such as when no worker runs or the queue is paused."""
+    """Log why the awaited run is stuck if it needs help, as when no worker runs or its queue is paused."""
     for reason in why_waiting(workflow_id, using):
         if reason.todo:
             logger.warning("result() is still waiting for run %s: %s", workflow_id, reason)
@@ -390,7 +396,7 @@ def _record_answers(context: WorkflowContext, answers: dict[ResultCall, RunResul
 def result_checkpoint(
     context: WorkflowContext, number: int, found: RunResult | Raised, workflow_id: str
 ) -> Checkpoint:
-    """Build the checkpoint for an awaited run's result. Its output is usually copied as it is."""
+    """Build the checkpoint that stores an awaited run's output or error in the waiting run's history."""
     run = context.run
     error = (
         add_database_hint(found.error, context.using)
@@ -415,7 +421,7 @@ def result_checkpoint(
 
 
 def record_results(context: WorkflowContext, checkpoints: Sequence[Checkpoint]) -> list[Any]:
-    """Record results, and return them as a replay would."""
+    """Write the checkpoints, and return each one's decoded value, or its error as `Raised`."""
     _record_in_batches(context, checkpoints)
     return list(map(decoded, checkpoints))
 

@@ -117,7 +117,7 @@ def sleep(delay: timedelta | float) -> DurableCall:
 
 
 def _only_replays(context: WorkflowContext, number: int) -> bool:
-    """Return whether the sleep ended before this execution began, so that the clock needn't be read."""
+    """Return whether the history shows that this sleep was over before the current execution began."""
     recorded = context.history.get(number)
     if recorded is None or recorded.name != SLEEP:
         return False

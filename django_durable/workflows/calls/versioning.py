@@ -38,7 +38,10 @@ def patch(name: str) -> Operation:
 
 
 def deprecate_patch(name: str) -> Operation:
-    """Skip the patch's marker in runs that have it. Use this once no run of the old branch is left."""
+    """Skip the checkpoint that patch(name) recorded here, if the run has one.
+
+    Replace patch() with this call once no run needs the code from before the patch.
+    """
     context, marker = _marker(name, "deprecate_patch()")
     recorded = context.history.get(context.numbering.next)
     if recorded is not None and recorded.name == marker:
@@ -66,7 +69,10 @@ def continue_as_new(args: tuple[Any, ...], kwargs: dict[str, Any]) -> NoReturn:
 
 
 def restart(context: WorkflowContext, given: ContinuedAsNew) -> Outcome:
-    """Reset the run for continue_as_new(). Suspend it briefly, so that it doesn't keep its slot forever."""
+    """Reset the run with the arguments of continue_as_new(), and return an outcome that suspends it briefly.
+
+    The suspension keeps a run that restarts forever from holding its worker slot.
+    """
     params = {"input": given.input, "serialization": given.serialization, "headers": given.headers}
     context.commit(Change(context.fence, "update_continued_as_new", params, Evidence.DELETION))
     return Waiting(Wait(until=context.run.started_at, purpose="its next round"))

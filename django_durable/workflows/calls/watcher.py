@@ -1,4 +1,4 @@
-"""Lets the branches of an async body wait for runs together, so that one poll serves them all."""
+"""Polls with a single query for all the runs whose results the asyncio tasks of one workflow are awaiting."""
 
 from __future__ import annotations
 
@@ -22,7 +22,10 @@ from django_durable.workflows.runtime.threads import on_thread, wait_uncancellab
 
 @dataclass(slots=True, eq=False)
 class ResultCall:
-    """A call that waits for a run. The future `value` can't be cancelled once it is being recorded."""
+    """One pending wait for another run's result.
+
+    The future `value` receives the result. It can't be cancelled once that result is being recorded.
+    """
 
     number: int
     run_id: str
@@ -33,7 +36,7 @@ class ResultCall:
 
 
 class Remaining(NamedTuple):
-    """What is left to wait for after a poll."""
+    """The state of the runs still awaited after a poll: their statuses, and the `Wait` to suspend on."""
 
     wait: Wait | None  # None if a timeout is too close for a suspension
     statuses: Sequence[str]
@@ -53,14 +56,17 @@ _watchers: dict[WorkflowContext, Watcher] = {}
 async def watch(
     context: WorkflowContext, poll: ResultPoll, call: ResultCall, on_cancel: Callable[[], None]
 ) -> Any:
-    """Wait until the call is recorded, and return its value. Raise Suspended if the run is suspended."""
+    """Wait until the awaited run's result is recorded, and return it.
+
+    Raise Suspended if the calling run is suspended first.
+    """
     if context not in _watchers:
         _watchers[context] = Watcher(context, poll)
     return await _watchers[context].wait(call, on_cancel)
 
 
 class Watcher:
-    """Polls for the waiting calls of one execution, and ends when none is left."""
+    """Polls in one asyncio task for all runs that an async workflow is awaiting, until it awaits none."""
 
     def __init__(self, context: WorkflowContext, poll: ResultPoll) -> None:
         self._context = context
@@ -162,7 +168,10 @@ class Watcher:
             self._wake()
 
     def _offer_suspension(self, wait: Wait) -> None:
-        """Register all calls as one waiting call, so the run is suspended if its other calls wait too."""
+        """Let the run be suspended until `wait` is over, if its other durable calls are waiting too.
+
+        For that check, all the calls that this watcher serves count as a single waiting call.
+        """
         branches = self._context.branches
         self._offered = wait
         branches.waits.append(wait)

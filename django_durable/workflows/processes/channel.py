@@ -126,7 +126,7 @@ class Target(NamedTuple):
 
 
 class IsolatedCall(NamedTuple):
-    """The input of the process: the code to call, its arguments, and its run."""
+    """What a worker sends to a task process for one call: the code to call, its arguments, and its run."""
 
     target: Target
     args: tuple[Any, ...]
@@ -141,7 +141,10 @@ class IsolatedCall(NamedTuple):
 
 
 class IsolatedResult(NamedTuple):
-    """The output of the process. `error` and `outage` are serialized."""
+    """What a task process sends back after a call: its value or its error.
+
+    `error` and `outage` are serialized.
+    """
 
     value: Any = None
     error: str | None = None

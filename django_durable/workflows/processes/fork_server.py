@@ -112,7 +112,11 @@ class ForkServer:
         return self._requests is not None
 
     def fork(self, sockets: Sequence[socket.socket]) -> None:
-        """Ask the server to fork a task process that uses these three sockets. Don't wait for it."""
+        """Ask the server to fork a task process, and return without waiting.
+
+        `sockets` are the new process's ends of the supervisor's socket, the message channel and the log
+        socket.
+        """
         descriptors = [each.fileno() for each in sockets]
         with self._lock:
             if self._requests is not None:
@@ -127,7 +131,10 @@ class ForkServer:
                 socket.send_fds(self._requests, [b"."], descriptors)
 
     def start_as_fork(self) -> None:
-        """Start the server as a fork of this process, which must be prepared for that and have no threads."""
+        """Start the server by forking this process.
+
+        Call `prepare_for_forks()` first, before starting any threads.
+        """
         ours, theirs = socket.socketpair()
 
         def serve_requests() -> None:
@@ -141,7 +148,10 @@ class ForkServer:
         self._requests = ours
 
     def start_as_interpreter(self, is_cancelled: Callable[[], bool]) -> None:
-        """Start a new interpreter, and wait for it to load the project. If it fails, nothing is started."""
+        """Start the server in a new Python interpreter, and wait for it to load the project.
+
+        If the interpreter exits instead, `is_started` stays False.
+        """
         requests = self._start()
         requests.settimeout(CHECK_INTERVAL)
         deadline = time.monotonic() + LOAD_TIMEOUT
@@ -212,7 +222,7 @@ def _describe_this_process() -> dict[str, Any]:
 
 
 def take_over() -> None:
-    """Become the fork server if a worker has started this process for that. Otherwise return.
+    """If a worker launched this process as its fork server, serve requests until exit. Otherwise do nothing.
 
     `run_queues` calls this, so the server gets whatever `manage.py` sets up under its `__main__` guard.
     """

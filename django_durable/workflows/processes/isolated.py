@@ -92,7 +92,10 @@ def _build_target(step: StepDeclaration) -> Target:
 
 
 def call_in_process(target: Target, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-    """Call the target in a task process, as the current step. Kill the process if the run is lost."""
+    """Call the target in a task process, as the current step, and return its value or raise its error.
+
+    Kill the process if the run's execution ends first, as when it is cancelled or another worker takes over.
+    """
     context = enclosing_workflow()
     pickled = _pickle_call(target, args, kwargs)
 
@@ -183,7 +186,7 @@ class ProcessEnding(NamedTuple):
 
     @property
     def interruption(self) -> str:
-        """What happened to a call that was interrupted, for messages."""
+        """A phrase for messages that says why the call was interrupted: a failed start or a stop signal."""
         if not self.has_started:
             return NOT_STARTED if self.was_forked else NO_FORK_SERVER
         return SIGNALLED
@@ -273,7 +276,10 @@ class ProcessCall:
         self._loan = SlotLoan(self._context, keeps_process=True)
 
     def run(self, pickled: bytes) -> ProcessEnding:
-        """Make the call. Return once the process is back in the pool, or it and its children have exited."""
+        """Send the pickled call to the task process, and return how it ended.
+
+        By then the process is back in the pool, or it and its children have exited.
+        """
         process = self._process
         is_kept = False
         running = [] if self._context is None else self._context.process_calls
@@ -299,7 +305,10 @@ class ProcessCall:
         return self._conclude(Exit(0) if is_kept else process.exit, is_late=not is_on_time)
 
     def _wait_for(self, *kinds: Kind) -> bool:
-        """Handle messages until one of these arrives or the process exits. Return False at the time limit."""
+        """Handle messages until one of `kinds` arrives or the process exits, and return True.
+
+        Return False if the call reaches its timeout first.
+        """
         process = self._process
         while not process.has_exited:
             if time.monotonic() >= self._began + self._soft_timeout:

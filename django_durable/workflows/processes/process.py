@@ -144,7 +144,10 @@ class WorkerLink:
 
     @property
     def is_in_fork(self) -> bool:
-        """Whether this is a process that the code has forked, which must not use the channel."""
+        """Whether the caller is in a child that the task's own code has forked.
+
+        Such a child must not message the worker.
+        """
         return os.getpid() != self._pid
 
     def send(self, kind: Kind, payload: bytes = b"", *, after: bytes = b"") -> None:
@@ -178,7 +181,7 @@ class WorkerLink:
 
 
 class ProcessLoan:
-    """Lends a run's slot from inside a task process, by asking the worker's thread that holds the slot."""
+    """Lets a waiting task process free its run's worker slot for other runs, by messaging the worker."""
 
     def __init__(self, worker: WorkerLink) -> None:
         self._worker = worker
@@ -203,7 +206,10 @@ class ProcessLoan:
 
 
 def create_loan() -> Loan:
-    """Return a `Loan` with which the current run can lend its slot, in a worker or in a task process."""
+    """Return a `Loan`, with which the current run can free its worker slot while it waits for a task.
+
+    This works both in a worker and in a task process.
+    """
     worker = _worker_link.get()
     if worker is None or worker.is_in_fork or threading.current_thread() is not threading.main_thread():
         return SlotLoan(enclosing_workflow())
@@ -211,7 +217,7 @@ def create_loan() -> Loan:
 
 
 class CallServer:
-    """The state that a task process keeps from one call to the next."""
+    """In a task process, receives the worker's calls, executes them and sends back the results."""
 
     def __init__(self, channel: socket.socket, logs: socket.socket) -> None:
         self._worker = WorkerLink(channel)
@@ -306,7 +312,10 @@ class CallServer:
         sys.stdout.flush()
 
     def _start(self, target: Target) -> float:
-        """Prepare the process if this is its first call. Start the call's timeout, and return the time."""
+        """Tell the worker to start the call's timeout, and return the monotonic start time.
+
+        On the process's first call, also set up logging and send `process_started`.
+        """
         import_module(target.module)
         self._calls += 1
         self._is_reused = target.limits.reuses_process
@@ -375,7 +384,7 @@ def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResul
 def _call_in_context(
     call: IsolatedCall, references: list[Reference], started: float, guard: WaitGuard
 ) -> Any:
-    """Call the code in the context of its step and run, as the worker would."""
+    """Restore the run's context, tenant and trace, call the step or task, and return its value."""
     from django_durable.runs.headers import restored
     from django_durable.runs.writer import Writer
 
@@ -449,9 +458,9 @@ async def _await_with_soft_timeout(
 
 @contextmanager
 def _interrupt_at(due: float, error: BaseException) -> Iterator[None]:
-    """Raise the error in the block at the monotonic time `due`, leaving the database usable.
+    """Raise `error` inside the block at the monotonic time `due`, leaving the database connections usable.
 
-    The worker sends a signal at that time, which leaves the process's only alarm to the code until then.
+    The worker sends SIGVTALRM at that time, so the task's own code is free to use SIGALRM until then.
     """
 
     def postpone() -> None:

@@ -93,7 +93,7 @@ def _prepare_for_formatter(handler: logging.Handler, record: logging.LogRecord) 
 
 
 class LogSender:
-    """The task process's end of the log socket."""
+    """Sends a task process's log records to its worker over a socket."""
 
     def __init__(self, worker: socket.socket) -> None:
         # The keys of each logger's diverted handlers, even if the project's code has removed them since.
@@ -123,7 +123,10 @@ class LogSender:
         self.record_keys()
 
     def record_keys(self) -> None:
-        """Remember the keys that identify the diverted handlers. Call this again after logging is set up."""
+        """For each forwarded log handler, store the key by which the worker finds its own copy.
+
+        Keys depend on a handler's configuration, so call this again after logging has been reconfigured.
+        """
         for owner in compat.get_loggers():
             for key, handler in _identify_handlers(owner).items():
                 if diversion := _get_diversion(handler):
@@ -137,7 +140,7 @@ class LogSender:
             self._worker.sendall(line.encode() + b"\n")
 
     def mark_end_of_call(self) -> bool:
-        """Send an end marker if the call has logged anything, and return whether it has."""
+        """If the current call has logged, tell the worker that its records are complete and return True."""
         with self._lock:
             if not self._has_sent:
                 return False
@@ -237,7 +240,10 @@ def _decode_arguments(args: Any) -> Any:
 
 
 class LogReceiver:
-    """Handles the records of one process on a thread, so that a slow handler can't delay its time limit."""
+    """Passes a task process's log records to the worker's handlers.
+
+    It uses its own thread, so that a slow handler can't keep the worker from enforcing the task's time limit.
+    """
 
     def __init__(self, process: socket.socket) -> None:
         self._process = process
@@ -248,7 +254,7 @@ class LogReceiver:
         self._thread.start()
 
     def use_current_context(self) -> None:
-        """Let filters and handlers see the caller's run and tenant."""
+        """Handle later log records in the caller's context, so that handlers see its run and tenant."""
         context = copy_context()
         handle = tenants.bind(_handle_line)
         self._handle: Callable[[bytes], None] = lambda line: context.run(handle, line)

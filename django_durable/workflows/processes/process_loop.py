@@ -25,7 +25,10 @@ _get_threads = cache(ClosingThreads)
 def call_async(
     function: Callable[[], Awaitable[Any]], using: str, guard: WaitGuard, *, is_reused: bool
 ) -> Any:
-    """Await the function. A reused process keeps its loop, because clients and locks are bound to it."""
+    """Run an async function on an event loop, and return its result.
+
+    A reused process keeps one loop for all calls, because the project's clients and locks may be bound to it.
+    """
 
     async def call() -> Any:
         asyncio.get_running_loop().set_default_executor(_get_threads(using, guard))
@@ -43,7 +46,7 @@ def call_async(
 
 
 def _lend_connections_until(ended: asyncio.Event) -> None:
-    """Give up the main thread's connections if a call of `asyncio.to_thread()` is waiting for one."""
+    """Until `ended` is set, close the main thread's spare connections whenever other code needs one."""
     if not ended.is_set():
         if is_connection_wanted() and (main_thread := compat.get_parent_executor()) is not None:
             main_thread.submit(lend_connections)

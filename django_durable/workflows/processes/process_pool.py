@@ -73,7 +73,10 @@ class TaskProcess:
 
     @property
     def exit(self) -> Exit:
-        """What the supervisor has reported, or the exit code 1 if it hasn't."""
+        """How the process ended, as reported by its supervisor process.
+
+        Without a report, the exit code is 1.
+        """
         reply = self._received[self._lifeline]
         return pickle.loads(reply) if reply else Exit(1)
 
@@ -129,7 +132,10 @@ class TaskProcess:
                 os.kill(self.pid, signal.SIGURG)
 
     def report_soft_timeout(self) -> None:
-        """Interrupt the call, with a signal that its code is unlikely to use."""
+        """Send SIGVTALRM, which makes the process raise the call's soft timeout.
+
+        Task code rarely uses that signal.
+        """
         if self.pid is not None:
             with suppress(ProcessLookupError):  # It has just exited.
                 os.kill(self.pid, signal.SIGVTALRM)
@@ -161,7 +167,10 @@ class TaskProcess:
         self._sockets.close()
 
     def _exchange(self, seconds: float) -> bool:
-        """Wait up to `seconds` to read or write, and return whether either was possible."""
+        """Wait up to `seconds` for the process's sockets, then buffer incoming data and send pending data.
+
+        Return whether any socket was ready.
+        """
         events = self._poll.poll(max(seconds, 0) * 1000)
         for descriptor, _ in events:
             end = self._open[descriptor]
@@ -265,7 +274,10 @@ class ProcessPool:
         return max(map(measure_resident_memory, pids), default=0)
 
     def forget(self) -> None:
-        """Close the sockets that a fork has inherited. They would keep a dead worker's processes alive."""
+        """Empty the pool in a forked child of the worker, and close the inherited sockets.
+
+        Left open, they would keep the task processes alive after the worker has died.
+        """
         for process in self._all:
             process.close()
         self._all = set()

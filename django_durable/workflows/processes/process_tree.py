@@ -1,4 +1,4 @@
-"""Finds the descendants of a process, and measures their memory. Only Linux has the files for this."""
+"""Finds the descendants of a process and measures their memory, by reading Linux's /proc."""
 
 from __future__ import annotations
 

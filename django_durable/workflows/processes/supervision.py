@@ -81,7 +81,7 @@ def _adopt_orphans() -> None:
 
 
 def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) -> None:
-    """Kill the child when the lifeline closes, or when it exceeds its current memory limit."""
+    """Kill the task process when it exceeds its memory limit or the worker closes `lifeline`."""
     inbox = Inbox(lifeline)
     limit = 0
     pause = 0.0
@@ -106,7 +106,10 @@ def _guard(lifeline: socket.socket, child: int, out_of_memory: threading.Event) 
 
 
 def _kill_descendants(child: int, *, spare_daemons: bool) -> None:
-    """Kill and reap the descendants of `child`. A daemon is a process that has left its session."""
+    """Kill and reap the descendants of `child`.
+
+    With `spare_daemons`, keep those that have left its session.
+    """
     with suppress(ProcessLookupError, PermissionError):
         os.killpg(child, signal.SIGKILL)
     has_killed = True

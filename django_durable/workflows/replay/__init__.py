@@ -1,1 +1,1 @@
-"""Matches the calls of a body with its recorded history."""
+"""Matches the calls that a workflow function makes with those recorded in its run's history."""

@@ -83,7 +83,7 @@ class Branches:
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
 
     def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
-        """Return the branches that wait in one of these functions, outside any durable call."""
+        """Return the branches whose asyncio task awaits one of `functions`, outside any durable call."""
         return {
             branch
             for task, scope in self.get_unfinished().items()
@@ -238,7 +238,7 @@ class ResultOrder:
         self._skip_timer: asyncio.TimerHandle | None = None
 
     def has(self, number: int) -> bool:
-        """Return whether the history shows that the call has ended."""
+        """Return whether the history shows that the call with this step number has ended."""
         return number in self._indexes
 
     def get_index(self, numbers: Sequence[int]) -> int:
@@ -257,14 +257,14 @@ class ResultOrder:
 
     @property
     def is_replaying(self) -> bool:
-        """Whether a recorded call has been made, and its result hasn't been delivered yet."""
+        """Whether the body has repeated a recorded call, and is still waiting to be given its result."""
         return bool(self._replaying) or (bool(self._waiters) and self._waiters[0].order < UNRECORDED)
 
     @contextmanager
     def replaying(self, index: int) -> Iterator[None]:
-        """Hold back all later results until the call that is replayed in the block has its result.
+        """Hold back the results recorded after position `index` until the block's replayed call has its own.
 
-        It may have to load its result first, or wait to be cancelled again.
+        That call may first have to load its result, or wait for the body to cancel it as it did originally.
         """
         task = current_task()
         self._replaying[task] = index

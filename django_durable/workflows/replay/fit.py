@@ -98,7 +98,10 @@ class Fit:
             raise self._context.broken_by
 
     def check_branches(self) -> None:
-        """Before a body ends or is suspended, check that it has started all recorded branches."""
+        """End the execution if the history has calls of an unstarted asyncio task or `keyed()` block.
+
+        This is checked before the body ends or is suspended.
+        """
         started = self._context.numbering.branches
         self._stop_at_first(
             row
@@ -108,7 +111,10 @@ class Fit:
         )
 
     def check_end(self) -> None:
-        """Compare a body that has returned with its history. If it only made fewer calls, log a warning."""
+        """After the body has returned, check for recorded calls that it didn't repeat.
+
+        A skipped asyncio task or patch() ends the execution with an error. Other skipped calls log a warning.
+        """
         context = self._context
         self.check_branches()
         if context.broken_by is not None:
@@ -150,7 +156,10 @@ class Fit:
         return not (context.branches.has_cancelled_task if owner is None else owner.was_cancelled)
 
     def _find_owner(self, row: StoredCheckpoint) -> Branch | None:
-        """Return the branch that recorded this call, or its nearest started ancestor, or None."""
+        """Return the branch (the body, an asyncio task or a `keyed()` block) that recorded this call.
+
+        If this replay hasn't started that branch, return its nearest ancestor that has started, or None.
+        """
         return None if row.step >= FIRST else self._context.numbering.find_nearest(get_branch_name(row.key))
 
     @cached_property

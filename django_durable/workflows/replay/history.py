@@ -98,7 +98,7 @@ class HistoryCache:
 
 
 def read_short_histories(workflow_ids: Sequence[str], using: str) -> dict[str, dict[int, StoredCheckpoint]]:
-    """Return the checkpoints of those runs whose history is short, with one query."""
+    """Return {run id: checkpoints by step} with one query, omitting runs with many or large checkpoints."""
     params = {"ids": text_array(workflow_ids), "most": FEW_STEPS + 1, "large": SMALL}
     histories: dict[str, dict[int, StoredCheckpoint]] = {}
     long = set()

@@ -60,7 +60,10 @@ class Branch:
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
-        """Create the branch of a new task; `in_order` says whether its start order is deterministic."""
+        """Create and return the branch for an asyncio task that this branch starts with the function `kind`.
+
+        `in_order` says whether the task starts in the same order in every replay.
+        """
         self.tasks += 1
         self.kinds[kind] = self.kinds.get(kind, 0) + 1
         name = f"{self.name}/{kind}.{self.kinds[kind]}"
@@ -84,7 +87,7 @@ def get_old_number(path: tuple[int, ...], call: int) -> int:
 
 
 class OldNumbers:
-    """Numbers the calls of a run that has tasks and began under an older release."""
+    """Numbers the calls of a run from an older release, which gave each asyncio task its own numbers."""
 
     def peek(self, branch: Branch, call: int) -> StepNumber:
         return StepNumber(get_old_number(branch.path, call))
@@ -123,12 +126,18 @@ class NumbersInOrder:
         return number
 
     def _find_unkeyed(self, branch: Branch, call: int) -> int | None:
-        """Find a call that the body made before it had branches. Such checkpoints have no key."""
+        """Return the step number of a call that the body recorded before it had other branches, or None.
+
+        Such a checkpoint has no key, and its number is simply the call's position in the body.
+        """
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
 
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
-        """Return the number of an unfinished wait. Only its timer is recorded, under the next number."""
+        """Return the step number of a waiting call of which only the timeout is recorded so far, or None.
+
+        The timeout's checkpoint has the number after the call's own.
+        """
         timer = self._recorded.get(branch.build_key(call + 1))
         recorded = None if timer is None else self._history.get(timer)
         return recorded.step - 1 if recorded is not None and recorded.name in TIMERS else None
@@ -197,7 +206,10 @@ class Numbering:
 
     @property
     def branch(self) -> Branch:
-        """The branch of the calling code."""
+        """The `Branch` that numbers the caller's durable calls.
+
+        It belongs to the current asyncio task or `keyed()` block, or else to the workflow function itself.
+        """
         scope = self._scope
         return self.body if scope is None else self._find_branch(scope)
 
@@ -217,12 +229,12 @@ class Numbering:
 
     @property
     def _scope(self) -> TaskScope | None:
-        """The current scope in an async body or a `keyed()` block, else None."""
+        """The caller's `TaskScope` in this run's async body or in one of its `keyed()` blocks, else None."""
         scope = scope_here.get()
         return scope if scope is not None and scope.numbering is self else None
 
     def start_task(self, starter: TaskScope, kind: str) -> TaskScope:
-        """Create and return the scope of a task that the calling code is starting."""
+        """Return a `TaskScope` with a new branch for an asyncio task that runs the function `kind`."""
         self._settle(starter, kind)
         parent = self._find_branch(starter, kind)
         branch = parent.started(kind, in_order=not compat.is_called_by_as_completed())
@@ -280,7 +292,11 @@ class Numbering:
         return branch
 
     def _resume_task(self, caller: Branch, kind: str, starting: str | None) -> Branch | None:
-        """Start and return the caller's next recorded branch, if it is due and has the function `kind`."""
+        """Recreate and return the branch that Python 3.11 recorded for the task of an `asyncio.wait_for()`.
+
+        Return None unless the next thing in the caller's history is a task of the function `kind`. If
+        `starting` is given, that task must also have a recorded subtask of that function.
+        """
         recorded = self._recorded
         name = recorded.find_next_task(caller) or ""
         stem, _, index = name.rpartition(".")
@@ -299,7 +315,7 @@ class Numbering:
         return self.branches.get(name)
 
     def keyed(self, key: str) -> Branch:
-        """Return the branch of the calls under this key."""
+        """Return the branch that numbers the calls in `keyed(key)` blocks, creating it on first use."""
         name = "=" + key.replace("%", "%25").replace("/", "%2F")
         path = (0, int.from_bytes(hashlib.sha256(key.encode()).digest()[:8], "big"))
         return self.branches.setdefault(name, Branch(name, path=path))
@@ -336,7 +352,7 @@ class Numbering:
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """Return the step numbers taken from position `ordinal` on, in order."""
+        """Return the step numbers assigned in this execution, in order, except the first `ordinal - 1`."""
         return list(self._order or ())[ordinal - 1 :]
 
     def numbers(self, ordinals: tuple[int, ...]) -> list[int]:
@@ -354,7 +370,11 @@ class WaitFor(NamedTuple):
 
 @dataclass(slots=True, eq=False)
 class TaskScope:
-    """Links an asyncio task to its branch. The first task that makes a durable call owns the scope."""
+    """Links an asyncio task to the `Branch` that numbers its durable calls.
+
+    Other tasks may inherit the scope through a context variable, but only the first to make a call may use
+    it.
+    """
 
     numbering: Numbering
     branch: Branch

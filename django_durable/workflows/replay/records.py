@@ -39,9 +39,10 @@ class NonBlocking(NamedTuple):
 
 
 class OnLoop(partial[Awaitable[Any]]):
-    """A durable call that is awaited directly on the event loop. Its one argument is `on_cancel`.
+    """A durable call that is awaited directly on the event loop, without a thread.
 
-    An operation of an async body may also yield one as its last request.
+    The driver calls it with a callback, `on_cancel`, to invoke if the call is cancelled. An `Operation` of an
+    async body may also yield one, as the last thing that it waits for.
     """
 
 
@@ -98,7 +99,10 @@ class EndOfHistory(ControlFlow):
 
 
 def replayed(recorded: StoredCheckpoint) -> Any:
-    """Decode a checkpoint of the history, after loading its result if that was left out."""
+    """Return a checkpoint's value, or its error as `Raised`.
+
+    A large result is first loaded from the database.
+    """
     return decoded(recorded if recorded.later is None else recorded.later())
 
 
@@ -115,7 +119,7 @@ def as_replayed(value: Any, output: str, tag: str) -> Any:
 
 
 def raised(error: BaseException, record: str, number: int) -> Raised:
-    """Return the error as a replay would raise it from `record`."""
+    """Return a `Raised` with the error as a replay would rebuild it from its serialized `record`."""
     return Raised(as_recorded(error, record), (number,))
 
 

@@ -1,1 +1,1 @@
-"""The state and the threads in which a body executes."""
+"""The state, threads and asyncio tasks with which a workflow function executes."""

@@ -38,10 +38,10 @@ class AwaitedRuns:
         return [run_id] if position is None else self.children[position : position + count]
 
     def get_step_to_retry(self, step: int, history: Container[int]) -> int:
-        """Return the step that a retry drops for a cancelled call.
+        """Return which checkpoint a retry must delete for the failed or cancelled call at `step`.
 
-        If the call has started a child and recorded its result, that is the result. Dropping the start would
-        execute a second child, and still replay the result of the first.
+        That is normally `step`. If the call has started a child and recorded its result, it is the result's
+        number: deleting the start would execute a second child, and still replay the result of the first.
         """
         result = self.result_steps.get(step, step)
         return result if result in self.recorded or result in history else step

@@ -119,7 +119,7 @@ around_steps: list[Callable[[StepContext], AbstractContextManager[None]]] = []
 
 
 class running_step:
-    """A context manager for the body of a step."""
+    """A context manager that makes `step` the current step, and runs the tracing and test hooks around it."""
 
     __slots__ = ("_around", "_context", "_step", "_token")
 
@@ -345,7 +345,10 @@ class WorkflowContext:
 
     @contextmanager
     def waiting_for(self, obstacle: Obstacle) -> Iterator[None]:
-        """Mark the run as waiting for this obstacle during the block, so that the worker can report it."""
+        """During the block, note that the run is waiting for a resource such as a connection or a process.
+
+        The worker uses the note to report why the run isn't making progress.
+        """
         wait = (obstacle, time.monotonic())
         self.obstacles.append(wait)
         try:
@@ -377,9 +380,10 @@ class WorkflowContext:
         return number, self.find(number, name)
 
     def take_number(self, *, waits: bool = True) -> StepNumber:
-        """Return the next step number, once the earlier writes are committed.
+        """Assign and return the next step number.
 
-        A call whose only effect is a write needn't wait for them.
+        If an error has ended the execution, raise it. Otherwise, first wait for earlier writes to commit. A
+        call whose only effect is a write can pass `waits=False`.
         """
         if threading.get_ident() not in self.threads:
             raise exceptions.AnotherThread(self.run.id)
@@ -436,10 +440,10 @@ class WorkflowContext:
         return receipt
 
     def commit(self, write: Write, suspension: Wait | None = None) -> Any:
-        """Hand a write to the writer, wait for its commit, and return its answer or raise its error.
+        """Hand a write to the writer, wait for its commit, and return its result or raise its error.
 
-        With `suspension`, the same batch tries to suspend the run, unless that wait is over. If it does,
-        raise Suspended.
+        `suspension` describes what the run is waiting for. If that hasn't happened yet, the same batch may
+        also suspend the run, in which case this method raises Suspended.
         """
         receipt = Receipt(write, is_awaited=True)
         if suspension is None or not self.suspends_early:
@@ -458,7 +462,7 @@ class WorkflowContext:
 
     @contextmanager
     def joining(self) -> Iterator[Callable[[Write], Any]]:
-        """Yield a function that writes in the open transaction, or commits the write if none is open."""
+        """Yield a function that executes a write in the caller's open transaction, or else commits it."""
         with self.writer.joining() as join:
             yield lambda write: join(write) if connections[self.using].in_atomic_block else self.commit(write)
 
@@ -514,7 +518,10 @@ class WorkflowContext:
         self.failures.add(error, self.numbering.ordinals(steps), self.calls)
 
     def get_failure_origin(self, error: BaseException) -> FailureOrigin | None:
-        """Return the steps that a retry must drop, including calls cancelled because of the failure."""
+        """Return the recorded steps that a retry must delete after this error, or None if no step caused it.
+
+        They include the calls that were cancelled because of the failure.
+        """
         origin = self.failures.find_origin(error, self.calls)
         if origin is None:
             return None

@@ -73,7 +73,7 @@ def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
 
 
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
-    """Run a durable call and return its value, or a coroutine if it is async or made through `twin`.
+    """Run a durable call and return its value. If the caller must await the call, return a coroutine instead.
 
     `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` is
     the name of the async variant for error messages. It defaults to the call's name with the prefix `a`.
@@ -150,7 +150,10 @@ def is_on_loop() -> bool:
 
 
 def twin(function: Callable[P, R], name: str = "") -> Callable[P, Coroutine[Any, Any, R]]:
-    """Return the async variant of a durable call. It is numbered when called, and runs when awaited."""
+    """Return the async variant of a durable function, such as `asleep` for `sleep`.
+
+    In an async workflow, the variant takes its step number when it is called, and runs when it is awaited.
+    """
 
     @wraps(function)
     def call(*args: P.args, **kwargs: P.kwargs) -> Any:

@@ -1,4 +1,4 @@
-"""Detects things that a body does that would not survive a replay.
+"""Detects things that a workflow function does that would go wrong in a replay.
 
 These are durable calls from other threads, queries outside steps, asyncio timers in a run that is suspended,
 calls that are never awaited, arguments that change, and histories that grow without end.
@@ -177,7 +177,10 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 
 
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
-    """Return whether a task makes durable calls, so that repeating this query in a replay may do harm."""
+    """Return whether a Django task uses durable calls, so that a query outside its steps deserves a warning.
+
+    For a write, any durable call so far counts. For a read, only recorded calls other than enqueues do.
+    """
     if is_write:
         return context.calls > 0
     return any(row.name not in ENQUEUES for row in context.history.values())

@@ -86,7 +86,10 @@ def _check_connection_wait(context: WorkflowContext) -> None:
 
 
 def adopt_thread(guard: WaitGuard = guard_connection_wait) -> None:
-    """Prepare this thread for runs. Call `clean_up()` after each."""
+    """Make this thread keep its database connections from one run to the next.
+
+    Call `clean_up()` after each run.
+    """
     _here.guard = guard
     keep_connections(guard)
 
@@ -117,7 +120,10 @@ def clean_up(run: Run | None) -> None:
 
 
 def release_thread() -> None:
-    """Close the connections of an adopted thread, whatever state its code has left them in."""
+    """Close this thread's database connections, and stop the helper thread for its `sync_to_async()` calls.
+
+    This works even if the project's code has left an event loop running.
+    """
     if (loop := compat.get_running_loop()) is not None:
         _hide(loop)
     close_all()
@@ -139,7 +145,10 @@ def show_left_loop() -> None:
 
 
 def hide_left_loop() -> None:
-    """Hide an event loop that the project's code has left in this thread, unless it is running a task."""
+    """Unregister an event loop that the project's code has left running here, so that Django allows queries.
+
+    Do nothing if the caller is inside one of that loop's tasks.
+    """
     loop = compat.get_running_loop()
     if loop is not None and is_adopted() and asyncio.current_task(loop) is None:
         _hide(loop)
@@ -192,7 +201,10 @@ companions = Companions()
 
 
 class Companion:
-    """A thread that executes its `calls` in order, until it gets None."""
+    """A helper thread for the `sync_to_async()` calls of one sync run.
+
+    It executes `calls` until it gets None.
+    """
 
     def __init__(self, guard: WaitGuard, using: str) -> None:
         self.calls: SimpleQueue[tuple[Future[Any], Callable[[], Any]] | None] = SimpleQueue()
@@ -245,7 +257,7 @@ def call_despite_loop(function: Callable[[], R]) -> R:
 
 
 def call_on_thread(function: Callable[[], R]) -> R:
-    """Call the function with a new connection, and wait for it."""
+    """Call the function on a new thread, which has its own database connections, and return its result."""
 
     def call(guard: WaitGuard | None) -> R:
         if guard is not None:

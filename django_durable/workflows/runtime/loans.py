@@ -28,7 +28,7 @@ logger = logging.getLogger("django_durable.worker")
 
 @runtime_checkable
 class Places(locks.Pool, Protocol):
-    """The threads of a worker."""
+    """The interface of a worker's thread pool through which a thread frees its slot and retakes one."""
 
     def is_full(self) -> bool: ...
 
@@ -39,13 +39,14 @@ class Places(locks.Pool, Protocol):
 
 class Loan(Protocol):
     def offer(self) -> int:
-        """Lend the slot if no other one is free. Call this regularly during the wait.
+        """Free this run's worker slot for other runs if all slots are busy.
 
-        Return the number of runs that wait without a slot, or 0 if this one keeps its slot.
+        Call this regularly during the wait. Return the number of runs that wait without a slot, or 0 if this
+        one keeps its slot.
         """
 
     def end(self, timeout: float) -> None:
-        """Take the next free slot, or continue without one after `timeout` seconds."""
+        """Stop lending: take the next free worker slot, or continue without one after `timeout` seconds."""
 
 
 class SlotLoan:

@@ -114,7 +114,10 @@ class tasks_as_branches:
 
 
 class CountingTaskFactory:
-    """An asyncio task factory that gives each task of a body its own branch. It wraps the previous one."""
+    """An asyncio task factory that gives each task of a workflow its own sequence of durable calls.
+
+    It leaves creating the task to the loop's previous factory, if there was one.
+    """
 
     def __init__(self, before: Any = None) -> None:
         self.before = before
@@ -198,7 +201,10 @@ def _write(statement: str, context: WorkflowContext, number: int, **values: obje
 
 
 class IgnoreControlFlow:
-    """A loop exception handler that ignores control flow and passes the rest to the previous handler."""
+    """An event loop exception handler that ignores the exceptions that end an execution, such as Suspended.
+
+    It passes all others to the loop's previous handler.
+    """
 
     def __init__(self, before: Any) -> None:
         self.before = before
@@ -245,7 +251,10 @@ def suspend_soon(context: WorkflowContext, iterations: int = ITERATIONS_TO_REACT
 
 
 def _suspend_unless_on_thread(context: WorkflowContext) -> None:
-    """Suspend the run, unless a task awaits a thread and may have more to do. The next poll tries again."""
+    """Suspend the run, unless one of its asyncio tasks is waiting for work on a thread.
+
+    That task may yet make more durable calls, so the decision is then left to the next poll.
+    """
     branches = context.branches
     if context.thread_calls or branches.find_busy(THREAD_WAITS):
         return

@@ -50,14 +50,14 @@ def track_call(call: Future[R]) -> Future[R]:
 
 
 class TrackedThreads(tenants.TenantThreadPool):
-    """The default executor of an event loop that executes runs."""
+    """An event loop's default executor that tracks each call, so that the calling run waits for it."""
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         return track_call(super().submit(function, *args, **kwargs))
 
 
 def track_temporary_loop() -> None:
-    """Track the threads of a loop that was created for one run, as in `drain()` or `start()`."""
+    """Make the run await its `asyncio.to_thread()` calls on a temporary loop, as in `drain()`."""
     loop = asyncio.get_running_loop()
     if compat.is_temporary_loop(loop):
         loop.set_default_executor(TrackedThreads())
@@ -78,7 +78,7 @@ async def wait_for_threads(context: WorkflowContext) -> None:
 
 
 async def in_thread(work: Callable[[], R]) -> R:
-    """Run blocking work that is not part of the body on a thread."""
+    """Run the package's own blocking work, such as a query, on a thread, and return its result."""
     return await sync_to_async(work, thread_sensitive=True)()
 
 
@@ -117,7 +117,10 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
 
 
 async def wait_for_commit(receipt: Receipt, on_cancel: Callable[[], None]) -> None:
-    """Wait for the receipt's write. If cancelled, call `on_cancel` at once and raise after the write."""
+    """Wait until the write that `receipt` tracks has committed or failed.
+
+    If the caller is cancelled, call `on_cancel` at once, but raise CancelledError only after the write.
+    """
     loop = asyncio.get_running_loop()
     resolver = _get_resolver(loop)
     cancel: asyncio.CancelledError | None = None

@@ -53,7 +53,10 @@ class StepCall:
         return time.monotonic() - self._started
 
     def run(self, first: ValueOrError | None = None) -> Operation:
-        """Make attempts until the step has a result. `first` is the result of an attempt already made."""
+        """Call the step until it succeeds or has no retries left. Return its value, or its error as `Raised`.
+
+        `first` is the (value, error) of an attempt that the caller has already made.
+        """
         while True:
             if first is None and self.step.limit_key is not None:
                 error = yield from self._take_start()
@@ -90,7 +93,10 @@ class StepCall:
             yield from self.back_off(delay)
 
     def _take_start(self) -> Operation:
-        """Wait until the limit key allows an attempt. Return the error if the key or the cost is invalid."""
+        """Wait until the step's rate limit allows another attempt, and return None.
+
+        If that fails, as when the step's limit key or cost is invalid, return the exception.
+        """
         try:
             yield from self.wait_for_limit(*self.step.get_key_and_cost(*self.arguments))
         except Exception as error:
@@ -160,7 +166,7 @@ class StepCall:
             return self.function()
 
     def get_position(self) -> tuple[str | None, int | None]:
-        """Return the id of the run and the number of the step, if the call is recorded."""
+        """Return (run id, step number) for a recorded call, or (None, None) for an unrecorded one."""
         return None, None
 
     def build_context(self, limit: asyncio.Timeout | None = None) -> StepContext:
@@ -169,7 +175,10 @@ class StepCall:
         return StepContext(*self.get_position(), self.step.name, self.failures + 1, due, limit)
 
     def recover(self, error: BaseException) -> Operation:
-        """Return whether to repeat the attempt without counting it, after waiting if necessary."""
+        """Return whether to repeat the call after this error without using an attempt.
+
+        An unrecorded call is never repeated in this way. Subclasses may wait and then return True.
+        """
         if isinstance(error, Snooze):  # An unrecorded call leaves the wait to the step or run around it.
             raise error
         return False
@@ -183,7 +192,7 @@ class StepCall:
         yield Pause(seconds)
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        """Return what the caller gets: the value, or `Raised`."""
+        """Return the call's final result: `value` if it succeeded, or else `error` wrapped in `Raised`."""
         return value if error is None else Raised(error)
 
     def report_failure(self, error: BaseException, delay: float | None) -> None:
@@ -213,7 +222,7 @@ def call_unrecorded(step: StepDeclaration, args: tuple[Any, ...], kwargs: dict[s
 
 
 async def _drive_on_loop(call: StepCall) -> Any:
-    """Run an unrecorded async step. Its operation sends no queries, so it needs no thread."""
+    """Run an unrecorded async step and its retries on the event loop, and return its value."""
     call.restart_clock()
     operation = call.run()
     answer = None

@@ -4,8 +4,8 @@ A call takes two step numbers. The first holds the cursor, which every batch ove
 the step: it holds the final count or the error of a batch, and its negation the failed attempts of the
 current batch. A retry therefore drops the failure and keeps the cursor.
 
-The cursor's row exists even if a failover has lost its latest value, so it can't be its own witness. Its
-writes are witnessed by the server instead (see `runs.ownership`).
+The cursor's row exists even if a failover has lost its latest value, so finding the row doesn't prove that a
+write survived. The writer checks which server committed the write instead (see `runs.ownership`).
 """
 
 from __future__ import annotations
@@ -57,7 +57,7 @@ OTHER_DATABASE = (
 
 
 class BoundArguments(NamedTuple):
-    """A step, with the arguments that `functools.partial` or an instance has added to it."""
+    """A step, with the arguments that `functools.partial` has bound to it."""
 
     step: StepDeclaration
     args: tuple[Any, ...]
@@ -184,7 +184,7 @@ class BatchLoop:
         self.is_queue_paused = rows[0][0]
 
     def _query(self, query: Callable[[], object]) -> Operation:
-        """Make one of the project's queries between two batches. It only reads, so it can be repeated."""
+        """Return the result of a read-only `query()`, repeating it after an outage or a conflict."""
         context = self.context
         retries = UserCodeRetryState(context.using, "in_batches()")
         while True:

@@ -139,7 +139,10 @@ class RecordedStepCall(StepCall):
         return result
 
     async def execute_on_loop(self, on_cancel: Callable[[], None]) -> Any:
-        """Run an async step of an async body, and leave the event loop only if something may block."""
+        """Run and record an async step of an async workflow. Return its value, or its error as `Raised`.
+
+        The work moves to a thread only if it may block, as recording a failure does.
+        """
         context = self.context
         self.restart_clock()
         value, error = await self.attempt_async()
@@ -180,7 +183,10 @@ class RecordedStepCall(StepCall):
         return UserCodeRetryState(self.context.using, subject)
 
     def recover(self, error: BaseException) -> Operation:
-        """Wait out a snooze, an outage or a conflict of an atomic step. None of them counts as an attempt."""
+        """Wait after a snooze, an outage, or an atomic step's transaction conflict.
+
+        Return whether to repeat the call without using an attempt.
+        """
         context = self.context
         if isinstance(error, exceptions.Snooze):
             yield from self._snooze(error)
@@ -225,7 +231,7 @@ class RecordedStepCall(StepCall):
         return value, output
 
     def write_result(self, write: Callable[[Write], Any], value: Any) -> str:
-        """Record the success of an atomic attempt in its transaction, and return the record's output."""
+        """Write an atomic step's checkpoint and undo in its transaction. Return the serialized value."""
         seconds = self.seconds
         output = self.encode(value)
         write(self.build_checkpoint(output, None, self.failures + 1, seconds))
@@ -261,7 +267,10 @@ class RecordedStepCall(StepCall):
         return self._wait(seconds, is_short=seconds > 0 and self._snoozed <= settings().suspend_after)
 
     def _wait(self, seconds: float, *, is_short: bool) -> Operation:
-        """Record the attempts so far, and wait for the next one. Only a short wait keeps the slot."""
+        """Record the attempts so far, and wait `seconds` for the next one.
+
+        The run is suspended for the wait, unless `is_short` is true and its workflow isn't paused.
+        """
         context = self.context
         is_short = is_short and not context.is_paused
         until = 0.0 if is_short else database_time(context) + seconds
@@ -299,7 +308,7 @@ class RecordedStepCall(StepCall):
         self.has_recorded_attempts = True
 
     def _resume(self, state: dict[str, Any]) -> Operation:
-        """Restore the recorded attempts, and wait for the rest of the delay."""
+        """Restore the failed attempts of earlier executions, and wait until the next attempt is due."""
         self.failures = state.get("failures", len(state["errors"]))  # Older releases kept all errors instead.
         self._retries.outages = state.get("outages", 0)
         self._recorded_errors = tuple(state["errors"][-KEPT_ERRORS:])
@@ -311,7 +320,10 @@ class RecordedStepCall(StepCall):
         return f"the next attempt of step {self.step.name}"
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
-        """Hand the checkpoint to the writer, and return the result as a replay would."""
+        """Record the step's final value or error. Return the value, or the error as `Raised`.
+
+        Either is rebuilt from its serialized form, so that the workflow sees what a replay would.
+        """
         context = self.context
         context.check_result_wanted(self.number)
         attempts = self.failures + 1 if error is None else self.failures

@@ -1,4 +1,4 @@
-"""Makes an attempt of a step wait until its limit key allows a start. `claims.rates` decides when that is.
+"""Makes each attempt of a step wait for the rate limit of its `limit_key`, which `claims.rates` applies.
 
 The wait leaves no checkpoint. A replay reaches the same call again, and finds its position among the waiters.
 """
@@ -38,7 +38,10 @@ RECHECK = 1.0  # seconds after which a call that isn't suspended notices a chang
 
 @dataclass(slots=True)
 class WaitingCalls:
-    """Caches when a run's calls that wait for one limit key are due, to save a query for each branch."""
+    """The times at which a run's steps that are waiting for one rate limit may start.
+
+    They are cached so that concurrent steps don't each need a query.
+    """
 
     dues: dict[str, float] = field(default_factory=dict)
     expires: float = -math.inf
@@ -85,12 +88,12 @@ def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
 
 
 def get_waiting_calls(context: WorkflowContext) -> dict[str, WaitingCalls]:
-    """Return the calls of this execution that are still waiting, by key."""
+    """Return this execution's step calls that are waiting for a rate limit, grouped by limit key."""
     return {key: known for key, known in _waiting.get(context, {}).copy().items() if known.dues}
 
 
 def recheck_limits(context: WorkflowContext) -> None:
-    """Wake a run that was just suspended if a limit has changed since its steps asked.
+    """Wake a just-suspended run if a rate limit has changed since its waiting steps last checked it.
 
     A change wakes only the runs that are already suspended, so it may have missed this one.
     """
@@ -144,7 +147,7 @@ def _ask(request: StartRequest, using: str) -> Answer:
 
 
 def check_run(context: WorkflowContext) -> None:
-    """Raise if the run is past its deadline or no longer owned.
+    """Raise DeadlinePassed if the run is overdue, or Superseded if it was cancelled or taken over.
 
     Waits and retries can continue for hours without making a write that would detect this.
     """

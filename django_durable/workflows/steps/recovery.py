@@ -16,9 +16,10 @@ from django_durable.workflows.steps.limits import check_run
 
 
 def wait_to_repeat(context: WorkflowContext, verdict: Verdict, retries: UserCodeRetryState) -> Operation:
-    """Return whether to repeat the code without using an attempt, after waiting until that may succeed.
+    """After an outage or a transaction conflict, wait until the failed code may succeed.
 
-    Raise if the run has been cancelled, has passed its deadline, or must be left to another worker.
+    Return whether to repeat it without using an attempt. Raise if the run has been cancelled, has passed its
+    deadline, or must be left to another worker.
     """
     if verdict.fault is Fault.INFRASTRUCTURE:
         return (yield from _wait_out_outage(context, verdict.cause, retries))

@@ -36,7 +36,10 @@ def _inspect(queryset: object) -> compat.QueryFeatures:
 
 
 def sort_by_key(queryset: QuerySet[Any]) -> QuerySet[Any]:
-    """Return each row of a queryset once, by primary key. Raise InvalidOption if it can't be split up."""
+    """Return the queryset ordered by primary key, without duplicate rows.
+
+    Raise InvalidOption if it can't be split into batches.
+    """
     query = _inspect(queryset)
     has_binary_key = any(isinstance(field, BinaryField) for field in queryset.model._meta.pk_fields)
     for is_used, feature, advice in (
@@ -61,7 +64,10 @@ def list_keys(rows: QuerySet[Any]) -> QuerySet[Any, Any]:
 
 
 def select_keys(queryset: QuerySet[Any]) -> QuerySet[Any, Any]:
-    """Return the primary keys to store as a selection. Slices, unions and window functions are allowed."""
+    """Return a queryset of the rows' sorted primary keys, to store with a run for `in_batches()`.
+
+    The given queryset may use slices, unions and window functions.
+    """
     query = _inspect(queryset)
     model = queryset.model
     if query.compares_rows or query.is_sliced or query.is_combined:
@@ -114,7 +120,10 @@ class SelectedRows:
 
     @cached_property
     def queryset(self) -> QuerySet[Any]:
-        """A queryset of all rows, with the selected queryset's class so that its custom methods work."""
+        """A queryset of all the model's rows, from which each batch is filtered.
+
+        It has the class of the queryset that was selected, so that its custom methods work.
+        """
         model = get_model(self.selection.model, self.using)
         name = self.selection.queryset_class
         kind = find_queryset_class(model, name) if name else type(model._default_manager.get_queryset())

@@ -94,9 +94,10 @@ class OwnCheckpoint:
         }
 
     def write(self, statement: str = "insert_own_step", more: Mapping[str, Any] = {}) -> bool:
-        """Insert the checkpoint and lock the run. Return False if an earlier call has committed it.
+        """Insert the checkpoint, lock the run, and return True.
 
-        Raise Superseded if the run is no longer ours, and CommittedBefore if the step has another outcome.
+        Return False if the same checkpoint is already stored. Raise CommittedBefore if the stored one has a
+        different result, and Superseded if this worker no longer owns the run.
         """
         context = self._context
         params = self._params
@@ -159,7 +160,7 @@ class _SelfRecordingCall(RecordedStepCall):
         return (yield from super().recover(error))
 
     def report_failure(self, error: BaseException, delay: float | None) -> None:
-        """Leave the report to `finish()`, because the error may not be the step's outcome."""
+        """Do nothing. `finish()` reports the failure, once it knows that `on_error` hasn't handled it."""
 
     def finish(self, value: Any, error: BaseException | None) -> Any:
         if error is None:
