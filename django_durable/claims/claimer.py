@@ -56,7 +56,10 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(slots=True)
 class QueueHints:
-    """What earlier polls and claims have learned about a queue. A claim rereads whatever must be exact."""
+    """What earlier polls and claims have learned about a queue, for choosing how to make the next claim.
+
+    It may be out of date, so each claim checks the actual limits in the database.
+    """
 
     limits: QueueLimits | None = None
     has_limited_keys: bool = False
@@ -102,15 +105,16 @@ class ClaimRequest:
     waits: bool = False  # whether it first waits for its peers
 
     def tries_again(self, result: ClaimResult) -> bool:
-        """Return whether to repeat at once a claim that took nothing although runs are left.
+        """Return whether to repeat the claim at once, because it took nothing although runs are left.
 
-        A claim that carries a batch of writes, or claims ahead, is never repeated.
+        A claim is never repeated if it was sent with a batch of writes, or asked for more runs than there are
+        free slots.
         """
         return result.has_more and not (result.runs or self.batch or self.is_ahead)
 
 
 class Claimer:
-    """Claims runs for one executor."""
+    """Polls queues and claims their runs on behalf of one worker process."""
 
     def __init__(self, executor_id: UUID, using: str) -> None:
         self._identity = WorkerIdentity.load(executor_id, using)
@@ -126,14 +130,14 @@ class Claimer:
 
     @identity.setter
     def identity(self, identity: WorkerIdentity) -> None:
-        """Set the identity. Drop the cursors if this worker may now start runs that they have skipped."""
+        """Set the worker's identity. Drop the cursors if that changes which runs the worker may start."""
         if identity.ready != self._identity.ready:
             self.cursors.reset(identity.paused)
             self.wake_cursors.reset(identity.paused)
         self._identity = identity
 
     def queues_with_work(self, queues: Sequence[str]) -> list[str]:
-        """Poll in one round trip for the queues that have a run which this worker may start."""
+        """Return the queues that may have a run for this worker to start. One poll checks them all."""
         allowed = list(filter(self.cursors.is_allowed_for, queues))
         found = self.cursors.with_fallback(allowed, partial(self._poll, queues))
         return [queue for queue in queues if queue in found]
@@ -173,7 +177,7 @@ class Claimer:
         return found
 
     def _record_work(self, queues: Sequence[str], rows: Rows, horizon: float | None) -> set[str]:
-        """Record the rows of select_queue_work, and return the queues that have work."""
+        """Update each queue's hints and cursors from a poll's rows. Return the queues that have work."""
         found = set()
         for queue in queues:
             self.hints[queue].has_woken = False
@@ -199,9 +203,10 @@ class Claimer:
         self.cursors.expire_poll(queue)
 
     def can_share(self, queue: str) -> bool:
-        """Return whether the next claim can share a transaction with a batch.
+        """Return whether the queue's next claim can share a transaction with a batch of the worker's writes.
 
-        A claim that waits for its peers can't, because it would hold the locks of the batch meanwhile.
+        A claim that first waits for other workers' claims can't, because it would hold the batch's locks
+        meanwhile.
         """
         hints = self.hints[queue]
         return hints.limits is not None and not hints.waits_for_peers and self._commits_by_itself()
@@ -226,7 +231,9 @@ class Claimer:
         batch: Sequence[Statement] = (),
         count_slots: Callable[[], int] | None = None,
     ) -> ClaimResult:
-        """Claim runs for `slots` free slots and `ahead` more, and commit. Raise RuntimeError in atomic().
+        """Claim and commit up to `slots` runs for the free slots, plus `ahead` runs that will wait for one.
+
+        Raise RuntimeError if this is called inside atomic().
 
         The statements of `batch` run first, in the same transaction. More slots may become free meanwhile,
         so a planned claim then calls `count_slots`. See also `can_share` and `can_claim_ahead`.
@@ -293,8 +300,9 @@ class Claimer:
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
         """Choose whether the claim reads from the front of the queue or from cursors.
 
-        Return the reader and the results of a poll for new arrivals, if any. An unplanned claim with a batch
-        sends that poll along to save a round trip, and leaves the arrivals to the next claim.
+        Return the reader, and a list that will receive the results of a poll for newly queued runs. The list
+        is empty unless `with_batch` lets that poll share the claim's round trip. The runs that it finds are
+        left to the next claim.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
@@ -320,7 +328,10 @@ class Claimer:
         return has_keys and hints.has_woken is not False and not request.batch
 
     def _take(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim runs and commit. Make a plan if the hints or the first statements show that it is needed."""
+        """Claim runs, commit, and return the result.
+
+        Simply take the first runs of the queue, unless limits or fairness require a plan of which to take.
+        """
         self.numbers.forget_if_unreliable()
         by_itself = self._commits_by_itself()
         with nullcontext() if by_itself else transaction(self.using, durable=True):
@@ -341,7 +352,7 @@ class Claimer:
         )
 
     def _take_first(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim woken runs and then the first queued ones, in one round trip."""
+        """Claim the suspended runs that are due and then the first queued runs, in one round trip."""
         claim = reader.claim
         hints = self.hints[claim.queue]
         if hints.has_woken is not False:
@@ -453,7 +464,7 @@ class Claimer:
             result.runs.remove(run)
 
     def _warn_of_long_locks(self, queue: str, result: ClaimResult) -> None:
-        """Warn once about each limit that claims have kept finding locked."""
+        """Warn once about each queue or limit key that has stayed locked for over LONG_LOCK seconds."""
         hints = self.hints[queue]
         now = time.monotonic()
         is_queue_locked = result.peer_at_work and result.planner is None

@@ -86,9 +86,9 @@ class Snapshot(NamedTuple):
 
 
 class CursorSwitch:
-    """Decides for each queue whether reads start at a cursor or at the front.
+    """Decides for each queue whether reads start at its front or at a remembered position (a cursor).
 
-    Timers use this class too, and pass their kind in place of a queue's name.
+    Reads of due times use this class too, and pass a kind of timer, such as "deadline", as the queue's name.
     """
 
     def __init__(self, using: str) -> None:
@@ -100,7 +100,7 @@ class CursorSwitch:
         self._has_warned = False
 
     def forget(self, queue: str | None = None) -> None:
-        """Drop the cursors of this queue, or of all, so that the next read is a full pass."""
+        """Drop the cursors of this queue, or of all queues, so that the next read starts at the front."""
         raise NotImplementedError
 
     def reset(self, paused: tuple[str, ...]) -> None:
@@ -110,11 +110,14 @@ class CursorSwitch:
         self.forget()
 
     def use_during_pause(self, queue: str) -> None:
-        """Turn cursors on for a queue until the next `reset()`."""
+        """Turn cursors on for a queue until the next `reset()`, to skip the runs of paused workflows."""
         self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
-        """Build the query that measures vacuum's lag for `choose`, if cursors are chosen automatically."""
+        """Return the query for the dead rows and the age of the xmin horizon, which `choose()` needs.
+
+        Return an empty list unless CURSORS is "auto" and one of the queues may use cursors.
+        """
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
         return [("select_vacuum_lag", {})] if is_auto else []
 
@@ -189,7 +192,7 @@ class TimerCursors(CursorSwitch):
             self._cursors.pop(queue, None)
 
     def begin_read(self, queues: Iterable[str]) -> float | None:
-        """Prepare a read, and drop the cursors if a full pass is due.
+        """Note that a read of due times begins, and drop the cursors if it is time to read from the front.
 
         Return how many seconds into the future to read, or None if none of the queues uses cursors.
         """
@@ -203,12 +206,16 @@ class TimerCursors(CursorSwitch):
         return self._full_pass_at - now
 
     def get_lookback(self, queue: str) -> float | None:
-        """Return how many seconds before now a read must start, or None if it starts at the front."""
+        """Return how many seconds into the past to look for due timers, or None to look at all of them."""
         cursor = self._cursors.get(queue)
         return None if cursor is None or not self.is_used_for(queue) else time.monotonic() - cursor
 
     def advance(self, queue: str, due_in: float | None) -> None:
-        """Move the cursor after a read. `due_in` is the seconds until its first row is due, if any."""
+        """Move the cursor to shortly before the last read, or before the oldest overdue timer that it found.
+
+        `due_in` is the seconds until the first timer is due: negative if it is overdue, None if there is
+        none.
+        """
         if self.is_used_for(queue):
             overdue_by = max(-(due_in or 0.0), 0.0)
             self._cursors[queue] = self._read_at - overdue_by - COMMIT_MARGIN
@@ -235,7 +242,7 @@ class Cursors(CursorSwitch):
         self._polled_at: dict[str, float] = {}
 
     def record_listing(self, queue: str, groups: int) -> None:
-        """Turn cursors on if two claims in a row had to list many groups.
+        """Record how many groups a claim had to list. Turn cursors on if two claims in a row listed many.
 
         A fair queue lists its groups once per round, which costs less than keeping a cursor for each.
         """
@@ -244,7 +251,10 @@ class Cursors(CursorSwitch):
         self._last_listing[queue] = groups
 
     def record_empty(self, queues: Iterable[str]) -> None:
-        """Record that these queues were found empty. Call this before `apply_poll`, which may undo it."""
+        """Record that these queues were found empty, so that polls need not read them for a while.
+
+        Call this before `apply_poll`, which removes the mark from any queue that has new runs.
+        """
         self._empty_until |= {queue: time.monotonic() + self._interval() for queue in queues}
 
     def is_empty(self, queue: str) -> bool:
@@ -256,17 +266,17 @@ class Cursors(CursorSwitch):
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
     def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:
-        """Build the query for the new arrivals of all queues, or nothing if no queue has cursors."""
+        """Return the query for the runs queued since the last poll; an empty list if no queue has cursors."""
         self._forget_other_connection()
         running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
         params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
         return [("select_new_arrivals", params)] if self._cursors else []
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Move the cursors back to the arrivals that `build_poll` found, and advance the snapshot.
+        """Move the cursors back to the newly queued runs that the query of `build_poll` found.
 
-        If a queue's next claim starts immediately, it reuses this poll and leaves later arrivals to the claim
-        after it.
+        The next poll then looks only for runs that this one couldn't see. A claim that follows immediately
+        reuses this poll instead of making its own.
         """
         if results and sum(row[6] or 0 for row in results[0]) >= EXPECTED_ARRIVALS:
             results = self._fetch_poll(NO_LIMIT)
@@ -290,7 +300,7 @@ class Cursors(CursorSwitch):
         self._polled_at.pop(queue, None)
 
     def load(self, queue: str, limits: QueueLimits, *, has_limited_keys: bool) -> QueueCursors | None:
-        """Return the queue's cursors, after a poll or a full pass if one is due.
+        """Bring the queue's cursors up to date, rebuilding them if necessary, and return them.
 
         Return None if the queue should be read from the front. A paused queue gets an empty set of cursors.
         """
@@ -359,7 +369,7 @@ class Cursors(CursorSwitch):
         return self._cursors[queue]
 
     def _interval(self) -> float:
-        """Return the seconds until the next full pass.
+        """Return the seconds until cursors should next be rebuilt by scanning the whole queue.
 
         The interval is shorter if APP_VERSION is set, because a row that was skipped for its version may
         become eligible later, and no poll reports that.
@@ -372,7 +382,7 @@ class Cursors(CursorSwitch):
         return not rows or QueueLimits(*rows[0]).paused
 
     def _read_whole_queue(self, queue: str, by_group: bool) -> list[Arrival]:
-        """Return the first position of each group and rank."""
+        """Return the position of the first queued run of each priority; for each group if `by_group`."""
         walk = "select_waiting_groups_and_priorities" if by_group else "select_waiting_priorities"
         params = {"queue": queue, "most": MAX_CURSORS + 1, "paused": list(self.paused) or None}
         rows = statements.fetch(walk, params, self.using)

@@ -51,9 +51,12 @@ class WorkerIdentity:
         }
 
     def may_start(self, app_version: str | None) -> bool:
-        """Return whether this worker may start a run of this version. SQL does the same with `ready`."""
+        """Return whether this worker may start a run of this app version.
+
+        The claim's SQL applies the same rule, with the parameters in `ready`.
+        """
         return self.version is None or app_version == self.version or (app_version is None and self.is_newest)
 
     def new_claim(self) -> dict[str, Any]:
-        """Return the SQL parameters of a new claim, with a new token."""
+        """Return the worker's SQL parameters for a new claim, with a random token that identifies it."""
         return {"executor": self.executor, "token": UUID(int=_tokens.getrandbits(128)), **self.ready}

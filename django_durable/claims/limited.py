@@ -1,6 +1,8 @@
-"""Plans a claim from a queue that has limits or is fair, and takes the planned runs.
+"""The windowed claim, which takes runs from a queue that has limits or is fair.
 
-A planned claim takes its locks as late as possible and never waits for one, so it cannot deadlock with
+It reads the queue one batch of rows (a *window*) at a time, plans which runs to take, and takes them.
+
+The windowed claim takes its locks as late as possible and never waits for one, so it cannot deadlock with
 another claim (a *peer*) or with a user who edits limits. It always locks in this order:
 
 * The queue's row, if the queue has a limit that all workers share. If a peer holds the row, the claim ends
@@ -35,7 +37,7 @@ from django_durable.planner.plan import Planner
 
 @dataclass(slots=True)
 class ClaimResult:
-    """The runs that one claim took, in rank order, and why it didn't take more."""
+    """The runs that one claim took, in the order in which it chose them, and why it didn't take more."""
 
     runs: list[Run]
     planner: Planner | None = None
@@ -50,20 +52,24 @@ class ClaimResult:
 
     @property
     def stopped_by(self) -> StoppedBy | None:
-        """The limits that stopped the claim, computed on access; None if the claim had no plan."""
+        """The limits that kept the windowed claim from taking more runs; None if no plan was made."""
         return None if self.planner is None else self.planner.stopped_by
 
 
 class LimitedClaim:
-    """One claim from a queue in which limits or fairness decide which runs are next."""
+    """The windowed claim: takes runs from a queue in which limits or fairness decide which are next.
+
+    It reads windows of queued runs until no unread run could change its choice. An instance makes one claim.
+    """
 
     def __init__(
         self, reader: Reader, counter: UsageCounter, *, yields: bool = False, served: Iterable[str] = ()
     ) -> None:
-        """Set up the planner; `served` lists the groups that earlier claims of this round have served.
+        """Set up the planner of the windowed claim.
 
-        With `yields`, the claim ends if peers have locked every limit of the plan, instead of reading
-        further.
+        `served` lists the groups that have recently had a run claimed, and so go last among equally busy
+        groups. With `yields`, the claim ends instead of reading further if other claims have locked all the
+        limit keys that it needs.
         """
         self.yields = yields
         self.reader = reader
@@ -77,13 +83,16 @@ class LimitedClaim:
         self.has_missed = False  # whether it has committed without taking its plan
 
     def preview(self) -> Planner:
-        """Compute the final plan without locking or claiming its runs."""
+        """Work out which runs the windowed claim would take, without locking them. Return the planner."""
         if self.has_capacity:
             self._read_until_final()
         return self.planner
 
     def take(self, *, commits: bool = False) -> ClaimResult:
-        """Claim the planned runs. With `commits`, try only once, and commit in the same round trip."""
+        """Make the windowed claim, and return the runs that it took and why it didn't take more.
+
+        With `commits`, try only once, and send COMMIT in the round trip that takes the runs.
+        """
         runs = self._take_plan(commits) if self.has_capacity else []
         return ClaimResult(
             runs,
@@ -96,7 +105,10 @@ class LimitedClaim:
         )
 
     def _take_plan(self, commits: bool) -> list[Run]:
-        """Claim all planned runs or none in one round trip. Plan again if some are unavailable."""
+        """Claim all the planned runs at once, and return them, or an empty list if none were claimed.
+
+        If a run or a limit key turns out to be unavailable, plan again without it, unless `commits` is set.
+        """
         counter = self.counter
         while True:
             plan = self.preview().plan
@@ -176,13 +188,16 @@ class LimitedClaim:
             self.planner.read_group(seek.group, rows, len(rows) < seek.limit)
 
     def _count(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> None:
-        """Count new keys and partitions; call this before the planner gets their rows."""
+        """Count the usage of the limit keys and partitions not seen before, and tell the planner.
+
+        Call this before the planner gets their rows.
+        """
         found_limits = self.counter.read(keys, partitions)
         if found_limits:
             self.planner.recount(self.counter.capacity)
 
     def _lock_rows(self) -> None:
-        """Lock the planned rows, and tell the planner which are locked elsewhere or gone."""
+        """Lock the planned rows. Tell the planner which ones are locked by others or have left the queue."""
         ids = self.planner.to_lock
         locked, held = self.reader.claim.lock_runs(ids)
         gone = set(ids) - locked - held

@@ -70,11 +70,11 @@ class Answer(NamedTuple):
 
 
 class OldestWaiters:
-    """Remembers the lowest id that a waiter of each key may have, so that reads skip the dead rows before it.
+    """Remembers the lowest `RateWaiter` id that each limit key may have, so that reads skip dead rows.
 
-    A waiter draws its id under the key's lock. So whoever holds that lock knows a bound: the first waiter's
-    id, or else the next number of the sequence. A failover can make it wrong, which affects only the order
-    of the steps. All bounds are therefore dropped at the interval of full passes.
+    A waiting step gets its id under the key's lock. So a transaction that holds that lock knows a lower
+    bound: the first waiter's id, or else the next number of the sequence. A failover can make a bound wrong,
+    which affects only the order of the steps. All bounds therefore expire after FULL_DISCOVERY_INTERVAL.
     """
 
     def __init__(self) -> None:
@@ -126,7 +126,8 @@ def seconds_to_next_start(
 def take_start(request: StartRequest, using: str) -> Answer:
     """Count a step's start against its key's rate limit, or queue the step if it has to wait.
 
-    Raise InvalidLimit if the rate could never allow its cost.
+    The answer says whether the step may start, or when to ask again. Raise InvalidLimit if the step costs
+    more starts than the rate allows in a whole period.
     """
     return retry_while_locked(partial(_take_start, request, using), using, request.workflow_id)
 
@@ -171,9 +172,10 @@ def _take_start(request: StartRequest, using: str) -> Answer:
 
 
 def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
-    """Wake the run that made these waiting calls if the key's rate or hold differs from any in `seen`.
+    """Wake the run whose step `calls` wait for this limit key, if the key's rate or hold has changed.
 
-    The lock makes this wait for a change that has not committed yet.
+    `seen` has the limits as the calls last read them. This locks the limit, and so waits for a change that
+    has not committed yet.
     """
     params = {"key": key, "keys": text_array([key])}
     with bounded_transaction(using):
@@ -206,7 +208,10 @@ def _schedule(costs: list[int], limit: KeyLimit, using: str) -> list[float]:
 
 
 def uncount_starts(fences: Sequence[Fence], using: str) -> None:
-    """Delete the starts counted for these claims. Call this first in the transaction that undoes them."""
+    """Delete the rate-limit starts that were recorded when these runs were claimed.
+
+    Call this first in the transaction that returns the unstarted runs to their queues.
+    """
     if fences:
         params = {
             "ids": [fence.workflow_id for fence in fences],

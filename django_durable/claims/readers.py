@@ -77,11 +77,11 @@ class FrontReader:
         self._budget = 0  # groups that the next step of the walk may list
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim the first runs without a plan. Return None if the claim needs one."""
+        """Claim and return the first runs of the queue. Return None if the planner has to choose the runs."""
         return self.claim.take_first(slots)
 
     def prefetch(self, slots: int) -> None:
-        """Add the first window to the claim's next round trip."""
+        """Add the query for the first rows of the queue to the claim's next round trip."""
         size = window_size(slots)
         rows = self.claim.add_first_window(size)
         self._first = (rows, size)
@@ -111,7 +111,9 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """List more groups. Once all are known, return the position of each group's first row.
+        """List the next batch of the groups that have queued runs.
+
+        Return the position of each group's first row once all groups are listed, and None until then.
 
         Call this when the windows have not made the plan final. Groups without any capacity are skipped.
         `busy` is the number of groups with runs in flight. About as many are likely to have queued runs.
@@ -150,7 +152,7 @@ class CursorReader:
         self._cursors_read = 0
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim the first runs without a plan. Return None if the claim needs one.
+        """Claim and return the first runs after the cursor, or None if the planner has to choose the runs.
 
         The statement reads runs of only one priority, so a queue with several needs a plan. With
         `rank_by_rank`, it takes the highest priority instead, and leaves the rest to later claims.
@@ -166,7 +168,10 @@ class CursorReader:
         return runs or None
 
     def prefetch(self, slots: int) -> None:
-        """Read the first window with the claim's next round trip, unless the claim won't use windows."""
+        """Add the query for the rows after the first cursors to the claim's next round trip.
+
+        Do nothing for a fair queue with few groups, which is read group by group instead.
+        """
         if not self._compares_all_groups:
             most, size = _size_window(window_size(slots), 0)
             cursors, reached = self.cursors.next_cursors(HEAD, most, size, lambda _: False)
@@ -199,7 +204,10 @@ class CursorReader:
         ]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """Return each group's position from the cursors, or None while reading windows is cheaper."""
+        """Return the position of each group's first cursor, so that the planner can compare all groups.
+
+        Return None while it is cheaper to keep reading in queue order.
+        """
         return self.cursors.positions() if self._compares_all_groups else None
 
     @property
@@ -214,7 +222,10 @@ class CursorReader:
             self.cursors.advance(cursor, seen, gone)
 
     def _build_filter(self, planner: Planner) -> Callable[[str], bool]:
-        """Return a test for whether a whole group is excluded; always false without per-group cursors."""
+        """Return a function that says whether the planner excludes all rows of a group.
+
+        It always returns False if the queue has no separate cursors for its groups.
+        """
         if not self.cursors.by_group:
             return lambda group: False
         keys, partitions, groups = map(set, planner.exclusions.by_kind)
@@ -232,7 +243,10 @@ class CursorReader:
     def _sort_rows(
         self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
     ) -> dict[GroupCursor, list[Candidate]]:
-        """Sort the rows of a window by cursor, keeping queue order, and record them for `advance`."""
+        """Send the pending query for `window`, and return its rows grouped by cursor, in queue order.
+
+        Also remember the rows for `advance`, unless the excluded limit `keys` may have hidden some.
+        """
         self.claim.send()
         self._cursors_read += len(cursors)
         rows: dict[GroupCursor, list[Candidate]] = {cursor: [] for cursor in cursors}
@@ -246,7 +260,10 @@ Reader = FrontReader | CursorReader
 
 
 def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:
-    """Return the limit keys to exclude from these groups. Only a partition can contain different keys."""
+    """Return the limit keys whose rows to skip when reading from these cursors.
+
+    The list is empty unless one of their groups is a partition, since no other group mixes limit keys.
+    """
     has_partition = any(get_group_partition(cursor.group) is not None for cursor in cursors)
     return planner.exclusions.keys if has_partition else []
 

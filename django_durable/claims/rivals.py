@@ -73,7 +73,7 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Reset the state for a new claim, and note how long the last one kept capacity reserved."""
+        """Reset the state for a new claim, and note how long the last one left capacity to other queues."""
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
         seconds = min(now - self._claimed_at, PATIENCE / 5)
@@ -92,7 +92,7 @@ class Rivals:
             self._cursors[place] = min(arrival.line, self._cursors.get(place, arrival.line))
 
     def build_params(self, keys: Collection[str]) -> dict[str, Any]:
-        """Return the parameters of select_rivals."""
+        """Return the SQL parameters for finding the runs of other queues that wait for these limit keys."""
         cursors = self._cursors or {}
         return {
             "queue": self.queue,
@@ -104,9 +104,10 @@ class Rivals:
         }
 
     def record_found(self, rows: Rows) -> None:
-        """Record the rivals that select_rivals found.
+        """Record the runs of other queues that wait for the same limit keys, from the rows of select_rivals.
 
-        If a rival still waits although capacity was reserved for it, deduct that time from its allowance.
+        If one still waits although capacity was reserved for it, deduct the idle time from how long its queue
+        may keep reserving that key.
         """
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)
@@ -120,7 +121,7 @@ class Rivals:
                 self._get_allowance(key, queue, rank).seconds -= seconds
 
     def count_allowed(self, key: str, ranks: Sequence[int], free: int) -> int:
-        """Return how many planned runs of a key may start, after reserving capacity for its rivals.
+        """Return how many planned runs of a limit key may start, after leaving capacity to other queues.
 
         `ranks` has the ranks of the planned runs in ascending order, and `free` is the key's capacity.
         """
@@ -137,7 +138,7 @@ class Rivals:
         return len(ranks)
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Remember which rivals the claimed runs overtook, so that those go first next time."""
+        """Remember which runs of other queues the claimed runs overtook, so that those go first next time."""
         if len(self._passed_over) > MAX_KEYS:
             self._passed_over.clear()
         for key in self._found.keys() & {run.limit_key for run in runs}:

@@ -70,7 +70,9 @@ MAX_LIMITS = 2000
 
 
 class ClaimNumbers:
-    """Polls the sequence of claim numbers, to keep a claimer's `OldestInFlight` up to date.
+    """Polls the sequence that numbers claimed runs, so that counts of runs in flight can skip old rows.
+
+    The results update `oldest`, the lowest number that may still be in flight for each queue and limit key.
 
     The polls are sent in the round trip of a claim, before its counts.
     """
@@ -87,7 +89,7 @@ class ClaimNumbers:
         self._is_usable = False  # whether the sequence always increases, and this role may read pg_locks
 
     def forget_if_unreliable(self) -> None:
-        """Forget the claim numbers if the connection is new or inside atomic().
+        """Forget where counts of runs in flight can start, if the connection is new or inside atomic().
 
         A rollback of the atomic() block could put a finished run back in flight.
         """
@@ -127,7 +129,11 @@ MAX_BUCKETS = 20_000
 
 
 class OldestInFlight:
-    """The lowest claim number that may be in flight in each bucket, as known to one process."""
+    """The lowest claim number that a run in flight may have, for each queue and limit key (a *bucket*).
+
+    Each claimed run gets its number from a sequence. A count that starts at the lowest skips older, dead
+    rows.
+    """
 
     __slots__ = ("_in_progress", "_oldest", "_over", "last")
 
@@ -139,7 +145,10 @@ class OldestInFlight:
         self._in_progress: AbstractSet[str] = frozenset()
 
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
-        """Record the last number drawn, and the claim transactions still open after it was read."""
+        """Record the sequence's `last` number, and the transactions that drew numbers and are still open.
+
+        Once those have ended, no new run can appear with a number up to `last`.
+        """
         if self._in_progress.isdisjoint(in_progress):
             self._over = self.last
             self.last = last
@@ -148,7 +157,7 @@ class OldestInFlight:
             self._over = last
 
     def get(self, bucket: str) -> int:
-        """Return the claim number at which a count of this bucket can start."""
+        """Return the lowest claim number that a run in flight may have in this queue or limit key."""
         return self._oldest.get(bucket, FROM_START)
 
     @property
@@ -157,7 +166,7 @@ class OldestInFlight:
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
-        """Record where the next count of this bucket can start.
+        """Record the claim number from which to next count the runs in flight of this queue or limit key.
 
         `first` is the lowest claim number that a count found, if any. That count must have started at
         `get(bucket)`, and after the last poll.
@@ -206,7 +215,7 @@ FULL_KEY = KeyCapacity(0, False)
 
 
 def build_count_params(queue: str, executor: UUID, oldest: OldestInFlight) -> dict[str, Any]:
-    """Return the SQL parameters for counting a queue from its oldest run in flight."""
+    """Return the SQL parameters for counting a queue's runs in flight, skipping older, dead rows."""
     return {"queue": queue, "executor": executor, "oldest": oldest.get(queue_bucket(queue))}
 
 
@@ -258,7 +267,10 @@ class UsageCounter:
 
     @property
     def has_rates(self) -> bool:
-        """Whether any limit seen so far may be a rate limit. A key known only to be full may have one."""
+        """Whether the queue, its partitions or a limit key seen so far may have a rate limit.
+
+        A key that was marked as full without reading its limit is assumed to have one.
+        """
         of_keys = any(key.counts_starts or key is FULL_KEY for key in self.usage.keys.values())
         return of_keys or bool(self.limits.rate_limit or self.limits.partition_rate_limit)
 
@@ -361,7 +373,7 @@ class UsageCounter:
         self.usage.queue = ScopeUsage(fleet, here, starts)
 
     def _count_groups(self, in_flight: Rows) -> tuple[int, int]:
-        """Record the counts by group and partition; return the totals of all workers and this one."""
+        """Record the runs in flight by group and partition. Return the totals: (all workers, this worker)."""
         self._by_partition = {}
         busy = self.usage.busy
         for partition, group, fleet, here, _ in in_flight:
@@ -393,7 +405,10 @@ class UsageCounter:
         return keys if may_be_more else keys.intersection(limited)
 
     def _count(self, keys: Collection[str], partitions: set[str | None]) -> bool:
-        """Count these keys and the new partitions in one round trip. Return whether any has a limit."""
+        """Count the usage of these limit keys, and of the partitions not counted yet, in one round trip.
+
+        Return whether any of them has a limit.
+        """
         new = partitions - self.usage.partitions.keys() if self.limits.limits_partitions else set()
         buckets = {partition_bucket(self.queue, partition): partition for partition in new}
         queries: dict[str, Mapping[str, Any]] = {}
@@ -434,7 +449,10 @@ class UsageCounter:
         }
 
     def _learn_full_partitions(self) -> bool:
-        """Fetch all full partitions, at most once per claim, unless all partitions are already counted."""
+        """Fetch the list of all full partitions once the claim has met many. Return whether it was fetched.
+
+        This happens at most once per claim, and not at all if every partition is already counted.
+        """
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         met = self.usage.partitions.values()

@@ -1,4 +1,4 @@
-"""The interface of an optional app whose runs carry the messages of another library, such as Celery's."""
+"""The interface for inspecting runs that execute the tasks of another library, such as Celery."""
 
 from __future__ import annotations
 
@@ -8,14 +8,17 @@ from typing import Any, NamedTuple, Protocol
 
 
 class PlainCall(NamedTuple):
-    """The arguments of a call as plain JSON. A string describes arguments that can't be told apart."""
+    """The arguments of a call as plain JSON.
+
+    `args` or `kwargs` is a string if only a description is available, rather than the separate values.
+    """
 
     args: list[Any] | str
     kwargs: dict[str, Any] | str
 
 
 class Dependents(NamedTuple):
-    """What depends on a run without being its parent or its child."""
+    """The runs that depend on a run without being its parent or child, as in a Celery chain or chord."""
 
     successors: Collection[str] = ()  # the runs that continue its work, with its arguments or its result
     readers: Collection[str] = ()  # the runs that receive its result together with others
@@ -32,24 +35,24 @@ class Adapter(Protocol):
     limit_key_prefix: str  # With the name of a task appended, this is the task's limit key.
 
     def get_body(self) -> object:
-        """Return the function that the workflows of all its tasks share."""
+        """Return the one workflow function that executes all of this adapter's tasks."""
 
     def list_parameters(self, workflow: str) -> list[Parameter] | None:
         """Return the parameters of a task, or None if this process doesn't have it."""
 
     def unwrap(self, kwargs: Any) -> PlainCall | None:
-        """Return what may be shown of the call in a run's keyword arguments, or None if they hold none."""
+        """Return the displayable arguments of the task message in a run's `kwargs`; None if it has none."""
 
     def hides_arguments(self, value: Any) -> bool:
-        """Return whether a caller has asked to hide any arguments in this JSON value."""
+        """Return whether this JSON has a task message whose sender asked to hide its arguments."""
 
     def unwrap_output(self, value: Any, workflow: str, step: str | None) -> Any:
-        """Return a stored result in the form in which the project's function can redact it."""
+        """Return a task's stored result in the form that is passed to the project's redaction function."""
 
     def find_dependents(self, run: Any) -> Dependents: ...
 
     def erase(self, runs: Sequence[Any]) -> None:
-        """Delete what is stored about these runs outside of their own records."""
+        """Delete the data that the adapter keeps about these runs outside the runs' own rows and steps."""
 
 
 adapters: set[Adapter] = set()

@@ -18,7 +18,9 @@ def find_main_module() -> list[str] | None:
 
 
 def find_command_line(argv: list[str]) -> list[str] | None:
-    """Return this process's command line if it has led to the management command in `argv`.
+    """Return the command line that would run the management command in `argv` again, or None if unknown.
+
+    It is the one with which this process was started.
 
     A project's own command may prepare the settings, and remove options or add the command's name. But if a
     launcher or a test has made up the arguments, its main module must not run again.

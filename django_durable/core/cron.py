@@ -86,7 +86,7 @@ class Cron:
         return f"{self._parsed.explain()}{zone}"
 
     def _wall_times(self, local: datetime) -> Iterator[datetime]:
-        """Iterate over the later matching wall-clock times, ignoring daylight saving time."""
+        """Iterate over the naive times after `local` that match the expression, ignoring clock changes."""
         later = copy(self._parsed)  # Parsing the expression again would take longer than the search.
         later.dt = local.replace(tzinfo=None, fold=0, microsecond=0)
         return later
@@ -121,7 +121,7 @@ class Cron:
         return instant.astimezone(self.zone).replace(tzinfo=None) == wall
 
     def _change(self, before: datetime, after: datetime) -> datetime:
-        """Find the first instant that has the UTC offset of `after`, to the second."""
+        """Return the instant between `before` and `after` at which the UTC offset changes, to the second."""
         offset = after.astimezone(self.zone).utcoffset()
         while after - before > SECOND:
             middle = before + (after - before) // 2 // SECOND * SECOND
@@ -157,7 +157,10 @@ class Every:
 def build_times(
     cron: str | None, every: timedelta | None, timezone: str, origin: datetime | None = None
 ) -> Times:
-    """Return a schedule's times from either `cron` or `every`. Raise InvalidOption if they are invalid."""
+    """Return a `Cron` or an `Every` that computes when a schedule is due.
+
+    Raise InvalidOption unless exactly one of `cron` and `every` is given, and it is valid.
+    """
     if (cron is None) == (every is None):
         raise InvalidOption('pass either cron="0 9 * * mon-fri" or every=timedelta(minutes=5)')
     if cron is not None:
@@ -215,7 +218,7 @@ def _parse(expression: object) -> CronSim:
 
 
 def _check_steps(fields: list[str]) -> None:
-    """Reject steps larger than their field: `*/90` in minutes would silently mean once an hour."""
+    """Reject a cron step that exceeds its field's range: `*/90` in minutes would silently mean hourly."""
     for text, most in zip(fields, LARGEST_STEPS.get(len(fields), ()), strict=False):
         for part in text.split(","):
             step = part.partition("/")[2]

@@ -1,4 +1,4 @@
-"""Makes `breakpoint()` explain itself in a process where a debugger could not read its commands."""
+"""Makes `breakpoint()` log a warning instead of starting pdb in a process that has no standard input."""
 
 from __future__ import annotations
 

@@ -19,7 +19,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 def current() -> int:
-    """Return the format of this release."""
+    """Return the version number of the format in which this release stores runs."""
     return max(RELEASES)
 
 

@@ -1,4 +1,7 @@
-"""What holds runs up inside a worker. The worker reports it, because their statuses don't show it."""
+"""The reasons why a claimed run can be blocked inside a worker, such as a lack of database connections.
+
+Workers report them with their heartbeats, because a run's status doesn't show them.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Declares the options of a run: how each is checked and stored, and which ways to start a run carry it."""
+"""Declares the options of a run: how each is validated and stored, and where it can be given."""
 
 # ruff: noqa: RUF009 - _option() returns a field()
 
@@ -40,7 +40,7 @@ Check = Callable[[str, Any], Any]  # takes the option's name and a value, and re
 
 
 class Way(Flag):
-    """The ways in which an option can reach a new run."""
+    """The ways to create a run, such as an enqueue or a schedule. Each option lists those that support it."""
 
     ENQUEUE = auto()
     ENQUEUE_MANY = auto()
@@ -175,7 +175,7 @@ class Options:
         self._clean(DECLARATIONS)
 
     def _clean(self, names: Container[str]) -> None:
-        """Validate and normalize these options, and check that all options go together."""
+        """Validate and normalize the options in `names`. Raise InvalidOption if any two options conflict."""
         for name, default, check in _CHECKS:
             if name in names and (value := getattr(self, name)) is not default:
                 object.__setattr__(self, name, check(name, value))
@@ -198,7 +198,7 @@ class Options:
 
     @property
     def takes_turns(self) -> bool:
-        """Whether the run may have to wait until other runs have stopped."""
+        """Whether the run must wait for earlier runs with the same limit key or deduplication id to stop."""
         return self.ordered or self.follows_or_replaces
 
     def changed(self, **given: Any) -> Options:
@@ -228,7 +228,10 @@ _CHECKS = [
 
 @cache
 def list_options(way: Way, storage: Storage | None = None) -> tuple[str, ...]:
-    """Return the names of the options that a way carries, or of those among them with this storage."""
+    """Return the names of the options that this way of creating a run supports.
+
+    With `storage`, return only the options that are stored in that manner.
+    """
     return tuple(
         name for name, each in DECLARATIONS.items() if way in each.ways and storage in (None, each.storage)
     )

@@ -7,7 +7,7 @@ from typing import NamedTuple
 
 
 class Recycling(NamedTuple):
-    """When a reused process is replaced. This is checked only between calls."""
+    """The number of calls, or the memory use, at which a task process is replaced. Checked between calls."""
 
     max_calls: int | None = None
     max_bytes: int | None = None

@@ -1,4 +1,4 @@
-"""The names under which the package's own calls are recorded. A project's step is recorded under its name.
+"""The names under which built-in calls, such as `sleep()`, are recorded among the steps of a run.
 
 They are stored in the histories of runs, and some appear in SQL, so they must never change.
 """
@@ -42,5 +42,5 @@ CURSOR = "durable.batches:"  # the cursor of in_batches(), followed by the name 
 
 
 def build_record_name(call: str) -> str:
-    """Return the name of a command such as `cancel`, or of a generated value such as `now`."""
+    """Return the name under which a built-in call, such as `cancel` or `now`, is recorded as a step."""
     return f"durable.{call}"

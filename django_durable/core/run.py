@@ -1,4 +1,4 @@
-"""The types of a claimed run: the run, its fence, what it waits for and how it can end."""
+"""Types that describe a claimed run, a worker's proof of owning it, what it waits for and how it can end."""
 
 from __future__ import annotations
 
@@ -55,7 +55,10 @@ class Run(NamedTuple):
 
     @property
     def crashes(self) -> int:
-        """How many earlier claims were cut short. An outcome of the run's code takes back its claim."""
+        """How many earlier executions of the run ended without an outcome, as when their worker died.
+
+        A retry or a release by a stopping worker doesn't count, and a suspension resets the count.
+        """
         return self.claims - 1
 
     @property
@@ -65,7 +68,7 @@ class Run(NamedTuple):
 
     @property
     def follows(self) -> str | None:
-        """For a failure handler or an undo, the id of the run that ended."""
+        """The id of the run for which this one is the failure handler or the undo; None for any other run."""
         return json.loads(self.headers).get(FOLLOWS_HEADER) if FOLLOWS_HEADER in self.headers else None
 
     @property
@@ -107,7 +110,11 @@ class Wait(NamedTuple):
 
     @property
     def topic(self) -> str | None:
-        """The topic of the wait, or "any" if it has several. In that case, see `topics`."""
+        """A string that names what the run waits for, such as "run <id>"; None for a sleep.
+
+        A wait for several things has "children" if they are all child runs, and otherwise "any" (see
+        `topics`).
+        """
         if self.is_sleep:
             return None
         topics = [*(f"message {topic}" for topic in self.mailboxes), *self._of_others]
@@ -118,9 +125,10 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """The topics of an "any" wait.
+        """Strings that name each thing that the run waits for if `topic` is "any"; otherwise an empty list.
 
-        Messages and children wake the run by its id. The first messages are listed only to explain the wait.
+        Messages and children wake the run by its id, so they need no entry. Up to MAX_LISTED message topics
+        are included anyway, to show users what the run is waiting for.
         """
         if self.topic != "any":
             return []
@@ -165,7 +173,7 @@ class Failed:
 
 @dataclass(frozen=True, slots=True)
 class Cancelled:
-    """The body cancelled its own run. A cancel from outside updates the row directly instead."""
+    """The workflow function cancelled its own run. A cancel from outside updates the row directly instead."""
 
     error: str
 
@@ -189,7 +197,7 @@ class Deferred:
 
     @property
     def is_unstarted(self) -> bool:
-        """Whether the run never started here, for example because this worker lacks its code."""
+        """Whether the worker gave the run back without starting it, for example because it lacks the code."""
         return self.keeps_position and self.forgiven > 0
 
 
@@ -210,7 +218,7 @@ class Released:
 
 @dataclass(frozen=True, slots=True)
 class NoLongerOwned:
-    """The execution was superseded and must not write anything."""
+    """The worker no longer owns the run, as after a cancel or a takeover, and must write nothing for it."""
 
 
 Outcome = Completed | Failed | Cancelled | Parked | Deferred | Waiting | NoLongerOwned

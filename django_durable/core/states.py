@@ -100,10 +100,13 @@ SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 
 
 def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
-    """Return the status or label for a name such as "failed" or "Timed out", or None if it is unknown."""
+    """Return the status for a name that a user typed, such as "failed", or None if it is unknown.
+
+    Some names, such as "Timed out", give a derived label instead of a stored status.
+    """
     return names.get(re.sub(r"[ _]", "-", name.strip().lower()))
 
 
 def sources(verb: str) -> list[str]:
-    """Return the statuses that `verb` may start from, as a sorted list."""
+    """Return the sorted statuses in which a run allows the action `verb`, such as "cancel"."""
     return sorted(SOURCES[verb])

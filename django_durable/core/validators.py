@@ -163,7 +163,7 @@ def _parse_placeholders(key: str) -> list[str]:
 
 
 def list_placeholders(key: str) -> list[str]:
-    """Return the names of the arguments that a key refers to. A malformed template refers to none."""
+    """Return the argument names in a key template such as "user:{user_id}"; none if it is malformed."""
     try:
         return _parse_placeholders(key)
     except ValueError:
@@ -185,7 +185,7 @@ def check_template(option: str, key: str, parameters: Collection[str], owner: st
 
 
 def fill_templates(templates: Mapping[str, str], arguments: Mapping[str, Any]) -> dict[str, str]:
-    """Fill the template of each option from the arguments of a call."""
+    """Return each option's value, with placeholders such as "{user_id}" filled from a call's arguments."""
     return {option: template.format_map(arguments) for option, template in templates.items()}
 
 

@@ -78,7 +78,7 @@ def discard_connection(using: str) -> None:
 
 
 def discard_if_lost(using: str) -> bool:
-    """Discard a connection that has died outside a transaction. Return whether there was one."""
+    """Close this thread's connection if it has died outside a transaction. Return whether it had."""
     connection = connections[using]
     is_lost = connection.autocommit and bool(getattr(connection.connection, "closed", False))
     if is_lost:

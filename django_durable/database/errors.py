@@ -187,9 +187,9 @@ def is_read_only(error: BaseException) -> bool:
 
 
 def is_unavailable(error: BaseException) -> bool:
-    """Return whether the error says that the database is down, full or read-only.
+    """Return whether the error says that the database is down, out of disk or memory, or read-only.
 
-    This is meant for threads that run no user queries.
+    This trusts the error alone. Use `retry.is_outage` if user code may have caused it.
     """
     return classify_error(error) in {*OUTAGES, ErrorKind.READ_ONLY}
 

@@ -71,7 +71,7 @@ _inherited: list[Any] = []  # the connections of a parent process; psycopg warns
 
 
 class _KeptConnection:
-    """One of Django's connection objects, on a thread that executes runs."""
+    """Manages a Django connection that a worker's thread reuses between runs, and resets it after each."""
 
     def __init__(self, connection: Any, guard: WaitGuard) -> None:
         self.connection = connection
@@ -108,7 +108,10 @@ class _KeptConnection:
 
     @property
     def is_spare(self) -> bool:
-        """Whether the run has no transaction, open cursor or session change on this connection."""
+        """Whether the connection can be closed in the middle of a run without the run losing anything.
+
+        That is so if it has no open transaction, no open cursor and no changed session state.
+        """
         session = self.session
         if session is None or session.activity.is_changed or session.has_open_cursors:
             return False
@@ -365,7 +368,7 @@ def has_open_connections() -> bool:
 
 
 def refresh_connections() -> None:
-    """Close the kept connections that are broken or too old. Call this before each run."""
+    """Close this thread's connections that are broken or too old. Call this before each run."""
     if _here.open:
         for kept in _list_open():
             kept.refresh()
@@ -386,21 +389,21 @@ def expire_set_up() -> None:
 
 
 def discard_lost_connections() -> None:
-    """Discard the kept connections that have died in the middle of a run, so that it can reconnect."""
+    """Close this thread's connections that have died during a run, so that the next query reconnects."""
     for kept in _list_open():
         if kept.session is not None and kept.connection.connection.closed:
             discard(kept.connection)
 
 
 def discard_unusable_transactions() -> None:
-    """Close the kept connections that user code has left in a failed or raw SQL transaction."""
+    """Close this thread's connections that are left in a failed transaction, or in one begun with raw SQL."""
     for kept in _list_open():
         if kept.has_unusable_transaction:
             kept.close()
 
 
 def reset_connections() -> None:
-    """Undo a run's changes to the kept connections. Call this after each run."""
+    """Undo a run's changes to the connections that this thread reuses. Call this after each run."""
     for kept in list(_here.open):
         try:
             kept.reset()
@@ -415,9 +418,10 @@ def reset_connections() -> None:
 
 
 def close_idle_connections(*, expects_run: bool) -> None:
-    """Close an idle thread's connections if others need one, or if CONN_MAX_AGE is 0.
+    """Close this idle thread's connections if another thread needs one, or if CONN_MAX_AGE is 0.
 
-    In the second case, a thread that `expects_run` keeps them for up to MAX_IDLE seconds.
+    `expects_run` means that this thread will get the next run. It then ignores CONN_MAX_AGE = 0 until it has
+    been idle for MAX_IDLE seconds.
     """
     refresh_connections()
     for kept in _list_open():
@@ -434,7 +438,10 @@ def lend_connections() -> None:
 
 
 def close_spare_connections() -> bool:
-    """Close all kept connections, or none if the run still needs one. Return whether they were closed."""
+    """Close all of this thread's connections and return True, unless the run depends on the state of one.
+
+    In that case, as inside a transaction, close none and return False.
+    """
     opened = _list_open()
     if not all(kept.is_spare for kept in opened):
         return False
@@ -465,7 +472,10 @@ def close_all() -> None:
 
 
 def cut_kept_connections(using: str, opened_before: float) -> None:
-    """Cut the kept connections of all threads that were opened before a monotonic time."""
+    """Shut down the sockets of the connections to this database that threads reuse between runs.
+
+    Only connections opened before the monotonic time `opened_before` are affected.
+    """
     for kept in list(_kept):
         session = kept.session
         if kept.connection.alias == using and session is not None and session.opened_at < opened_before:

@@ -37,7 +37,7 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Pool(Protocol):
-    """The threads that share a number of slots."""
+    """A thread pool in which a thread can give up its slot to another while it waits for a lock."""
 
     size: int
     aside: int
@@ -46,7 +46,10 @@ class Pool(Protocol):
 
 
 class Holder(NamedTuple):
-    """An open transaction that has locked rows. The state and age of other roles' sessions are hidden."""
+    """An open transaction that has locked rows.
+
+    `state` and `seconds` are None if PostgreSQL hides them because the session belongs to another role.
+    """
 
     transaction: str
     pid: int
@@ -65,7 +68,7 @@ _reports: dict[tuple[str, str], tuple[float, str | None]] = {}  # the time of th
 
 
 def join_pool(pool: Pool) -> None:
-    """Let this thread step aside in `pool` when it waits for a lock."""
+    """Register this thread as part of `pool`, so that it can give up its slot while it waits for a lock."""
     _local.pool = pool
 
 
@@ -87,7 +90,9 @@ def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
 
 @contextmanager
 def short_lock_waits(using: str | None) -> Iterator[None]:
-    """In transactions on this database, make the package's statements time out after PATIENCE.
+    """Within the block, limit the lock waits of the package's statements to PATIENCE seconds.
+
+    This applies to statements that are sent inside a transaction on the database `using`.
 
     The project's own queries are not affected. None restores the usual timeouts, for code that would not
     retry, such as a signal receiver.
@@ -145,9 +150,10 @@ def retry_while_locked(
 
 
 def find_lock_holders(using: str, tables: tuple[str, ...] = TABLES) -> list[Holder] | None:
-    """Return the long transactions that have locked rows of these tables, or None if the role may not ask.
+    """Return the long-running transactions that have locked rows of these tables, likeliest blocker first.
 
-    PostgreSQL doesn't tell which rows they have locked, so the likeliest come first.
+    PostgreSQL doesn't tell which rows they have locked. Return None if the database role lacks the privilege
+    to see locks.
     """
     try:
         rows = statements.fetch("select_long_locks", {"tables": list(tables), "seconds": LONG_LOCK}, using)

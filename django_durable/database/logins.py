@@ -53,7 +53,7 @@ def get_lockout(using: str) -> Rejection | None:
 
 
 def adopt_lockout(error: LockedOut) -> None:
-    """Mark the worker as locked out because a task process is. Both use the same credentials."""
+    """Record a task process's rejected logins as the worker's own, since both use the same credentials."""
     _rejections[error.using] = error.rejection
 
 
@@ -73,7 +73,10 @@ def record_failure(error: BaseException, using: str) -> None:
 
 
 def try_login(using: str) -> None:
-    """Try to log in, and record a rejection. Any other result, even an outage, clears earlier ones."""
+    """Test the login with a new connection, and record it if the database rejects the credentials.
+
+    Any other result, even an outage, clears the recorded rejections.
+    """
     timeout = settings().lease / HEARTBEATS_PER_LEASE  # The heartbeat's thread calls this.
     try:
         with compat.wrap_database_errors(connections[using]):

@@ -55,7 +55,7 @@ def forget_all_losses() -> None:
 
 
 def has_lost_connection(using: str) -> bool:
-    """Return whether this thread's connection is dead, or has been replaced since its work started."""
+    """Return whether this thread's connection is dead, or was replaced since the last `forget_losses()`."""
     connection = connections[using]
     counted = _counts.by_alias[using]
     is_replaced = counted.opened > counted.expected and not connection.in_atomic_block

@@ -70,7 +70,10 @@ def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
 
 
 def parse_subjects(payloads: Sequence[str]) -> set[str]:
-    """Return the subjects of notifications that arrived in this order. Unknown payloads are ignored."""
+    """Return the subjects, such as RUNS or TIMERS, in a sequence of notification payloads.
+
+    An empty payload that follows no subject counts as ANYTHING. Unknown payloads are ignored.
+    """
     subjects = set()
     follows_subject = False
     for payload in payloads:
@@ -110,6 +113,6 @@ def _call_on_commit(hook: _AfterCommit) -> None:
 
 
 def _send(using: str, subject: str) -> None:
-    """Send the bare statement. It reads no table, so it needs none of the usual planner settings."""
+    """Send the notification now. It reads no table, so it skips the settings that `statements.send` adds."""
     with connections[using].cursor() as cursor:
         cursor.execute(sql.load("notify_workers"), {"notify": subject})

@@ -40,7 +40,10 @@ _PARAMETER = re.compile(r"%\((\w+)\)s")
 
 
 class Prepared(NamedTuple):
-    """The SQL that prepares, executes and deallocates the statement `text`; `use` has named placeholders."""
+    """The SQL that prepares (`make`), executes (`use`) and deallocates (`drop`) the statement `text`.
+
+    `use` has the same named placeholders as `text`.
+    """
 
     text: str
     make: str
@@ -107,7 +110,7 @@ class PreparedStatements:
         return {name: plan.use for name, plan in plans.items()}
 
     def recover(self, error: Error) -> bool:
-        """Forget all plans if the error says that one is missing or unusable.
+        """Forget all prepared statements if the error says that one is missing or unusable.
 
         Return whether the query should be sent again, which is possible only outside a transaction.
         """
@@ -125,7 +128,7 @@ _by_connection: WeakKeyDictionary[Connection[Any], PreparedStatements] = WeakKey
 
 
 def get_plans(connection: BaseDatabaseWrapper) -> PreparedStatements:
-    """Return the plans of this connection's current session. The connection must be open."""
+    """Return the tracker of this connection's prepared statements. The connection must be open."""
     raw = connection.connection
     plans = _by_connection.get(raw)
     if plans is None:

@@ -115,7 +115,7 @@ class RetryState:
         return self.after_outage(error) if is_outage(error, self.using) else self.after_conflict(error)
 
     def wait(self, error: BaseException) -> bool:
-        """Sleep until the next retry is due. Return False if there is none."""
+        """Sleep until the work that raised `error` may be retried. Return False if it must not be retried."""
         delay = self.after(error)
         if delay:
             time.sleep(delay)
@@ -150,7 +150,9 @@ class RetryState:
 
 
 class UserCodeRetryState(RetryState):
-    """Retries a step or a body, which `subject` names in the log, after an outage.
+    """Decides whether and when to retry a step or a workflow function after a database outage.
+
+    `subject` names that code in the log.
 
     A real outage is waited out, however long it takes. Failures while the database is up are limited to
     MAX_LOSSES, or a step that kills its own connection or exhausts the server's memory would be retried

@@ -1,4 +1,4 @@
-"""Decides which database a call uses when queues are spread over several.
+"""Decides which database to use when a project keeps its queues in several databases.
 
 Without DURABLE["EXTRA_DATABASES"] nothing here sends a query or asks a router about a queue.
 """
@@ -26,7 +26,10 @@ _scope: ContextVar[DatabaseScope | None] = ContextVar("durable_database", defaul
 
 
 class DatabaseScope:
-    """Makes a database the current one for a block. If it is `pinned`, lookups search no other."""
+    """A context manager that makes `alias` the database that the package uses within the block.
+
+    With `pinned`, lookups such as that of a run by its id don't search the other databases.
+    """
 
     __slots__ = ("_token", "alias", "pinned")
 
@@ -57,12 +60,18 @@ def aliases() -> list[str]:
 
 
 def for_listening(using: str) -> str:
-    """Return the alias on which this database's workers listen. LISTEN_DATABASE applies to the main one."""
+    """Return the alias on which the workers of this database listen for notifications.
+
+    That is `using` itself, unless it is the main database and LISTEN_DATABASE is set.
+    """
     return using if using in aliases()[1:] else settings().listen_database or using
 
 
 def current() -> str:
-    """Return the database of the surrounding scope, or else the main one, which has to be PostgreSQL."""
+    """Return the alias of the enclosing `DatabaseScope`, or else that of the main database.
+
+    Raise ImproperlyConfigured if it isn't a PostgreSQL database.
+    """
     alias = current_unchecked()
     # Look at the setting first, because getting a connection is slow on an event loop.
     if "postgresql" not in (compat.get_engine(alias) or "postgresql"):
@@ -77,7 +86,10 @@ def current_unchecked() -> str:
 
 
 def pinned() -> str | None:
-    """Return the database that the caller has pinned, or None if none is pinned or there is only one."""
+    """Return the alias to which the enclosing `DatabaseScope(pinned=True)` restricts lookups.
+
+    Return None if there is no such scope, or if all queues are in one database.
+    """
     scope = _scope.get()
     return scope.alias if scope is not None and scope.pinned and has_several() else None
 
@@ -89,7 +101,7 @@ def is_executing_in(alias: str) -> bool:
 
 
 def visible() -> list[str]:
-    """Return the databases that a lookup searches, the current one first."""
+    """Return the aliases of the databases to search, for example for a run's id, the current one first."""
     if not has_several() or pinned():
         return [current()]
     return list(dict.fromkeys((current(), *aliases())))

@@ -149,7 +149,10 @@ class Session:
         return any(not cursor.closed for cursor in self._cursors)
 
     def begin_set_up(self) -> None:
-        """Start to observe all cursors, including those that bypass Django's execute wrappers."""
+        """Begin the connection's initialization: statements count as set-up until `end_set_up()`.
+
+        From now on, all cursors report their statements, even those that bypass Django's execute wrappers.
+        """
         self._raw.cursor_factory = _build_observed_cursor(self._cursor_class)
         self._is_setting_up = True
         self._may_set_up_access = False
@@ -309,7 +312,7 @@ class Session:
             self._is_package_active = False
 
     def _switch_to(self, access: Access | None) -> Access | None:
-        """Apply the settings. Return the previous ones if they were different."""
+        """Set the session's user, role and search path. Return the old ones, or None if nothing changed."""
         raw = self._raw
         if access is None or raw.closed or raw.pgconn.transaction_status == IN_ERROR:
             return None  # The rollback of a failed transaction undoes the switch.
@@ -393,7 +396,10 @@ def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
 
 
 def set_interval_style(get_aliases: Callable[[], Container[str]], connection: Any, **_: object) -> None:
-    """Set IntervalStyle if needed. The server reports it on connect, so the check needs no query."""
+    """Set IntervalStyle to the one that psycopg can parse, on a new connection to one of `get_aliases()`.
+
+    The server reports the style on connect, so no query is sent if it is already right.
+    """
     if connection.vendor != "postgresql":
         return
     style = connection.connection.info.parameter_status("IntervalStyle")

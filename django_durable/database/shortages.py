@@ -104,7 +104,10 @@ class ConnectionWait(ExitStack):
         self._is_logged = False
 
     def check(self, reason: str) -> None:
-        """Report that no connection is free yet, and raise an exception if the wait must end."""
+        """Note that this thread still has no connection, and ask the other threads to close their idle ones.
+
+        Log `reason` if the wait is long. The guard raises an exception if the run must stop waiting.
+        """
         if self._check is None:
             self.enter_context(requesting_connection(self.began))
             self._check = self.enter_context(self._guard())

@@ -1,4 +1,4 @@
-"""Sends the statements of sql/ and returns their rows.
+"""Sends the SQL statements in the package's sql/ folder, and returns their rows.
 
 Each is sent with the planner settings that its header asks for; see `sql.PlannerSetting`.
 
@@ -245,7 +245,10 @@ def _send_joined(script: Script, plans: PreparedStatements, cursor: Any) -> list
 
 
 def _join(script: Script, texts: Mapping[str, str]) -> tuple[str, Mapping[str, Any]]:
-    """Return one query and its parameters. If several statements have some, their names get a prefix."""
+    """Join the script's statements into one query, and return it with its parameters.
+
+    If several statements have parameters, each name is prefixed with its statement's index to keep it unique.
+    """
     given = [params for _, params in script if params]
     if len(given) <= 1:
         return ";\n".join([texts[name] for name, _ in script]), given[0] if given else {}
@@ -327,9 +330,10 @@ def plain_array(values: Iterable[object]) -> str:
 
 
 def batch_slices(sizes: Sequence[int]) -> Iterator[slice]:
-    """Split rows into batches, in order, given the size of each row in characters.
+    """Yield slices that split rows into batches small enough for one statement each.
 
-    The last row of a batch may take it over the limit.
+    `sizes` has each row's size in characters. The last row of a batch may take it over
+    CHARACTERS_PER_STATEMENT.
     """
     start = 0
     characters = 0

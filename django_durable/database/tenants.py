@@ -40,7 +40,10 @@ Tenants = Mapping[str, ActiveTenant]  # by database alias
 
 @cache
 def is_installed() -> bool:
-    """Return whether the project uses django-tenants. A missing setting is slow to look up."""
+    """Return whether the project uses django-tenants.
+
+    The result is cached, because a missing setting is slow to look up.
+    """
     return hasattr(settings, "TENANT_MODEL")
 
 
@@ -139,7 +142,10 @@ def _reset_to(tenants: Tenants) -> None:
 
 
 def _replace_connections() -> None:
-    """Replace the connection objects that a task inherits. Async code never opens them."""
+    """Give a new async task its own connection objects, with the same tenants as those that it inherited.
+
+    They only hold the tenant. Async code never opens them.
+    """
     tenants = get_active()
     for alias in tenants:
         replace_connection_object(alias)

@@ -1,4 +1,4 @@
-"""Keeps the package's own queries away from the execute wrappers that a context hook installs."""
+"""Hides the package's queries from the Django execute wrappers that hooks in DURABLE["CONTEXT"] install."""
 
 from __future__ import annotations
 
@@ -17,7 +17,7 @@ Wrapper = Callable[..., Any]
 
 @contextmanager
 def hiding_own_queries(hook: AbstractContextManager[Any]) -> Iterator[None]:
-    """Enter a hook. The execute wrappers that it installs see only the project's queries."""
+    """Enter the context manager `hook`, and hide the package's queries from execute wrappers that it adds."""
     before = {each: len(compat.get_execute_wrappers(each)) for each in connections.all(initialized_only=True)}
     with hook:
         replaced: list[tuple[list[Wrapper], Wrapper, Wrapper]] = []

@@ -1,4 +1,4 @@
-"""Names and redacts the arguments of any kind of run: a workflow, a Django task or an adapter's task."""
+"""Names and redacts the arguments of a workflow, a Django task or a Celery task, for display."""
 
 from __future__ import annotations
 
@@ -38,26 +38,35 @@ def name_positions(workflow: str, count: int) -> list[str]:
 
 
 def holds_message(text: str) -> bool:
-    """Return whether this JSON, which may be truncated, holds an adapter's message."""
+    """Return whether this JSON, which may be truncated, holds a task message of a library such as Celery."""
     return any(re.match(adapter.message_pattern, text) for adapter in adapters)
 
 
 def hides_arguments(stored: Any) -> bool:
-    """Return whether a form must not show this stored call, because parts of it may be hidden elsewhere."""
+    """Return whether showing these stored arguments in an edit form could reveal hidden values.
+
+    That is so if the project has a redaction function, or if the task's sender asked to hide arguments.
+    """
     return redacts() or any(adapter.hides_arguments(stored) for adapter in adapters)
 
 
 def is_redacted(stored: Any, workflow: str) -> bool:
-    """Return whether the project's function changes any argument of a plain call."""
+    """Return whether the project's redaction function changes any of these stored arguments.
+
+    If there is such a function, input that can't be read as `args` and `kwargs` counts as changed.
+    """
     call = _read_plain_call(stored)
     return redacts() and (call is None or redact_arguments(stored, workflow) != _name(call, workflow))
 
 
 def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
-    """Return the name and the redacted value of each argument. What isn't a call gets an empty name.
+    """Return the name and the redacted value of each argument in a run's stored input.
 
-    The project's function sees the call as it is stored. If that lacks the names of some arguments, it also
-    sees the call with those names. An argument is shown in full only if it stays unchanged both times.
+    Input that can't be read as a call is returned as one item with an empty name.
+
+    The project's redaction function sees the call as it is stored. If that lacks the names of some arguments,
+    it also sees the call with those names. An argument is shown in full only if it stays unchanged both
+    times.
     """
     message = _unwrap(stored)
     call = message or _read_plain_call(stored)
@@ -80,7 +89,10 @@ def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
 
 
 def _read_plain_call(value: Any) -> PlainCall | None:
-    """Another program may leave out `args` or `kwargs` if they are empty."""
+    """Return the `args` and `kwargs` in a stored JSON value, or None if it doesn't describe a call.
+
+    One of the two may be missing, because another program that enqueues runs may leave out an empty one.
+    """
     if not (isinstance(value, dict) and value.keys() & {"args", "kwargs"}):
         return None
     args, kwargs = value.get("args", []), value.get("kwargs", {})
@@ -97,7 +109,10 @@ def _unwrap(stored: Any) -> PlainCall | None:
 
 
 def _read_message(result: Any, stored: Any, message: PlainCall) -> PlainCall | None:
-    """Return the call in a message that the project's function may have changed in any way."""
+    """Return the arguments to show for a task message that redaction has turned from `stored` into `result`.
+
+    Return None if `result` is just a string. If it has any other unexpected shape, hide all arguments.
+    """
     if isinstance(result, str):
         return None
     before = _read_plain_call(stored["kwargs"])

@@ -32,7 +32,7 @@ NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partiti
 
 
 class Scope(NamedTuple):
-    """A queue, a partition or a limit key: its name in messages, its limits and its runs."""
+    """A queue, partition or limit key whose limits are being explained, with its display name and runs."""
 
     name: str
     limits: ScopeLimits
@@ -44,7 +44,7 @@ class FullLimits:
     """Finds the full limits of one queue, its partitions and the limit keys of its runs."""
 
     def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
-        """Count the limits of all these runs at once, as an idle worker would."""
+        """Count the usage of every limit that applies to these runs, as an idle worker's claim would."""
         self.queue = queue
         self.using = using
         self.limits = queue.as_limits
@@ -249,7 +249,10 @@ def _blocks_itself(scope: Scope, holders: Sequence[dict[str, Any]]) -> bool:
 
 
 def _awaited(holder: dict[str, Any]) -> Q | None:
-    """Return a filter for the runs that the holder waits for, or None if it can continue without them."""
+    """Return a filter for the runs whose results the run `holder` is waiting for.
+
+    Return None if it isn't waiting, or if something else, such as a timeout or a message, can wake it.
+    """
     if holder["status"] != Status.WAITING or holder["wake_at"] is not None:
         return None
     kind, _space, workflow_id = (holder["wait_topic"] or "").partition(" ")

@@ -1,4 +1,4 @@
-"""Shows payloads as text of limited length and checks edited ones.
+"""Formats stored arguments, results and errors for display, and validates arguments that a user edited.
 
 JSON is never decoded into objects. What the project's own serializer wrote is converted to JSON first.
 """
@@ -133,7 +133,7 @@ class Payload(NamedTuple):
 
 
 def parse_failure(record: str, workflow: str, step: str | None = None) -> Failure:
-    """Return the redacted cause of a recorded error."""
+    """Return the redacted type, message and traceback of a stored error's root cause."""
     return redact_failure(root_cause(record), workflow, step)
 
 
@@ -168,7 +168,10 @@ def redact_failure(failure: Failure, workflow: str, step: str | None = None) -> 
 
 
 def format_value(value: Any, depth: int = 0) -> str:
-    """Format stored JSON for reading. Tagged values are written as in Python, but are never decoded."""
+    """Format stored JSON for reading.
+
+    Serialized objects, such as tuples and model instances, are shown in Python syntax without being loaded.
+    """
     if not isinstance(value, list | dict):
         return ENCODER.encode(value)
     if depth > DEEPEST:
@@ -229,7 +232,10 @@ def check_edited(edited: Any, stored: Any) -> None:
 
 
 def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
-    """Yield each tag that is not a plain type, with the part of its data that a form may not change."""
+    """Yield (type tag, protected data) for each serialized value in the JSON that is not of a plain type.
+
+    The protected data is what an edit must not change, such as a dataclass's import path.
+    """
     waiting = [value]
     while waiting:
         each = waiting.pop()

@@ -88,7 +88,10 @@ class Reason:
 
     @property
     def ending(self) -> str:
-        """A sentence that says how the wait ends. It is empty if that depends on others."""
+        """A sentence that says when the wait ends, or what a person must do to end it.
+
+        It is empty if the run waits for a message or for other runs, with no timeout.
+        """
         if self.todo:
             return _("Needs attention: %(todo)s") % {"todo": self.todo}
         time = {"time": "" if self.until is None else format_time(self.until)}
@@ -156,7 +159,10 @@ def describe_cancellation(run: Any, error: str | None) -> str:
 
 
 def describe_crashes(claims: int, last_event: object) -> str:
-    """Say how often a quarantined run lost its worker. `last_event` is the last one of its activity."""
+    """Return a message that says how many times a quarantined run lost its worker.
+
+    `last_event` is the name of the latest event in the run's `activity`.
+    """
     # If a worker quarantined the run instead of recovery, its claim was counted although it did not crash.
     count = claims - (last_event != "park")
     return ngettext("Lost its worker %(count)s time", "Lost its worker %(count)s times", count) % {
@@ -203,7 +209,7 @@ class AbleWorkers:
         return WorkerIdentity(worker.id, worker.app_version, self.newest in (None, worker.app_version))
 
     def report_no_worker(self, queue: str | None) -> Reason:
-        """Return the reason for a queue that no live worker serves."""
+        """Return a `Reason` which says that no live worker serves this queue, and how to fix that."""
         if self.alive:
             text = _("No worker serves queue '%(queue)s'.") % {"queue": queue}
             todo = _("start a worker for this queue.")

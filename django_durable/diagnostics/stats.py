@@ -52,7 +52,7 @@ class IsRetryingStep(Func):
 
 
 def has_status(status: str) -> Q:
-    """Build a filter for the runs that have a status or a label."""
+    """Build a filter for the runs with a stored status, or a derived one such as RETRYING or TIMED_OUT."""
     if status == RETRYING:
         begun = has_status(Status.PENDING) | has_status(Status.WAITING) & Q(wake_at__isnull=False)
         return Q(status=Status.DELAYED, attempt__gt=0) | begun & Q(IsRetryingStep("pk"))
@@ -82,7 +82,7 @@ class Tally:
 
 
 def count_statuses(using: str, most: int) -> dict[str, Tally]:
-    """Count the runs of each status and label, up to `most` of each."""
+    """Count the runs of each status, including derived ones such as "retrying", up to `most` of each."""
     rows = statements.fetch("select_status_counts", {"most": most + 1}, using)
     return {label: Tally(min(count, most), is_cut or count > most) for label, count, is_cut in rows}
 
@@ -96,7 +96,7 @@ def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
 
 
 class QueueAtWork(NamedTuple):
-    """The load of a queue.
+    """How many runs of a queue are waiting and running, and for how long the oldest has waited.
 
     `first` is the id of its next run, and `oldest` is the id of the run that has waited longest. A run of a
     paused workflow is never the oldest, and is the first only if no other run is queued.
@@ -116,7 +116,10 @@ class QueueAtWork(NamedTuple):
 def queues_at_work(
     using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
-    """Return the load of the named queues, or of up to `queues` queues; counts are capped at `most`."""
+    """Return the counts of waiting and running runs for each queue, capped at `most`.
+
+    This covers the queues in `names`, or else as many queues as `queues` allows.
+    """
     from django_durable.models.pause import list_paused_names, read_pauses
 
     paused = list_paused_names(read_pauses(using)) or None
@@ -142,7 +145,7 @@ class FailureSummary(NamedTuple):
 
 
 def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureSummary:
-    """Summarize up to `most` of the newest failures."""
+    """Group the failed runs of the last `within` by workflow and error, reading at most the newest `most`."""
     params = {"seconds": within.total_seconds(), "most": most}
     rows = statements.fetch("select_recent_failures", params, using)
     return FailureSummary(

@@ -1,4 +1,4 @@
-"""Checks that the package's triggers fire. Undos, failure handlers and turns depend on them."""
+"""Checks that the package's database triggers fire. Undos, failure handlers and ordered runs need them."""
 
 from __future__ import annotations
 
@@ -41,6 +41,9 @@ def explain_missing_triggers(using: str) -> Iterator[tuple[str, str]]:
 
 
 def require_triggers(using: str) -> None:
-    """Raise ImproperlyConfigured if a trigger would not fire. A worker would silently lose undos."""
+    """Raise ImproperlyConfigured if one of the package's database triggers would not fire.
+
+    Without them, undos and failure handlers would silently never be enqueued.
+    """
     if faults := [f"{text} {capfirst(todo)}" for text, todo in explain_missing_triggers(using)]:
         raise ImproperlyConfigured(f"Workers cannot use database {using!r}. {' '.join(faults)}")

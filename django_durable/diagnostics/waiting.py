@@ -62,14 +62,20 @@ EXPLAINING_FIELDS = (
 
 
 def _is_deferred_for_code(run: Any) -> bool:
-    """Return whether a delayed run has kept its position and an error that was not that of an attempt."""
+    """Return whether the run was delayed because a worker's code for it was missing or didn't fit.
+
+    Such a run has kept its queue position, and has an error that doesn't come from a failed attempt.
+    """
     if run.seq is None or not run.error:
         return False
     return not run.attempt or run.error != (run.failed_attempts or [{}])[-1].get("error")
 
 
 def _is_skipped(run: Any, workers: AbleWorkers) -> bool:
-    """Return whether a live worker lacks a queued run's workflow. After many such runs, it skips them."""
+    """Return whether a worker that is still alive gave this run back because it doesn't know its workflow.
+
+    After many such runs, that worker stops claiming the workflow, so they stay queued.
+    """
     is_unknown = bool(run.error) and format_error_type(summary(run.error).type) == UnknownWorkflow.__name__
     return is_unknown and not run.attempt and workers.registered.get(run.last_executor) in workers.alive
 
@@ -106,12 +112,12 @@ def why_delayed(run: Any) -> Reason:
 
 
 def is_held(run: Any) -> bool:
-    """Return whether a run is delayed until its turn, and not until a time."""
+    """Return whether the run is delayed until earlier runs with its key stop, not until a set time."""
     return run.delay_until is not None and aware(run.delay_until) == HELD_UNTIL
 
 
 def why_held(run: Any, using: str) -> Reason:
-    """Explain which run has to stop before this one can have its turn."""
+    """Explain which earlier run with the same key has to stop before this one can start."""
     places = Turn.objects.using(using).exclude(state="left")
     key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
     first = places.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
@@ -122,7 +128,10 @@ def why_held(run: Any, using: str) -> Reason:
 
 
 def why_retrying(run: Any, record: str | None) -> Reason:
-    """Explain the record of a step that failed or snoozed. Those of earlier releases don't name the step."""
+    """Explain why a run waits to repeat a step that failed or snoozed, from the step's JSON retry record.
+
+    Records that earlier releases wrote don't name the step.
+    """
     state = json.loads(record or "{}")
     errors = state.get("errors") or [None]
     failed = _("Step %(step)s failed") % state if "step" in state else _("A step failed")
@@ -167,7 +176,7 @@ def why_suspended(run: Any, using: str) -> Reason:
 
 
 def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
-    """Say how far in_batches() has got, if that is where the run sleeps."""
+    """Return the reason `sleep`, adding the progress of in_batches() if the run is between batches."""
     records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=CURSOR)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
     if (record := records.exclude(Exists(outcome)).first()) is None:
@@ -253,7 +262,10 @@ def why_waiting(workflow_id: str, using: str) -> tuple[Reason, ...]:
 
 
 def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
-    """Return why the first queued run of a queue is waiting, if it has any. Paused runs come last."""
+    """Return why a queue's first queued run is waiting, or an empty tuple if no run is queued.
+
+    A run of a paused workflow is chosen only if there is no other.
+    """
     line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
     line = _readable(line.order_by("rank", "line"))
     first = line.exclude(name__in=list_paused_names(read_pauses(using))).first() or line.first()
@@ -435,7 +447,7 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _add_cause(self, wait: Reason) -> Reason:
-        """Add why the runs that the reason names are waiting themselves."""
+        """Return `wait`, adding why the first of the awaited runs that is itself waiting can't continue."""
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))

@@ -41,7 +41,10 @@ class ScheduleTimes(NamedTuple):
     now: datetime
 
     def is_ahead(self) -> bool:
-        """Return whether the schedule would skip an occurrence that is more than a small correction away."""
+        """Return whether `next_at` is too far in the future, as it is after the clock was set back.
+
+        That is so if waiting for it would skip an occurrence that is more than SMALL_CORRECTION from now.
+        """
         try:
             times = build_times(self.cron, self.interval, self.zone, self.origin)
             occurrence = times.after(self.now + SMALL_CORRECTION)
@@ -51,7 +54,10 @@ class ScheduleTimes(NamedTuple):
 
 
 def correct_future_times(using: str) -> Iterator[int]:
-    """Check all leases, rates and schedules in batches. Yield the number of corrections after each batch."""
+    """Correct the times of leases, rate-limit starts and schedules after the database's clock was set back.
+
+    Work in batches, and yield the number of corrections after each.
+    """
     total = 0
     for count in chain([_correct_leases(using)], _correct_starts(using), _correct_schedules(using)):
         if count:

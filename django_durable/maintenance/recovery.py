@@ -65,7 +65,7 @@ class Recovered:
 
 
 class Recovery:
-    """Recovers the runs of lost workers. It needs no slot or leader, so any number of workers can run it."""
+    """Requeues the runs of workers whose leases have expired. Any number of workers can do so at once."""
 
     def __init__(
         self,
@@ -106,7 +106,11 @@ class Recovery:
             raise
 
     def _allow_for_sleep(self, database_time: float, lost: list[tuple[UUID, bool]]) -> None:
-        """Start the grace period again if time has passed that this process knows nothing about."""
+        """Postpone recovery if this machine seems to have slept, so that workers can renew their leases.
+
+        The signs are that the database's clock has jumped ahead of this process's, or that this worker's own
+        lease has expired without it noticing.
+        """
         now = self.clock()
         offset = database_time - now
         if offset - self._offset > self.lease * LONGEST_GAP or (self.get_executor(), True) in lost:
@@ -184,7 +188,7 @@ class Recovery:
         return skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
 
     def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
-        """Requeue or park one batch of the executor's runs; return whether more may be left."""
+        """Requeue or quarantine one batch of the executor's runs; return whether more may be left."""
         rows = requeue_runs(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
         done.run_ids += [workflow_id for workflow_id, _ in rows]
@@ -193,7 +197,7 @@ class Recovery:
         return len(rows) >= self.batch
 
     def _expired_orphans(self, found: list[UUID]) -> list[UUID]:
-        """Return the owners that have had no executor row for at least one lease period."""
+        """Return those of the `found` executor ids that have owned runs without a row for a lease period."""
         now = self.clock()
         self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]
@@ -202,7 +206,10 @@ class Recovery:
 def requeue_runs(
     executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
 ) -> list[tuple[str, str]]:
-    """Requeue or park an executor's runs in the open transaction; return their ids and new statuses."""
+    """Requeue a batch of an executor's runs in the open transaction, and return their ids and new statuses.
+
+    A run that has lost its worker too often is quarantined instead. The ids in `refused` are skipped.
+    """
     params = {
         "executor": executor,
         "batch": batch,

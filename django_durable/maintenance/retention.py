@@ -1,4 +1,4 @@
-"""Deletes finished runs once the retention period for their status, or their own `keep`, has passed."""
+"""Deletes finished runs after the retention period for their status, or that in their option `keep`."""
 
 from __future__ import annotations
 
@@ -43,7 +43,7 @@ class Pruned:
 
 
 class Rule(NamedTuple):
-    """Which runs a pass deletes."""
+    """A retention rule: delete the runs with this `status` that finished more than `age` ago."""
 
     status: str
     age: timedelta
@@ -80,7 +80,7 @@ class Pruner:
         self._reported: set[str] = set()  # foreign keys
 
     def list_rules(self) -> list[Rule]:
-        """Return a rule for each status that has a retention period, and for each `keep` that is in use."""
+        """Return a rule for each status with a retention period, and each `keep` option that runs have."""
         periods = statements.fetch("select_keep_periods", {}, self.using) if self.applies_keep else []
         rules = [Rule(status, age) for status, age in self.ages.items()]
         return rules + [
@@ -88,7 +88,7 @@ class Pruner:
         ]
 
     def run_once(self) -> Pruned:
-        """Delete one batch of runs per rule and one batch of starts.
+        """Delete one batch of old runs for each retention rule, and one batch of old rate-limit starts.
 
         The result has `is_cut_short` set if more may be left.
         """
@@ -107,7 +107,7 @@ class Pruner:
         return done
 
     def _begin_pass(self, rule: Rule) -> datetime | None:
-        """Return the time at which a new pass starts, or None if it has nothing to delete.
+        """Return the completion time from which to search for runs to delete, or None if there are none.
 
         A pass has to skip the older runs that are kept. If there are many, it continues where the last one
         ended, and only an occasional full pass checks whether they can be deleted by now.
@@ -146,9 +146,9 @@ class Pruner:
         return referenced
 
     def _prune_starts(self) -> int:
-        """Delete a batch of old starts and return their number.
+        """Delete a batch of old rate-limit starts, and return how many were deleted.
 
-        The bucket cursor advances only if the batch was not full.
+        If the batch was full, the next call checks the same rate limits again. Otherwise it moves on.
         """
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
         with bounded_transaction(self.using):

@@ -76,7 +76,7 @@ def enqueue_delayed(using: str, batch: int = BATCH, *, lookback: float | None = 
 
 
 def enqueue_woken(using: str, batch: int = BATCH, *, lookback: float | None = None) -> Counter[str]:
-    """Requeue up to `batch` woken runs per queue, and return the count for each queue.
+    """Requeue up to `batch` suspended runs per queue whose waits are over. Return the count for each queue.
 
     This applies only to queues in which waiting runs don't count toward concurrency limits.
     """

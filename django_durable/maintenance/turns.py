@@ -1,4 +1,4 @@
-"""Passes turns on, from the runs that have stopped to the next runs of their keys. See ADR 0011."""
+"""Lets the next run start when a run stops, for keys whose runs execute one at a time. See ADR 0011."""
 
 from __future__ import annotations
 
@@ -10,7 +10,7 @@ from django_durable.maintenance.timers import BATCH
 
 
 class OldestTurns:
-    """Remembers the lowest position that may be in use in each ordered key, so that reads skip dead rows.
+    """Remembers the lowest `Turn.position` in use for each key of ordered runs, so that reads skip dead rows.
 
     An ordered run draws a new position whenever it joins its key, and keeps it until it leaves. So the proof
     in `claims.usage` applies, with positions in place of claim numbers. It doesn't apply to the other kinds
@@ -22,7 +22,7 @@ class OldestTurns:
         self.server: int | None = None  # The positions are void on another, which may have lost commits.
 
     def read(self) -> dict[str, int]:
-        """Return the known positions by key, after a poll if one is due."""
+        """Return the lowest position that may be in use for each key, polling the sequence first if due."""
         numbers = self._numbers
         numbers.forget_if_unreliable()
         if poll := numbers.build_poll():
@@ -30,7 +30,7 @@ class OldestTurns:
         return {key: numbers.oldest.get(key) for key in numbers.oldest.buckets}
 
     def record(self, firsts: dict[str, int | None], server: int) -> None:
-        """Record the lowest position that a pass has found in each of its keys."""
+        """Record the lowest position that `pass_turns()` found for each key on this database server."""
         if self.server not in (None, server) or len(self._numbers.oldest.buckets) > BATCH:
             self._numbers.forget()  # Each pass sends all of them, so they must stay few.
         self.server = server
@@ -41,9 +41,10 @@ class OldestTurns:
 def pass_turns(
     using: str, batch: int = BATCH, *, first_change: int = 0, oldest: OldestTurns | None = None
 ) -> int:
-    """Check up to `batch` changes of turns, and make the next run of each free key due.
+    """Let the next run start for each key whose runs execute one at a time and that has none executing.
 
-    Return how much was done. Unless that is zero, call `enqueue_delayed` next.
+    This checks up to `batch` changed `Turn` rows, and only makes the runs due. Return a count that is zero if
+    there was nothing to do. Otherwise, call `enqueue_delayed` next to queue the runs.
     """
     params = {
         "batch": batch,

@@ -1,4 +1,4 @@
-"""Keeps follow-ups on their run's app version for as long as that version has a worker."""
+"""Keeps a run's undo and failure handler on that run's app version while the version has a worker."""
 
 from __future__ import annotations
 
@@ -9,7 +9,10 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 
 
 def move_follow_ups(using: str) -> int:
-    """Move a batch of follow-ups whose version has lost or regained its workers. Return how many moved."""
+    """Reassign a batch of undo and failure-handler runs whose app version has lost or regained its workers.
+
+    Return how many were changed.
+    """
     moved = statements.change("update_follow_up_versions", {"undo": UNDO_WORKFLOW, "batch": BATCH}, using)
     if moved:
         notify_workers(using)

@@ -1,4 +1,7 @@
-"""The conditions that find the runs about a row through the index `durable_about`."""
+"""Query conditions that find the runs which concern a given model instance (the option `about`).
+
+They are written to use the index `durable_about`.
+"""
 
 from __future__ import annotations
 
@@ -13,7 +16,7 @@ from django_durable.payloads.row_keys import expand_row_keys
 
 
 def _build_condition(headers: str, key: str) -> str:
-    """Test for a key in three equivalent ways.
+    """Return SQL that tests, in three equivalent ways, whether a run's `about` header contains `key`.
 
     PostgreSQL expects each test to match one run in a hundred. With just one, it would rather scan the table.
     """
@@ -23,7 +26,10 @@ def _build_condition(headers: str, key: str) -> str:
 
 
 class HasRowKey(Func):
-    """Takes the headers of a run and an expression for a key, and tests whether the run is about that row."""
+    """Tests whether a run concerns a model instance, that is, lists the instance's key in its `about` header.
+
+    The arguments are expressions for the run's headers and for that key.
+    """
 
     arity = 2
     output_field = BooleanField()
@@ -34,7 +40,10 @@ class HasRowKey(Func):
 
 
 class _IsAboutAny(Func):
-    """Looks up each key separately, because a test for many keys compares every run with all of them."""
+    """Tests whether the run with this id lists any of the given keys in its `about` header.
+
+    Each key is looked up separately, because one test for many keys would compare every run with all of them.
+    """
 
     arity = 2
     output_field = BooleanField()
@@ -46,6 +55,9 @@ class _IsAboutAny(Func):
 
 
 def is_about(keys: Iterable[str], *, parents: bool = True) -> Q:
-    """Match the runs that are about any of these rows, under any of their keys."""
+    """Return a filter for the runs that concern any of the model instances which these keys identify.
+
+    A run also matches if it lists the same row under another of its keys (see `expand_row_keys`).
+    """
     keys = expand_row_keys(keys, parents=parents)
     return Q(_IsAboutAny("pk", Value(text_array(key for key in keys if is_storable(key)))))

@@ -47,7 +47,9 @@ M = TypeVar("M", bound=Settable)
 
 
 class PinnedQuerySet(models.QuerySet[M]):
-    """Uses the pinned database, if there is one, and notifies the workers of changes.
+    """A queryset that notifies the workers of updates and deletes, and obeys a pinned `DatabaseScope`.
+
+    Inside such a scope, it uses the scope's database instead of asking the routers.
 
     Django's forms use it for their uniqueness checks.
     """
@@ -109,7 +111,10 @@ class SettableQuerySet(PinnedQuerySet[M]):
         return row
 
     def _convert(self, what: str, given: Mapping[str, Any]) -> dict[str, Any]:
-        """Return the values of these options by field name, or raise InvalidLimit."""
+        """Convert the `given` options to field values, keyed by field name.
+
+        Raise InvalidLimit, naming the queue or limit `what`, if an option is unknown or invalid.
+        """
         fields = {
             each.name: each
             for each in self.model._meta.concrete_fields
@@ -137,7 +142,7 @@ def at_least_one(table: str, *columns: str) -> list[models.CheckConstraint]:
 
 
 def valid_period(table: str, column: str) -> models.CheckConstraint:
-    """Build a constraint that keeps a window positive and short enough to subtract from a timestamp."""
+    """Build a constraint that keeps a rate period positive, and short enough to subtract from a timestamp."""
     return models.CheckConstraint(
         condition=Q(**{f"{column}__gt": timedelta(0), f"{column}__lte": LONGEST_DURATION}),
         name=f"{table}_{column}_ends",
@@ -184,7 +189,10 @@ def _validate(what: str, row: models.Model) -> None:
 
 
 def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
-    """Build a subquery that counts `rows` for each outer row. `column` refers to the outer row."""
+    """Build a subquery that counts `rows`, giving 0 if there are none.
+
+    `rows` must already be filtered so that its `column` matches the outer row.
+    """
     counts = rows.order_by().values(column).annotate(count=models.Count("*")).values("count")
     return Coalesce(models.Subquery(counts), 0)
 

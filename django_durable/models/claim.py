@@ -49,7 +49,10 @@ class ClaimManager(models.Manager[Any]):
         return self.claim(params["queue"], params).take_planned(params["ids"])
 
     def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
-        """Claim again, under new tokens, the runs that an executor owns but that are not in `known`."""
+        """Claim again the runs that the database assigns to this executor but that are not in `known`.
+
+        Return them, with new claim tokens.
+        """
         ids = text_array(run.id for run in known)
         tokens = uuid_array(run.token for run in known)
         params = {"executor": executor, "ids": ids, "tokens": tokens}
@@ -97,7 +100,9 @@ class Claim:
     def add_woken(
         self, slots: int, *, ahead: bool = False, lookback: float | None = None, oldest: int = 0
     ) -> None:
-        """Claim suspended runs that are due. `take_first` and `take_after` then fill only the slots left.
+        """Add the statement that claims the suspended runs that are due to the next round trip.
+
+        `take_first` and `take_after` then fill only the slots that are left.
 
         `lookback` comes from `TimerCursors`, and `oldest` from `OldestInFlight`. Both skip dead rows.
         """
@@ -114,7 +119,7 @@ class Claim:
         return _sort_runs(self._woken)
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim the first unlocked runs of the queue. Return None if the claim needs a plan."""
+        """Claim and return the queue's first unlocked runs, or None if the planner has to choose the runs."""
         rows = self._fetch("update_claimed_from_front", slots=slots if self._woken is None else None)
         return _sort_runs(rows) if rows else None
 
@@ -130,15 +135,16 @@ class Claim:
     # Windows, which take no locks
 
     def add_first_window(self, size: int) -> Rows:
-        """Read the first rows of the queue."""
+        """Add a query for the queue's first `size` rows. The returned list is filled when it is sent."""
         return self.add("select_waiting_runs", rank=HEAD[0], line=HEAD[1], size=size)
 
     def read_window(
         self, after: Position, size: int, stretch: int, excluded: Exclusions
     ) -> tuple[list[Candidate], Position | None]:
-        """Read up to `size` rows that are not excluded, among the next `stretch` rows after a position.
+        """Scan at most `stretch` queued rows after a position, and return up to `size` that aren't excluded.
 
-        Also return where the stretch ended, if it had too few such rows and the queue continues.
+        Also return the position at which the scan stopped if it found too few and the queue continues, or
+        else None.
         """
         # In SQL, '' stands for the null partition and the null key.
         partitions = [name or "" for name in excluded.partitions]
@@ -161,7 +167,7 @@ class Claim:
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 
     def read_groups(self, starts: Sequence[GroupCursor], excluded_keys: Sequence[str]) -> Rows:
-        """Read the next rows of each of these groups, at the given rank and all later ones."""
+        """Read each group's next queued rows after its start, including those of lower priority."""
         return self._fetch(
             "select_waiting_of_groups", keys=SEPARATOR.join(excluded_keys), **_to_columns(starts)
         )
@@ -169,7 +175,10 @@ class Claim:
     def add_cursor_window(
         self, cursors: Sequence[GroupCursor], excluded_keys: list[str], *, by_group: bool
     ) -> Rows:
-        """Read the rows after each cursor, at the cursor's rank only."""
+        """Add a query for the queued rows that follow each cursor and have that cursor's priority.
+
+        The returned list is filled when the query is sent.
+        """
         statement = "select_waiting_of_groups_after_cursor" if by_group else "select_waiting_after_cursor"
         return self.add(statement, keys=excluded_keys, **_to_columns(cursors))
 
@@ -183,9 +192,10 @@ class Claim:
         *,
         commits: bool = False,
     ) -> list[Run]:
-        """Claim all these runs, or none if one is locked or gone, or if a limit key has no room for them.
+        """Claim and return all these runs, or none if one is locked, not queued or over its key's limit.
 
-        `starts` pairs ids with rate buckets, and `keys` is the result of `UsageCounter.build_check`.
+        `starts` has a (run id, bucket) pair for each start to count toward a rate limit. `keys` is the result
+        of `UsageCounter.build_check`. With `commits`, COMMIT is sent in the same round trip.
         """
         rows = self.add("update_claimed_planned", ids=text_array(ids), **keys)
         if starts:

@@ -30,7 +30,7 @@ class ExecutorQuerySet(models.QuerySet["Executor"]):
         return self.filter(lease_expires_at__lte=ClockTimestamp())
 
     def incompatible(self) -> Self:
-        """Return the live workers whose release misreads what this one records."""
+        """Return the live workers whose django_durable release is too old to read what this one stores."""
         return self.alive().filter(format__lt=formats.OLDEST_COMPATIBLE)
 
     def renew(self, executor_id: UUID, lease: timedelta, steps: Mapping[str, object] | None = None) -> bool:
@@ -82,7 +82,10 @@ class Executor(models.Model):
 
     @property
     def obstacles(self) -> list[tuple[str, str, float]]:
-        """What was being waited for at the last heartbeat, with the id of the run and the seconds so far."""
+        """What the worker or its runs were waiting for at the last heartbeat, such as a database connection.
+
+        Each item is (`Obstacle` value, run id, seconds waited).
+        """
         return [tuple(each) for each in (self.steps or {}).get(OBSTACLES, ())]
 
     def serves(self, queue: str) -> bool:
@@ -122,7 +125,7 @@ class LostWorker(models.Model):
 
 
 class AppVersion(models.Model):
-    """One release of the project. The most recently promoted version is the latest."""
+    """An APP_VERSION that a worker has registered. The one with the newest `promoted_at` is the latest."""
 
     name = KeyField(primary_key=True)
     registered_at = models.DateTimeField()
@@ -142,7 +145,10 @@ def get_latest_version(using: str) -> str | None:
 
 
 def build_promotion_time() -> models.Func:
-    """Return an expression for now, or for just after the last promotion if the clock was set back since."""
+    """Return an expression for a `promoted_at` that makes a version the latest.
+
+    It is the current time, or just after the newest `promoted_at` if the clock has been set back.
+    """
     last = models.Subquery(AppVersion.objects.values("promoted_at")[:1])
     return Greatest(ClockTimestamp(), last + timedelta.resolution)
 

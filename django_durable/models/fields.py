@@ -114,7 +114,7 @@ class Joined(models.Func):
 
 
 class ErrorType(models.Func):
-    """Extracts the first type from a recorded error, like sql/fragments/error_type."""
+    """Extracts the first exception type in a stored error's JSON, as sql/fragments/error_type does."""
 
     template = """substring(%(expressions)s FROM '"type": ?"([^"]*)"')"""
     output_field = models.TextField()

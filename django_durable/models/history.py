@@ -13,7 +13,10 @@ APPROVAL_TOPIC = f"message {APPROVAL_EVENT} "  # the start of what a run that ne
 
 
 class StepOutput(models.Model):
-    """One checkpoint: the result or error of the durable call that has the number `step` in its run."""
+    """A checkpoint: the stored result or error of a step, or of another recorded call such as a sleep.
+
+    `step` is the number of that call within its run.
+    """
 
     pk = models.CompositePrimaryKey("workflow_id", "step")
     workflow = models.ForeignKey(
@@ -86,7 +89,10 @@ class Event(models.Model):
 
 
 class EventHistory(models.Model):
-    """A value that an event had, and the step that set it. Fork and rewind restore events from these."""
+    """A value that a run published with `set_event()`, and the number of the step that set it.
+
+    Forking or rewinding a run uses these rows to restore its events as they were at an earlier step.
+    """
 
     pk = models.CompositePrimaryKey("workflow_id", "key", "step")
     workflow = models.ForeignKey(
@@ -150,7 +156,7 @@ class Message(models.Model):
 
 
 class StreamEntry(models.Model):
-    """One value of a stream, or its end if `closes` is set."""
+    """One value that a run has written to a stream, or the marker of the stream's end if `closes` is set."""
 
     pk = models.CompositePrimaryKey("workflow_id", "key", "position")
     workflow = models.ForeignKey(

@@ -85,7 +85,10 @@ class LimitInUse(NamedTuple):
 
 
 class KeyLimit(NamedTuple):
-    """What limits a key. `source` is the key of the `Limit` row that applies. Times are Unix timestamps."""
+    """The concurrency limit, rate limit and hold (a temporary pause) that apply to one limit key.
+
+    `source` is the key of the `Limit` row that applies, which may be a pattern. Times are Unix timestamps.
+    """
 
     key: str
     source: str | None
@@ -109,19 +112,19 @@ class KeyLimit(NamedTuple):
 
 
 def read_limits(keys: Iterable[str], using: str) -> dict[str, KeyLimit]:
-    """Return the limit and the hold of each key, even if it has neither."""
+    """Return a `KeyLimit` for each of these limit keys, including those that are not limited or on hold."""
     rows = statements.fetch("select_limits_of_keys", {"keys": text_array(keys)}, using)
     return {row[0]: KeyLimit(*row) for row in rows}
 
 
 def read_holds(using: str) -> dict[str, datetime]:
-    """Return when each current hold ends, sorted by key."""
+    """Map each limit key that is paused by `hold()` to the time at which the hold ends, sorted by key."""
     holds = LimitHold.objects.using(using).filter(until__gt=ClockTimestamp()).order_by("key")
     return {hold.key: aware(hold.until) for hold in holds.exclude(key__startswith=PAUSE_PREFIX)}
 
 
 def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]:
-    """Count the runs in flight of each key, and the starts in its window."""
+    """Count each limit key's runs in flight, and its starts within the last rate period."""
     windows = {limit.key: limit.window and limit.window.total_seconds() for limit in limits}
     params = {"keys": text_array(windows), "seconds": statements.plain_array(windows.values())}
     rows = statements.fetch("select_usage_of_keys", params, using)
@@ -131,7 +134,11 @@ def count_usage(limits: Iterable[KeyLimit], using: str) -> dict[str, ScopeUsage]
 def count_pattern_usage(
     patterns: Collection[str], queued: Mapping[str, int], using: str
 ) -> dict[str, tuple[int, int, int]]:
-    """Return for each pattern the most runs in flight and starts of any key, and the total of `queued`."""
+    """Return (runs in flight, recent starts, queued runs) for each limit pattern, such as "user:*".
+
+    The first two are the highest counts of any one key under the pattern. The third is the sum over its keys,
+    taken from `queued`.
+    """
     if not patterns:
         return {}
     runs = WorkflowStatus.objects.using(using).filter(claim_seq__isnull=False, limit_key__isnull=False)
@@ -146,7 +153,10 @@ def count_pattern_usage(
 
 
 def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
-    """Count the steps that wait for each key. With `by_limit`, count them for the limit that applies."""
+    """Count the steps that are waiting to start, by limit key.
+
+    With `by_limit`, the keys that fall under a pattern are counted together, under that pattern.
+    """
     run = WorkflowStatus.objects.filter(pk=OuterRef("workflow_id"), completed_at=None)
     # A step that was called outside a run may have lost its process.
     is_waiting = Q(Exists(run)) | Q(workflow_id=None, due_at__gt=Now() - LATE_WAITER)
@@ -161,14 +171,17 @@ def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
 
 
 def _wake_waiters(keys: Collection[str], using: str) -> None:
-    """Have the steps that wait for these keys ask again, because they may start sooner now."""
+    """Wake steps that wait for these limit keys to recheck their limits, which may allow an earlier start."""
     prefixes = text_array(key[:-1] for key in keys if key.endswith("*"))
     if statements.fetch("update_woken_by_limit", {"keys": text_array(keys), "prefixes": prefixes}, using):
         notify_workers(using)
 
 
 def _is_key_of_task(key: str) -> bool:
-    """Return whether a hold on this key also pauses a task, which workers learn by rereading their queues."""
+    """Return whether this is the limit key of an adapter's task, such as a Celery task.
+
+    A hold on such a key pauses the task, so workers must be told to reread their queues and pauses.
+    """
     return any(key.startswith(adapter.limit_key_prefix) for adapter in adapters)
 
 
@@ -226,7 +239,9 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return await sync_to_async(self.clear)(key)
 
     def hold(self, key: str, until: datetime | timedelta | float) -> None:
-        """Start no step and no queued run with this key until a time, or for a timedelta or some seconds.
+        """Pause a limit key, so that no step or queued run with this key starts for a while.
+
+        `until` is the datetime at which the hold ends, or its length as a timedelta or in seconds.
 
         The key needs no limit. An existing hold is never shortened, and a negative duration counts as zero.
         Inside a step's transaction, the hold is written when the attempt ends, so that it survives a
@@ -251,9 +266,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         await sync_to_async(self.hold)(key, until)
 
     def lift(self, key: str) -> bool:
-        """End the hold on a key, and return whether it was on hold.
+        """End the pause that `hold()` put on a limit key, and return whether there was one.
 
-        Inside a transaction, steps with that key keep their slots until it ends.
+        If this is called inside a transaction, steps with that key keep their slots until the transaction
+        ends.
         """
         key = check_identifier("limit key", key)
         using = self.here.db
@@ -291,7 +307,7 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         return list(self.using(using).values_list("pk", flat=True)), using
 
     def with_usage(self) -> models.QuerySet[Any]:
-        """Annotate each limit with its runs in flight (`running`) and the `starts` in its window."""
+        """Annotate each limit with its runs in flight (`running`) and `starts` in the last rate period."""
         runs = WorkflowStatus.objects.filter(limit_key=OuterRef("pk"), claim_seq__isnull=False)
         starts = RateStart.objects.filter(
             bucket=Concat(Value(limit_bucket("")), OuterRef("pk"), output_field=models.TextField()),

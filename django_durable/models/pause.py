@@ -1,7 +1,7 @@
-"""Pauses of workflows and tasks by name.
+"""Pauses and resumes all runs of a workflow or task, by its name.
 
-A pause changes no run. It is stored as an endless hold, and workers leave the name out of their claims. A
-hold on the limit key of a Celery task has the same effect while it lasts.
+A pause changes no run. It is stored as a `LimitHold` that never ends, and workers leave the name out of their
+claims. A hold on the limit key of a Celery task has the same effect while it lasts.
 """
 
 from __future__ import annotations
@@ -27,7 +27,10 @@ from django_durable.registry import workflows
 
 
 class WorkflowPause(NamedTuple):
-    """The pause of one workflow. It has a `limit_key` if it comes from a hold, and so ends by itself."""
+    """The pause of one workflow or task.
+
+    `limit_key` is set if the pause comes from a hold on the task's limit key, and so ends by itself.
+    """
 
     name: str
     until: datetime
@@ -66,7 +69,7 @@ def read_pauses(using: str) -> list[WorkflowPause]:
 
 
 def select_pauses() -> ArraySubquery:
-    """Build an annotation for the pauses, so that a query of another table can read them too."""
+    """Build a subquery for all workflow pauses, so that a query of another table can fetch them too."""
     return ArraySubquery(_select_holds())
 
 
@@ -90,7 +93,7 @@ def _parse_holds(holds: Iterable[Mapping[str, str]]) -> list[WorkflowPause]:
 
 
 def list_paused_names(pauses: Iterable[WorkflowPause]) -> list[str]:
-    """Return the names of the runs that these pauses hold back."""
+    """Return the names of the paused workflows, including their aliases, in sorted order."""
     return sorted({name for pause in pauses for name in list_names(pause.name)})
 
 
@@ -127,7 +130,10 @@ def _select_holds() -> QuerySet[LimitHold, Mapping[str, str]]:
 
 
 def _find_task(key: str) -> str | None:
-    """Return the name of the adapter's task that has this limit key. This process may not have loaded it."""
+    """Return the name of the task, such as a Celery task, that this limit key belongs to, or None.
+
+    The name comes from the key, so this process need not have loaded the task.
+    """
     for adapter in adapters:
         name = key.removeprefix(adapter.limit_key_prefix)
         is_other_workflow = workflows.knows(name) and workflows.get(name).function is not adapter.get_body()

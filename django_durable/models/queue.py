@@ -1,4 +1,4 @@
-"""The table of queues and their limits, which apply across all workers, and the table of turns."""
+"""The table of queues and their limits, and the table that orders runs which must execute one at a time."""
 
 from __future__ import annotations
 
@@ -166,7 +166,7 @@ class Queue(Settable):
 
     @property
     def as_limits(self) -> QueueLimits:
-        """The fields that a claim needs."""
+        """The queue's limits, and whether it is fair or paused, in the form that the planner uses."""
         limits = {limit: getattr(self, limit) for limit in LIMITS}
         return QueueLimits(**limits, fair=self.fair, paused=self.paused_at is not None)
 
@@ -188,9 +188,10 @@ class Queue(Settable):
 
 
 class Turn(models.Model):
-    """The place of a run among the runs of a key, which execute one at a time. See docs/adr/0011-turns.md.
+    """A run's place in line among the runs that share a key and must execute one at a time.
 
-    Triggers write these rows. One outlives its run until a worker has passed the turn on.
+    Triggers write these rows. After a run has stopped, its row remains until a worker has let the next run
+    start. See docs/adr/0011-turns.md.
     """
 
     pk = models.CompositePrimaryKey("workflow_id", "key")

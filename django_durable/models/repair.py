@@ -38,7 +38,9 @@ logger = logging.getLogger("django_durable.maintenance")
 
 
 def repair_database(using: str) -> None:
-    """Repair this database if it needs it. That is safe while workers and the application use it.
+    """Fix the sequences and transaction ids that a restore or a copy from another server has left wrong.
+
+    This is safe while workers and the application use the database.
 
     Raise ImproperlyConfigured if a sequence lags and the role may not change it.
     """
@@ -52,16 +54,16 @@ def repair_database(using: str) -> None:
 
 
 def list_worker_databases(using: str) -> list[str]:
-    """Return a worker's database, and any other in which a router keeps the tables of an optional app."""
+    """Return `using`, and any other database to which a router sends the models of a `contrib` app."""
     optional = [model for model in _list_models() if model._meta.app_label != WorkflowStatus._meta.app_label]
     aliases = dict.fromkeys([using, *map(router.db_for_write, optional)])
     return [alias for alias in aliases if connections[alias].vendor == "postgresql"]
 
 
 def find_lagging_sequences(using: str, most: int | None = None) -> dict[str, int]:
-    """Map each sequence that is behind its rows to their highest number.
+    """Map each sequence whose value is below a number already in use to the highest number in use.
 
-    This reads all unfinished runs that are not queued, or the latest `most` of each kind.
+    This reads all unfinished runs that are not queued. With `most`, it reads only a sample of the latest.
     """
     # Read the rows first. Otherwise a number that is drawn in between would look like a lag.
     highest = _read_highest_numbers(using, most)
@@ -70,7 +72,7 @@ def find_lagging_sequences(using: str, most: int | None = None) -> dict[str, int
 
 
 def _read_highest_numbers(using: str, most: int | None) -> dict[str, int | None]:
-    """Map each sequence to the highest number in its rows."""
+    """Map each of the package's sequences to the highest value found in the column that it fills."""
     primary_keys = {(model._meta.db_table, "id"): model for model in _list_models()}
     run_numbers = {}
     if _has_runs(using):
@@ -95,12 +97,12 @@ def _list_models() -> list[type[models.Model]]:
 
 
 def _has_runs(using: str) -> bool:
-    """Return whether the database has the tables of runs. That of their turns is the last to be migrated."""
+    """Return whether this database has the tables for runs. It checks `Turn`, which is migrated last."""
     return Turn._meta.db_table in connections[using].introspection.table_names()
 
 
 def _replace_foreign_xids(using: str) -> bool:
-    """Replace the transaction ids of another server, and return whether there were any."""
+    """Replace the `enqueued_xid` of runs that were copied from another server. Return whether any were."""
     found = False
     while True:
         with transaction(using):  # On a read-only replica, the error must not abort the caller's transaction.

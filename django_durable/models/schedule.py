@@ -93,7 +93,7 @@ class Schedule(Settable):
 
     @property
     def times(self) -> Times:
-        """The schedule's times. Raises InvalidOption if its fields are invalid."""
+        """The object that computes when the schedule is due. Raises InvalidOption for invalid fields."""
         return build_times(self.cron, self.interval, self.zone, self.origin and aware(self.origin))
 
     @property

@@ -147,7 +147,10 @@ def register() -> None:
 
 
 def _mark_loaded_run(instance: WorkflowStatus, raw: bool, **_: Any) -> None:
-    """Make the repair replace a fixture's transaction id. A running worker would overlook an old one."""
+    """Give a queued run from a fixture an impossible transaction id, which `repair_database()` replaces.
+
+    With the fixture's old id, a running worker would not notice that the run is new.
+    """
     if raw and instance.enqueued_xid is not None:
         instance.enqueued_xid = FOREIGN_XID
 
@@ -164,6 +167,6 @@ class _AdoptOnCommit(partial[None]):
 
 
 def adopt_loaded_runs(using: str) -> None:
-    """Repair the database, and notify the workers even if that changed nothing."""
+    """After a fixture has loaded runs, fix their sequences and transaction ids, and notify the workers."""
     repair_database(using)
     notify_workers(using, ANYTHING)

@@ -79,7 +79,9 @@ def _send(run: WorkflowStatus | Run, verb: str, using: str) -> None:
 
 
 def isolate_commit_hooks(using: str) -> None:
-    """Log the errors of the open transaction's `on_commit()` callbacks, which belong to different runs.
+    """Make the open transaction's `on_commit()` callbacks log their errors instead of raising them.
+
+    The callbacks belong to different runs, so one must not affect the others.
 
     Django would skip the callbacks after one that raises, and the commit would appear to have failed.
     """

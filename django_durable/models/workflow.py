@@ -61,7 +61,7 @@ def _exactly_while(statuses: frozenset[Status], columns: tuple[str, ...]) -> Q:
 
 
 def _readable() -> Q:
-    """Restrict times to those that Python can read.
+    """Build the constraint condition that keeps a run's times within the range of Python's datetime.
 
     A single infinite value would break every claim or listing that includes its row.
     """

@@ -110,10 +110,10 @@ class LeftOut(NamedTuple):
 
 
 class ReadProgress:
-    """Tracks the cursor of one claim and the buckets that its reads exclude.
+    """Tracks how far one claim has read its queue, and which limit keys, partitions and groups it skips.
 
-    `full` has the buckets that were full when the claim began, and `left_out` those that the plan rules
-    out.
+    `full` has those that are skipped because they had no capacity to begin with. `left_out` has those that
+    are skipped because their rows can't change the current plan.
     """
 
     __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
@@ -137,7 +137,7 @@ class ReadProgress:
 
     @property
     def has_ended(self) -> bool:
-        """Whether every row has been read, including the rows of excluded buckets."""
+        """Whether the claim has read every row of the queue, leaving none that it skipped."""
         starts = [[self.cursor], *(out.values() for out in (*self.full, *self.left_out))]
         if self.unread is not None:
             starts.append(self.unread.values())
@@ -153,7 +153,7 @@ class ReadProgress:
             self.cursor = max(self.cursor, rows[-1].position)
 
     def advance_group(self, group: str, rows: Sequence[Candidate], ended: bool) -> None:
-        """Move a group's position past the rows that were read from it."""
+        """Record how far this group has been read: up to the last of `rows`, or to its end if `ended`."""
         if self.unread is None:
             raise ValueError(f"group {group!r} was read on its own before a directory had named all groups")
         if ended:
@@ -162,21 +162,24 @@ class ReadProgress:
             self.unread[group] = max(self.unread[group], rows[-1].position)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Skip these buckets from the cursor on. Those that are already being skipped are not changed."""
+        """Skip the rows of these limit keys, partitions and groups from the cursor on.
+
+        One that is already being skipped keeps the position at which its skipping began.
+        """
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, full: FullAtStart) -> None:
-        """Exclude the buckets that are full according to a new count.
+        """Skip the limit keys and partitions that a new count has found to have no capacity.
 
-        A bucket that is no longer full stays excluded until its rows could change the plan.
+        One that has regained capacity is still skipped until its rows could change the plan.
         """
         self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
             self._exclude_full(self.full.partitions, self.left_out.partitions, full.partitions.keys())
 
     def lift(self, names: Exclusions) -> None:
-        """Stop skipping these buckets, and go back to read the rows that were skipped."""
+        """Stop skipping these limit keys, partitions and groups, and go back to read their rows."""
         self.passes += 1
         for kind, lifted in enumerate(names.by_kind):
             positions = {name: self.left_out.by_kind[kind].pop(name) for name in lifted}
@@ -215,10 +218,10 @@ class ReadProgress:
             left_out[name] = full.pop(name)
 
     def _pull_back_windows(self, kind: int, position: Position) -> None:
-        """Move the cursor back to `position`, after an exclusion of this `kind` was lifted.
+        """Move the cursor back to `position`, to read rows that are no longer excluded.
 
-        Exclusions of other kinds move back too, because a row can be in two excluded buckets and may have
-        been skipped only for the lifted one. Two buckets of one kind share no row.
+        `kind` says what had excluded them: 0 for a limit key, 1 for a partition, 2 for a group. Exclusions of
+        the other kinds move back too, because they may cover the same rows. Two of one kind never do.
         """
         self.cursor = min(self.cursor, position)
         for out in (self.left_out.by_kind, self.full.by_kind):
@@ -256,7 +259,10 @@ class Contender(NamedTuple):
 
 
 class BusyGroups(NamedTuple):
-    """The groups with runs in flight, busiest first. Loads are negated, as bisect needs ascending order."""
+    """The groups in descending order of their fairness score (see `Ranking.load`).
+
+    `negated` has the negated scores, because bisect needs ascending order.
+    """
 
     negated: list[int]
     groups: list[str]
@@ -271,17 +277,20 @@ class BusyGroups(NamedTuple):
 
 
 def any_may_win(ranking: Ranking, behind: Position) -> bool:
-    """Return whether the plan could change if a row of an unknown group follows `behind`."""
+    """Return whether any unread row after the queue position `behind` could change the plan.
+
+    The row's group is unknown, so this assumes the best fairness score.
+    """
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closed
 
 
 def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
-    """Return whether the plan could change if a row with this limit key follows `behind`."""
+    """Return whether an unread row with this limit key, after position `behind`, could change the plan."""
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.key_closing(key)
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
-    """Return whether the plan could change if a row of this partition follows `behind`.
+    """Return whether an unread row of this partition, after position `behind`, could change the plan.
 
     A named partition is one group, whereas the rows without a partition form many groups.
     """
@@ -291,7 +300,7 @@ def partition_may_win(ranking: Ranking, partition: str | None, behind: Position)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
-    """Return whether the plan could change if a row of this group follows `behind`."""
+    """Return whether an unread row of this group, after position `behind`, could change the plan."""
     pick = ranking.pick_at(ranking.load(group, behind), behind)
     if behind == END or pick >= ranking.ledger.closed:
         return False
@@ -299,7 +308,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
 
 
 def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
-    """Return the skipped buckets that must be read after all, because their rows could change the plan."""
+    """Return the skipped limit keys, partitions and groups whose rows could change the plan after all."""
     return Exclusions(
         [key for key, position in left_out.keys.items() if key_may_win(ranking, key, position)],
         [
@@ -312,7 +321,10 @@ def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
 
 
 def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> Exclusions:
-    """Return the buckets that can be excluded: none of their rows after the cursor can change the plan."""
+    """Return the limit keys, partitions and groups that the next reads can skip.
+
+    None of their rows after the cursor can change the plan.
+    """
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
     return Exclusions(
@@ -344,7 +356,10 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
 
 
 def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
-    """Return the groups that are too busy for any of their unread rows to enter a full plan."""
+    """Return the groups that are so busy that fairness puts their unread rows behind every planned run.
+
+    The list is empty while the plan has room for more runs.
+    """
     if not (ranking.is_full and ranking.picks):
         return []
     rank, load, line = ranking.picks[-1]

@@ -60,7 +60,7 @@ def get_group_limit_key(group: str) -> str | None:
 
 
 class FullAtStart(NamedTuple):
-    """The keys and partitions that are full when a claim starts; their rows are not ranked."""
+    """The limit keys and partitions that have no capacity when a claim starts. Their runs can't be chosen."""
 
     keys: Mapping[str, int]
     partitions: Mapping[str | None, int]
@@ -124,12 +124,15 @@ class CapacityLeft:
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Return after how many picks a row with this partition and key no longer fits, or NEVER."""
+        """Return how many runs had been picked when capacity ran out for this partition and limit key.
+
+        That is when the partition, the key, the queue or the slots became full. Return NEVER if none has.
+        """
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
 
     def group_closing(self, group: str) -> int:
-        """Return after how many picks no row of this group fits, or NEVER."""
+        """Return how many runs had been picked when this group ran out of capacity; NEVER if it hasn't."""
         # This is called for every group, so the common case has a shortcut.
         if group[:2] == LIMIT_KEY and not self.is_partitioned:
             closes = self.closed_keys.get(group[2:], NEVER)
@@ -148,7 +151,7 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Use up the capacity for one pick.
+        """Subtract one chosen run from the capacity of the slots, the queue, its partition and its key.
 
         A row that another claim holds will run on another worker, so it doesn't count toward the limits of
         this one.

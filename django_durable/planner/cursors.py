@@ -42,7 +42,7 @@ MIN_ROWS = 2
 
 
 class Arrival(NamedTuple):
-    """The position of the first newly visible row of one group and rank."""
+    """The position of the first run that a poll or a full scan found for one queue, group and priority."""
 
     queue: str
     group: str
@@ -60,7 +60,9 @@ class GroupCursor(NamedTuple):
 
 
 class QueueCursors:
-    """The cursors of one queue. A full pass builds them, and polls and claims move them.
+    """The positions (cursors) at which claims start to read one queue, one for each group and priority.
+
+    A scan of the whole queue builds them. Claims move them forward, and newly queued runs move them back.
 
     Without `by_group`, the queue is treated as one group. That is enough if neither fairness nor limits can
     make a claim skip a row.

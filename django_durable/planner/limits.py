@@ -33,8 +33,8 @@ class ScopeLimits(NamedTuple):
 class QueueLimits(NamedTuple):
     """The limits and flags in a queue's row; None means no limit.
 
-    This is the only list of the limits. The SQL columns, the constraints and the admin all follow it. The
-    flags must come last.
+    The SQL columns, the constraints and the admin all derive their list of limits from these fields. Every
+    field before `fair` counts as a limit, so the flags must come last.
     """
 
     concurrency: int | None = None
@@ -66,7 +66,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def has_fleet_concurrency(self) -> bool:
-        """Whether the end of a run in one worker may let a run start in another."""
+        """Whether the queue or its partitions have a concurrency limit that all workers share."""
         return self.concurrency is not None or self.partition_concurrency is not None
 
     @property
@@ -81,7 +81,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def is_only_fair(self) -> bool:
-        """Whether the queue is fair, and nothing can hold its runs back."""
+        """Whether the queue uses fair order, has no limits and isn't paused, and no limit key has a limit."""
         return self.fair and not (self.paused or self.any_keys) and self._replace(fair=False).is_plain
 
     @property
@@ -99,7 +99,10 @@ class QueueLimits(NamedTuple):
 
     @property
     def opening(self) -> tuple[object, ...]:
-        """The properties that determine a claim's first queries. If they change, it must start again."""
+        """The settings that decide which locks and counts a claim needs in its first round trip.
+
+        The claim repeats that round trip if they turn out to differ from what it expected.
+        """
         return self.has_fleet_budget, self.fair, self.counts_in_flight, self.rate_period
 
 
@@ -200,7 +203,10 @@ def limited_keys(buckets: Iterable[str]) -> list[str]:
 def list_starts(
     queue: str, limits: QueueLimits, usage: Usage, rows: Iterable[Candidate]
 ) -> list[tuple[str, str]]:
-    """Return an (id, bucket) pair for each rate limit that the start of one of these rows counts toward."""
+    """Return a (run id, bucket) pair for each rate limit that applies to each of these runs.
+
+    A bucket is the name under which the starts of a queue, a partition or a limit key are counted.
+    """
     starts = []
     for run_id, _, _, partition, key in rows:
         if limits.rate_limit is not None:
@@ -215,7 +221,10 @@ def list_starts(
 def rates_by_bucket(
     queue: str, limits: QueueLimits, partitions: Iterable[str | None], *, of_queue: bool
 ) -> list[tuple[str, Rate]]:
-    """Return a (bucket, rate limit) pair for each of the partitions, and for the queue if `of_queue`."""
+    """Return the rate limit of each of these partitions, and of the queue itself if `of_queue`.
+
+    Each is paired with its bucket, the name under which its starts are counted.
+    """
     rates = [(queue_bucket(queue), limits.of_queue.rate)] if of_queue else []
     rates += [(partition_bucket(queue, name), limits.of_partition.rate) for name in partitions]
     return [(bucket, rate) for bucket, rate in rates if rate is not None]

@@ -70,7 +70,8 @@ class RankedLine:
     ) -> None:
         """Start with no rows.
 
-        `busy` counts the runs in flight by group. `served` lists the groups that this round has served.
+        `busy` counts the runs in flight by group. `served` lists the groups that have recently had a run
+        claimed, and so go last among equally busy groups.
         """
         self.is_fair = is_fair
         self._served = served
@@ -139,7 +140,10 @@ class RankedLine:
         self._position(row for row in self.rows.values() if row is not None)
 
     def _count_loads(self) -> dict[str, int]:
-        """Return each group's load before this claim; empty in default order, which ignores groups."""
+        """Return each group's fairness score before this claim; empty unless the queue is fair.
+
+        The score grows with the group's runs in flight, and the group with the lowest goes first.
+        """
         if not self.is_fair:
             return {}
         loads = dict.fromkeys(self._served, SERVED_LOAD)
@@ -206,7 +210,7 @@ class Ranking:
 
     @property
     def groups(self) -> dict[str, list[Candidate]]:
-        """The picked rows, by group; empty in default order, which ignores groups."""
+        """The picked rows, by fairness group; empty unless the queue is fair."""
         if self._own is None:
             self._own = {}
             if self._line.is_fair:
@@ -216,13 +220,14 @@ class Ranking:
 
     @property
     def loads(self) -> Mapping[str, int]:
-        """The load of each group before this claim."""
+        """Each group's fairness score (lowest goes first) before this claim has picked any run."""
         return self._line.loads
 
     def load(self, group: str, position: Position) -> int:
-        """Return how busy a group is when the ranking reaches this position.
+        """Return the group's fairness score (lowest goes first) for a row at this queue position.
 
-        That is its load before the claim, plus the load of its earlier picks of the same priority.
+        The score counts the group's runs in flight, and its earlier rows of the same priority that this claim
+        has picked. It is slightly higher if an earlier claim has served the group in the current round.
         """
         rank, line = position
         load = self.loads.get(group, 0)
@@ -232,9 +237,9 @@ class Ranking:
         return load
 
     def pick_at(self, load: int, position: Position) -> int:
-        """Return the index in `picks` at which an unread row would be inserted.
+        """Return how many of the picked rows would go before an unread row.
 
-        The row is at `position` in the queue, and its group has the given `load`.
+        That row is at `position` in the queue, and `load` is the fairness score of its group.
         """
         return bisect_right(self.picks, (position[0], load, position[1]))
 
@@ -273,7 +278,7 @@ def _advance(heads: list[Head], load: int, subqueue: Subqueue, at: int) -> None:
 
 
 class StoppedBy(NamedTuple):
-    """The limits that stopped a plan.
+    """The limits that kept a claim from taking more runs.
 
     If the plan took every queued run and reached no limit, only `queue_ended` is set. `partitions` and
     `limit_keys` list the full partitions and keys that known rows are waiting for, in queue order.

@@ -78,8 +78,8 @@ class Planner:
     ) -> None:
         """Start a plan with the given free capacity.
 
-        `busy` counts the runs in flight by group. `served` lists the groups that earlier claims of this
-        round have served.
+        `busy` counts the runs in flight by group. `served` lists the groups that have recently had a run
+        claimed, and so go last among equally busy groups.
         """
         self._line = RankedLine(capacity, busy or {}, fair, served)
         self._reading = ReadProgress()
@@ -193,16 +193,19 @@ class Planner:
 
     @property
     def full_groups(self) -> list[str]:
-        """The groups that were full before any row was picked. `directory()` need not list them."""
+        """The groups whose limit key or partition had no capacity before any row was picked.
+
+        `directory()` need not list them.
+        """
         full = self._line.full
         named = [PARTITION + name for name in full.partitions if name is not None]
         return [LIMIT_KEY + key for key in full.keys] + named
 
     @property
     def next_groups(self) -> list[Seek]:
-        """The reads for the groups that can still change the plan, best first.
+        """Requests to read more rows of each group that can still change the plan, likeliest first.
 
-        The list is empty until the directory is complete.
+        The list is empty until `directory()` has been given all of the queue's groups.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -212,14 +215,17 @@ class Planner:
 
     @property
     def stopped_by(self) -> StoppedBy:
-        """The limits that stopped the plan, judging by the rows read so far."""
+        """The limits that keep more runs out of the plan, judging by the rows read so far."""
         ranking = self._ranked()
         reading = self._reading
         unread = [group for group, position in (reading.unread or {}).items() if position != END]
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
-        """Return whether the last read was requested in the current pass, and so may move the cursor."""
+        """Return whether the rows that were just read may advance the cursor.
+
+        They may not if the cursor has gone back for skipped rows since they were requested.
+        """
         return self._requested_in_pass == self._reading.passes
 
     def _take_in(self, rows: Sequence[Candidate]) -> None:
@@ -254,7 +260,10 @@ class Planner:
         return not self._contenders
 
     def _lift_failing(self, ranking: Ranking) -> bool:
-        """Stop excluding the buckets that could change the plan. Return whether there were any."""
+        """Stop skipping the limit keys, partitions and groups whose rows could now change the plan.
+
+        Return whether there were any.
+        """
         left_out = self._reading.left_out
         failing = bounds.failing(ranking, left_out)
         if not any(failing):

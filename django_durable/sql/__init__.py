@@ -1,4 +1,4 @@
-"""The statements of the package, one file each, in a folder named after the code that sends them.
+"""The package's SQL statements, one file each, in a folder named after the code that sends them.
 
 `{{name}}` in a statement stands for the fragment of that name in fragments/ or GENERATED_FRAGMENTS.
 A fragment may take one argument: `{{name argument}}` puts it wherever the fragment has `{{}}`.
@@ -31,7 +31,9 @@ NO_STATEMENTS = frozenset({"fragments"})
 
 
 class PlannerSetting(StrEnum):
-    """The values of a header's optional `planner` line, which separates them with commas.
+    """How PostgreSQL should plan a statement. A .sql file can list these in a `-- planner` header line.
+
+    Several values are separated with commas.
 
     By default, a statement gets a generic plan without sequential scans, which is kept for five seconds.
     """
@@ -51,7 +53,7 @@ class PlannerSetting(StrEnum):
 
 @cache
 def load(name: str) -> str:
-    """The text of the statement `name`, its fragments filled in and its header left out."""
+    """Return the SQL of the statement `name`, with `{{fragments}}` expanded and comment lines removed."""
     return _filled(_without_header(statements()[name]))
 
 
@@ -67,7 +69,7 @@ def load_planner(name: str) -> frozenset[PlannerSetting]:
 
 @cache
 def load_schema(name: str) -> str:
-    """Return a script of the migrations. These use no fragments, so that they never change."""
+    """Return the SQL in migrations/sql/<name>.sql. It uses no shared fragments, so that it never changes."""
     return _without_header(files("django_durable.migrations") / "sql" / f"{name}.sql").strip()
 
 
@@ -77,7 +79,7 @@ def _filled(text: str) -> str:
 
 @cache
 def load_fragment(name: str) -> str:
-    """Return the text of a fragment, without its header."""
+    """Return the shared piece of SQL that `{{name}}` stands for in a statement, without comment lines."""
     if name in GENERATED_FRAGMENTS:
         return GENERATED_FRAGMENTS[name]
     return _filled(_without_header(files(__package__) / "fragments" / f"{name}.sql")).strip()
@@ -85,7 +87,7 @@ def load_fragment(name: str) -> str:
 
 @cache
 def statements() -> dict[str, Traversable]:
-    """Every statement by its name."""
+    """Map the name of each statement to its .sql file."""
     return {path.name.removesuffix(".sql"): path for path in _files()}
 
 

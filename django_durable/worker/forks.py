@@ -1,4 +1,7 @@
-"""Forks worker processes and fork servers, which then share the memory of the loaded project."""
+"""Forks worker processes, and the server from which task processes are forked in turn.
+
+The forks share the memory of the loaded project.
+"""
 
 from __future__ import annotations
 
@@ -100,7 +103,7 @@ def _run_child(function: Callable[[], object], stdin: int) -> NoReturn:
 
 
 def exit_now(code: int) -> NoReturn:
-    """Flush what is buffered, and exit without waiting for threads or calling `atexit` functions."""
+    """Flush telemetry, logs and output, and exit without waiting for threads or running `atexit` hooks."""
     try:
         flush_telemetry()
         logging.shutdown()

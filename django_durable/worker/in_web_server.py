@@ -119,7 +119,7 @@ async def _follow_lifespan(worker: BackgroundWorker, receive: Any, send: Any) ->
 
 
 def _stop_with_server(worker: BackgroundWorker) -> None:
-    """Drain the worker when Daphne's reactor stops.
+    """Make the worker shut down gracefully when Daphne stops. Under any other server, log a warning.
 
     An `atexit` handler would be too late, because runs can no longer start threads by then.
     """

@@ -150,7 +150,7 @@ class LocalExecutor(Service):
             close_connection(self.using)
 
     def _execute(self, execution: Execution) -> None:
-        """Execute the run. If the execution crashes, defer the run to a worker."""
+        """Execute the run. If the engine itself raises an error, leave the run to a worker after a delay."""
         writer = Writer(self.using)
         runner = Runner(writer, self.using)
         with self._lock:
@@ -173,7 +173,11 @@ class LocalExecutor(Service):
 
     @contextmanager
     def _lease(self, workflow_id: str) -> Iterator[UUID]:
-        """Hold a lease during the block. The first run registers the executor, and the last deletes it."""
+        """Keep this process registered as an executor during the block, and yield the executor's id.
+
+        Concurrent runs share one `Executor` row and lease. The first creates the row, and the last deletes
+        it.
+        """
         with self._lock:
             if not self._running:
                 own = settings()
@@ -215,7 +219,11 @@ def _get_executor(using: str) -> LocalExecutor:
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:
-    """Claim the run, unless a worker claimed it first, or a pause or a limit now applies to it."""
+    """Claim the run for this process, and return it in a list.
+
+    The list is empty if a worker claimed it first, a pause or a limit now applies to it, or a signal receiver
+    rejected the claim.
+    """
     runs = WorkflowStatus.objects.using(using).filter(pk=workflow_id).annotate(pauses=select_pauses())
     run = runs.only("name", "queue", "limit_key").first()
     if (

@@ -99,7 +99,7 @@ class StopRequests:
             self._installed = None
 
     def wait(self, seconds: float) -> None:
-        """Wait for a wake-up, and log the stacks if a signal has asked for them."""
+        """Wait up to `seconds` for a signal or another wake-up. After SIGQUIT, log every thread's stack."""
         self.wakeup.wait(seconds)
         if self.wants_stacks:
             self.wants_stacks = False
@@ -116,7 +116,10 @@ class StopRequests:
 
     @property
     def exit_code(self) -> int:
-        """The exit code: 0 after a drain, or 128 plus the signal's number after a second signal."""
+        """The exit code: 0 after a graceful stop, or 128 plus the signal's number if a signal forced it.
+
+        It is 1 if the stop was forced without a signal.
+        """
         if not self.wants_force:
             return 0
         return 128 + self._signals[-1] if self._signals else 1

@@ -100,7 +100,10 @@ def prepare_database(using: str) -> None:
 
 
 def wait_until_prepared(using: str, requests: StopRequests) -> None:
-    """Retry `prepare_database()` until it succeeds. A worker inside a web server can't exit instead."""
+    """Retry `prepare_database()` while it reports a configuration error, until a stop is requested.
+
+    This is for a worker inside a web server, which can't exit with the error as `run_queues` does.
+    """
     is_logged = False
     while not requests.wants_stop:
         try:
@@ -137,9 +140,10 @@ def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
 
 
 def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
-    """Adapt the options to the available connections.
+    """Prepare the database, and return the options, with listening turned off if connections are scarce.
 
-    Raise ImproperlyConfigured if there aren't enough, or if the database can't be prepared.
+    Warn if runs will have to wait for connections. Raise ImproperlyConfigured if there are too few for a
+    worker at all, or if the database can't be prepared.
     """
     prepare_database(options.using)
     limits = _find_connection_limits(options.using)
@@ -160,7 +164,7 @@ def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
 
 
 def count_connections(options: WorkerOptions) -> int:
-    """Count one connection for each thread that may query, and for each task process.
+    """Return how many database connections the worker may need: one per querying thread and task process.
 
     A slot hands its connection over to a reused process, so the two count as one.
     """

@@ -183,7 +183,7 @@ class ChildProcess:
                 os.write(self._pipe, request)
 
     def check_start(self) -> None:
-        """Check whether the process has reported a successful start."""
+        """Mark the child as started if it has reported on its pipe that it is ready to claim runs."""
         if not self._is_starting:
             return
         has_started = True  # Only on POSIX systems can a child report back.
@@ -334,7 +334,7 @@ class ProcessSupervisor:
                 child.has_old_code = True
 
     def _beat(self) -> None:
-        """Set the time of the shared heartbeat file to the oldest heartbeat of the children."""
+        """Give the shared heartbeat file the modification time of the children's oldest heartbeat file."""
         if self.heartbeat_file is None or not self.children:
             return
         own = [get_child_file(self.heartbeat_file, self._numbers[child]) for child in self.children]

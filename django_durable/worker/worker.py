@@ -97,7 +97,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class WorkerThreads:
-    """The components of one worker. It sets `wakeup` when the last run of a stopping worker has ended."""
+    """Builds, starts and stops the threads and services of one worker.
+
+    It sets the event `wakeup` when the last run of a stopping worker has ended.
+    """
 
     def __init__(self, options: WorkerOptions, settings: Settings, wakeup: Wakeup) -> None:
         self.options = options
@@ -178,7 +181,7 @@ class WorkerThreads:
 
     @property
     def can_write(self) -> bool:
-        """False while the writer's thread is stuck in the application's code."""
+        """Whether results can be written. False while the writer's thread hangs in application code."""
         return "poller" not in self.watchdog.hung
 
     @property
@@ -188,7 +191,7 @@ class WorkerThreads:
 
     @property
     def has_housekeeping(self) -> bool:
-        """Whether maintenance is in the middle of a pass, which a worker in burst mode must finish."""
+        """Whether deleting old runs or correcting future times is under way. `--burst` waits for both."""
         return self.options.maintains and (self.pruning.is_busy or self.future_times.is_busy)
 
     def finish(self, deadline: float) -> bool:
@@ -279,7 +282,10 @@ class WorkerThreads:
         self.maintenance_timer.wake()
 
     def _expect_timer(self, seconds: float = 0.0) -> None:
-        """Wake maintenance for a timer due in `seconds`. Notify other workers if this one may miss it."""
+        """Make the maintenance thread check for due delays and deadlines within `seconds`.
+
+        Also notify the other workers if this one is about to exit or does no maintenance.
+        """
         self.maintenance_timer.wake_by(time.monotonic() + seconds)
         if self._is_closing or self.slots.is_spent or not self.options.maintains:
             notify_workers(self.using)
@@ -349,11 +355,11 @@ class Burst:
         self._claimed = 0  # the number of claimed runs when they were requested
 
     def check(self) -> bool:
-        """Request the next poll if the worker is idle, and return whether the burst is over.
+        """Return whether a worker with `--burst` has run out of work, requesting polls to find that out.
 
-        It is over when a poll of all queues that began after the worker became idle has found no work. The
-        timers are polled first, because maintenance queues the runs whose turn has come. A run may start,
-        enqueue others and end between two checks, so the number of claimed runs must not have changed.
+        It has if a poll of all queues that began after the worker became idle has found nothing. The timers
+        are polled first, because maintenance queues the runs whose turn has come. A run may start, enqueue
+        others and end between two checks, so the number of claimed runs must not have changed.
         """
         threads = self.threads
         timer = threads.maintenance_timer
@@ -423,7 +429,7 @@ class Worker:
         return ExitStatus(code, is_hung=not has_stopped)
 
     def should_exit(self) -> bool:
-        """Return whether the worker is stuck, has reached its run or memory limit, or finished its burst."""
+        """Return whether the worker is stuck, is at its run or memory limit, or is done with `--burst`."""
         options = self.options
         slots = self.threads.slots
         stuck_since = self.threads.ownership.stuck_since
@@ -468,19 +474,19 @@ class Worker:
         return not runs
 
     def _count_unfinished(self) -> int:
-        """Count the runs to wait for. A worker that exits because of stuck runs doesn't wait for those."""
+        """Count the runs that a shutdown waits for. That excludes stuck runs if the worker `is_stuck`."""
         active = self.threads.slots.active.copy().keys()
         return len(active - self.threads.ownership.stuck if self.is_stuck else active)
 
     def _find_awaited_tasks(self) -> set[Execution]:
-        """Return the executions to which the shutdown timeout doesn't apply."""
+        """Return the executions of Celery tasks that a shutdown waits for even after its timeout."""
         prefork = self.options.prefork
         if prefork is None or not self.options.waits_for_tasks:
             return set()
         return {each for each in self.threads.slots.active.copy() if prefork.is_task(each.run.name)}
 
     def _stop(self) -> bool:
-        """Drain and stop the worker. Return whether all threads ended."""
+        """Give the active runs time to finish, then stop the worker. Return whether all threads ended."""
         running = self._count_unfinished()
         limit = self.options.shutdown_timeout
         if self._find_awaited_tasks():

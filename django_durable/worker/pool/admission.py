@@ -38,7 +38,7 @@ class Throughput:
         self._sampled = 0
 
     def record(self, ended: int, now: float) -> None:
-        """Record that `ended` runs have finished in total."""
+        """Update the measured rate. `ended` is the total number of runs that have finished by `now`."""
         if ended > self._ended:
             self._ended = ended
             self.last_end = now
@@ -78,7 +78,10 @@ class Suspects:
         return sum(map(_is_suspect, self.running())) < self._full_at
 
     def admit(self, claimed: list[Run]) -> list[Run]:
-        """Return the runs to start. Release the others first, so that a crash doesn't count against them."""
+        """Return the claimed runs that may start now, allowing only a few that keep crashing workers.
+
+        The others go back to their queues first, so that a new crash doesn't count against them.
+        """
         if not any(map(_is_suspect, claimed)):
             return claimed
         sizes = [_group_size(run) for run in self.running() if _is_suspect(run)]
@@ -103,9 +106,10 @@ class Suspects:
         return admitted
 
     def _return_to_queues(self, runs: list[Run]) -> None:
-        """Return suspects to their queues, with a delay if those already running are taking long.
+        """Return runs to their queues because too many crash-prone runs are already executing.
 
-        The delay lets the worker claim the runs behind them.
+        If the executing ones have taken over PATIENCE seconds, also delay the returned runs, so that the
+        worker can claim the runs behind them.
         """
         if time.monotonic() < self._patient_until:
             return self.writer.release(runs)
@@ -124,5 +128,8 @@ def _count_attempts_left(run: Run) -> int:
 
 
 def _group_size(run: Run) -> int:
-    """Return how many suspects, including this one, may run at the same time as this run."""
+    """Return how many crash-prone runs, including this one, a worker may execute at the same time.
+
+    The more often this run has lost its worker, the smaller the number.
+    """
     return int(SHRINK ** max(0, min(ALONE_AFTER - run.crashes, _count_attempts_left(run))))

@@ -1,4 +1,4 @@
-"""Runs a worker's async bodies as tasks on one event loop, along with the async steps of sync bodies.
+"""The one event loop on which a worker runs async workflows, and the async steps of sync workflows.
 
 Module-level clients, pools, semaphores and locks are all bound to this one loop, so runs can share them.
 """
@@ -50,11 +50,13 @@ class EventLoop:
             loop.call_soon_threadsafe(function)
 
     def submit(self, work: Awaitable[Any]) -> Future[Any]:
-        """Await `work` on the loop, in the context of the calling thread."""
+        """Schedule `work` on the loop with the caller's context variables. Return a future for its result."""
         return asyncio.run_coroutine_threadsafe(self._serve(work), self._get_loop())
 
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
-        """Run an async step of a sync body, and cancel it if the run is lost.
+        """Run an async step of a sync workflow on the loop, and return its result.
+
+        The step is cancelled if the execution has to stop, for example because the run was cancelled.
 
         Wait until even a cancelled step has ended, because an undo or the next run of its key may follow it.
         Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.
@@ -92,7 +94,10 @@ class EventLoop:
         return have_ended and not self._thread.is_alive()
 
     async def _serve(self, work: Awaitable[Any]) -> Any:
-        """Await `work`, and route the thread-sensitive calls of this task and its subtasks to the pool."""
+        """Await `work`, running its thread-sensitive `sync_to_async` calls on the database threads.
+
+        That includes the calls of any task that it starts.
+        """
         compat.set_sync_executor(SerialExecutor(self._threads, self.using))
         return await work
 

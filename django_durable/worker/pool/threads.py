@@ -126,7 +126,7 @@ class ThreadPool(Generic[T]):
             self.take_place()
 
     def is_full(self) -> bool:
-        """Return whether another item would have to wait."""
+        """Return whether no thread is idle or can be added, so that a new item would have to wait."""
         return self._count_free_places() + len(self._sleeping) <= 0
 
     def leave_place(self) -> None:
@@ -162,7 +162,7 @@ class ThreadPool(Generic[T]):
         return bool(self._returning) or self._count_free_places() < 0
 
     def _fill_place(self) -> None:
-        """Give a free place to a returning thread, or else to a waiting item."""
+        """If the pool has room, resume a thread that is waiting to rejoin, or else start a queued item."""
         with self._lock:
             if self._returning and self._count_free_places() > 0:
                 self._returning.popleft().release()
@@ -227,7 +227,7 @@ class ThreadPool(Generic[T]):
         self._fill_place()
 
     def _handle_items(self, woken: threading.Event) -> None:
-        """Handle items until the pool is closed, or a returning thread needs this one's place."""
+        """Handle items until the pool is closed, or this thread must exit to let a waiting thread rejoin."""
         while True:
             self._is_one_waking = False
             while True:
@@ -244,7 +244,7 @@ class ThreadPool(Generic[T]):
             self._sleep(woken)
 
     def _sleep(self, woken: threading.Event) -> None:
-        """Block until there may be something to do."""
+        """Block this idle thread until it is woken. Meanwhile, close connections that it shouldn't keep."""
         with self._lock:
             if self._waiting or self._is_crowded() or not self._is_open:
                 return

@@ -207,7 +207,7 @@ class ServiceThread:
         return thread is None or not thread.is_alive()
 
     def ask_to_stop(self) -> threading.Thread | None:
-        """Ask the current thread to stop, and return it without waiting for it."""
+        """Ask the background thread to stop, without waiting. Return it, or None if it was never started."""
         with self._lock:
             self.is_stopping = True
             thread = self._thread
@@ -215,7 +215,7 @@ class ServiceThread:
         return thread
 
     def wake(self, service: Service | None = None, instant: float = 0.0) -> None:
-        """Make one service, or all services, tick no later than the monotonic `instant`."""
+        """Have the thread call `tick()` on one service, or on all, no later than the monotonic `instant`."""
         with self._lock:
             for timer in self._timers:
                 if service is None or timer.service is service:
@@ -230,13 +230,13 @@ class ServiceThread:
 
     @property
     def stuck_for(self) -> float:
-        """The seconds since the current tick began, or 0 between ticks."""
+        """The seconds for which a service's `tick()` has been running, or 0 if none is running."""
         since = self._ticking_since
         return 0.0 if since is None else time.monotonic() - since
 
     @property
     def is_waiting_for_database(self) -> bool:
-        """Whether a tick is connecting, or waiting for the answer to a query."""
+        """Whether the running service is connecting to the database, or waiting for the answer to a query."""
         if self._ticking_since is None:
             return False
         raw = getattr(self._connection, "connection", None)

@@ -103,7 +103,10 @@ class Heartbeat(Service):
         return max(0.0, interval - (time.monotonic() - began))
 
     def renew_or_register(self) -> UUID:
-        """Renew the lease. Register a new executor if there is none, or if others have declared it lost."""
+        """Renew this process's lease, and return its executor id.
+
+        Register under a new id if the process has none yet, or if other workers have declared it dead.
+        """
         began = time.monotonic()
         former = self._executor
         executor = former
@@ -140,7 +143,7 @@ class Heartbeat(Service):
             self._renew(executor)
 
     def touch_file(self) -> None:
-        """Tell a liveness probe that the worker is working, or waiting for the database."""
+        """Touch the heartbeat file, which liveness probes check, unless the worker is stuck."""
         if self.beat_file is None or self.is_stuck():
             return
         try:
@@ -151,7 +154,10 @@ class Heartbeat(Service):
             self._file_log.succeeded()
 
     def finish(self) -> None:
-        """Delete the executor. If it still owns runs, expire its lease so that others recover them now."""
+        """Delete this process's `Executor` row.
+
+        If it still owns runs, expire its lease instead, so that other workers recover them now.
+        """
         executor = self._executor
         self._executor = None
         self.trusted_until = 0.0
@@ -163,7 +169,7 @@ class Heartbeat(Service):
             executors.filter(pk=executor).update(lease_expires_at=ClockTimestamp())
 
     def _renew(self, executor: UUID) -> bool:
-        """Extend the lease from now. Return False if others have declared the executor lost."""
+        """Extend the lease from now. Return False if other workers have declared this one dead."""
         # Blame an outage only if the lease was still valid. A paused process also finds its connection dead.
         is_in_time = self.executor is not None
         lease = timedelta(seconds=self.registration.lease)

@@ -1,4 +1,4 @@
-"""Listens for notifications, and sends them when capacity becomes free."""
+"""Listens for PostgreSQL notifications of new work, and notifies other workers of freed capacity."""
 
 from __future__ import annotations
 
@@ -64,7 +64,7 @@ class Listener(Service):
 
     @property
     def is_reliable(self) -> bool:
-        """Whether notifications arrive, and senders have no reason to drop any."""
+        """Whether the listener is connected, and notifications are too rare for senders to throttle them."""
         return self.is_listening and self._throttle.permits >= notifications.PER_SECOND / 2
 
     def interrupt(self) -> None:
@@ -157,7 +157,7 @@ class Listener(Service):
         self._interrupt_reader = None
 
     def _probe(self, send: Callable[[str], None]) -> bool:
-        """Send a probe with `send`, and return whether it arrives."""
+        """Send a test notification with `send`, and return whether it arrives within PROBE_TIMEOUT."""
         probe = uuid4().hex
         send(probe)
         until = time.monotonic() + PROBE_TIMEOUT
@@ -174,7 +174,7 @@ class Listener(Service):
         statements.fetch("notify_test", {"probe": probe}, self.using)
 
     def _send_from_elsewhere(self, probe: str) -> None:
-        """Send the probe on another connection.
+        """Send the test notification `probe` on another connection.
 
         A session receives its own notifications even through a pooler, so those would prove nothing.
         """
@@ -182,7 +182,7 @@ class Listener(Service):
             other.connection.execute(sql.load("notify_test"), {"probe": probe})
 
     def _pass_on(self) -> None:
-        """Report the notifications that have arrived."""
+        """Call `on_notification` for the notifications that have arrived, once for each distinct subject."""
         self._last_received = time.monotonic()
         received = self._received
         self._received = []
@@ -251,7 +251,7 @@ class CapacityNotifier(Service):
             self.wake()
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Subtract the capacity that this worker has used itself."""
+        """Deduct newly claimed runs from the freed capacity that other workers are about to be told of."""
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 

@@ -1,4 +1,4 @@
-"""Reports that the database has locked the worker out, and finds out when it lets the worker in again."""
+"""Logs when the database keeps rejecting the worker's login, and retries until it is accepted again."""
 
 from __future__ import annotations
 

@@ -42,7 +42,9 @@ class DueTimes(NamedTuple):
 
 
 class TurnCursor:
-    """Remembers where to start reading the table of turn changes, in order to skip its dead rows.
+    """Remembers where to start looking for changed `Turn` rows, in order to skip dead rows.
+
+    A changed row means that the next of the runs that execute one at a time under a key may be able to start.
 
     The changes are numbered by a sequence. The cursor stays COMMIT_MARGIN seconds behind that sequence, so
     that it doesn't pass a change that is about to commit.
@@ -63,9 +65,10 @@ class TurnCursor:
 
 
 class MaintenanceTimer(Service):
-    """Enqueues delayed, woken and scheduled runs, passes turns on, and cancels overdue runs.
+    """Enqueues delayed, suspended and scheduled runs when they are due, and cancels overdue runs.
 
-    It is woken when something may be due earlier than planned.
+    Where the runs of a key execute one at a time, it also lets the next one start. The service is woken when
+    any of this may be due earlier than planned.
     """
 
     name = "maintenance timer"
@@ -182,7 +185,7 @@ def _is_past(seconds: float | None) -> bool:
 
 
 class RecoverCrashedWorkers(Service):
-    """Recovers the runs of dead workers, several times per lease."""
+    """Recovers the runs of dead workers. It looks for them several times per lease period."""
 
     name = "recovery"
 
@@ -249,7 +252,10 @@ class CorrectFutureTimes(Service):
 
 
 class MoveFollowUps(Service):
-    """Moves follow-ups between app versions, as often as workers renew their leases."""
+    """Reassigns undo and failure-handler runs whose app version has lost or regained its workers.
+
+    It checks as often as workers renew their leases.
+    """
 
     name = "versions"
 

@@ -88,7 +88,7 @@ body_logger = logging.getLogger("django_durable.bodies")
 
 
 class CheckOwnership(Service):
-    """Stops the executions of runs that the worker no longer owns, and reports those that keep their slot.
+    """Stops executing runs that were cancelled, timed out or taken over, and logs those that won't stop.
 
     One query per interval checks all runs that have been executing for at least one interval.
     """
@@ -160,7 +160,10 @@ class ReleaseUnstarted(Service):
 
 
 class DisconnectIdleProcesses(Service):
-    """Closes the connections of idle task processes and of ended threads while a run is waiting for one."""
+    """Frees database connections for a run that is waiting for one.
+
+    It closes those of idle task processes, and of threads that have ended.
+    """
 
     name = "idle processes"
 
@@ -259,7 +262,7 @@ def _report_blocked(context: WorkflowContext | None, frames: list[FrameType]) ->
 
 
 class ReportOldWorkers(Service):
-    """Logs each incompatible worker once."""
+    """Logs, once each, the live workers whose django_durable release is too old to run beside this one."""
 
     name = "old workers"
 
@@ -333,10 +336,11 @@ class Watchdog:
 
 
 class LeaveFrozenServer(Service):
-    """Cuts the worker's remaining connections once a stuck thread has reconnected to another server.
+    """After a failover, closes the worker's remaining connections to the server that stopped answering.
 
-    The watchdog cannot do that for slots, because the query of a step may take any time. Their runs then
-    continue as after any other outage.
+    It acts once `Watchdog` has cut a stuck connection and the database leads to another server. The watchdog
+    can't tell whether a run's own connection is stuck, because a step's query may take any time. The runs
+    then continue as after any other outage.
     """
 
     name = "failover"
@@ -371,7 +375,7 @@ class LeaveFrozenServer(Service):
         connection_created.disconnect(self._remember)
 
     def _remember(self, connection: BaseDatabaseWrapper, **_: object) -> None:
-        """Remember a connection of the worker. Those of a web server in the same process are left alone."""
+        """Record when the worker opened this connection. Ignore those of a web server in the same process."""
         is_ours = threading.current_thread().name.startswith("durable-") or enclosing_workflow() is not None
         if is_ours and connection.alias == self.using:
             with self._lock:

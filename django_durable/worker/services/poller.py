@@ -80,7 +80,11 @@ class CommittedClaim(NamedTuple):
 
 
 class Poller:
-    """Polls and claims for the worker's loop. It calls `wake` when other threads report a change."""
+    """Finds the queues that have work, claims runs for the free slots, and starts them.
+
+    It runs on the thread of the worker's loop, and calls `wake` to wake that thread when another one reports
+    new work or a free slot.
+    """
 
     def __init__(
         self,
@@ -146,9 +150,10 @@ class Poller:
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Choose the claim to send with the next batch, if any. It may take `ahead` runs beyond the slots.
+        """Return the claim to send with the next batch of writes, or None if none should be sent.
 
-        With `is_alone`, the batch has been sent already, and only a claim ahead is chosen.
+        It may take `ahead` more runs than there are free slots. `is_alone` means that the batch was already
+        sent. A claim is then returned only if it takes such extra runs.
         """
         executor = self.executor
         states = self._queues.values()
@@ -178,14 +183,14 @@ class Poller:
         return claim if has_room and claimer.can_share(queue) else None
 
     def start_runs(self, committed: CommittedClaim) -> None:
-        """Start the runs that a claim took, and decide when to return to its queue."""
+        """Start the runs that a claim took, and decide when to next poll or claim from its queue."""
         claim, result, began = committed
         may_wait = claim.slots + claim.ahead if claim.ahead else 0
         self._dispatch(result.runs, may_wait)
         self._plan_next_poll(claim.claimer, claim.state, result, began)
 
     def notify(self, queue: str | None = None) -> None:
-        """Claim from a queue that has new runs, or poll all queues. Any thread may call this."""
+        """Ask the poller to claim new runs from `queue`, or to poll all queues if it is None. Thread-safe."""
         if queue is None or queue in self.served_queues.queues:
             self._notified.add(queue)
             self.wake()
@@ -213,7 +218,7 @@ class Poller:
             self._claimer.expect_work(queue)
 
     def run_ended(self, queue: str, limit_key: str | None) -> None:
-        """Let this worker and others claim the runs that were held back by a limit of the ended run."""
+        """Note that a run has ended, and prompt workers to claim the runs that waited for its capacity."""
         states = self._queues
         for state in states.values() if limit_key is not None else [states.get(queue)]:
             if state is not None and state.waits_for(queue, limit_key):
@@ -231,7 +236,10 @@ class Poller:
                 self.wake()
 
     def run_suspended(self, queue: str, until: datetime | None = None) -> None:
-        """Schedule a poll of the queue for when a suspended run wakes, or within LEARN_WAKES seconds."""
+        """Schedule a poll of the queue for `until`, when a suspended run wakes.
+
+        If that time is unknown or more than LEARN_WAKES seconds away, poll after that many seconds instead.
+        """
         state = self._queues.get(queue)
         instant = time.monotonic() + LEARN_WAKES
         if until is not None:
@@ -277,7 +285,7 @@ class Poller:
                 state.poll_by(time.monotonic() + max(seconds, MIN_INTERVAL))
 
     def _dispatch(self, runs: list[Run], ahead: int = 0) -> None:
-        """Start claimed runs, of which `ahead` may wait for a slot."""
+        """Hand claimed runs to the slots. Up to `ahead` of them may wait for a slot to become free."""
         runs = self._suspects.admit(runs)
         if runs:
             # Start the runs first, so that they aren't stranded if the callback raises.
@@ -357,7 +365,8 @@ class Poller:
     def _take_notifications(self, claimer: Claimer) -> None:
         """Schedule a claim or a poll for each notification that has arrived.
 
-        A notification that names a queue leads straight to a claim, unless the cooldown delays it.
+        One that names a queue leads straight to a claim, unless the worker is pausing because it has just
+        looked for work in vain.
         """
         while self._notified:
             queue = self._notified.pop()
@@ -371,9 +380,9 @@ class Poller:
                     state.poll_by(max(instant, state.polled_at + MAX_PAUSE) if state.has_backlog else instant)
 
     def _plan_extra_poll(self) -> bool:
-        """Schedule an early poll of the idle queues if notifications are unreliable.
+        """Schedule an early poll of the idle queues if notifications may be getting lost.
 
-        Return whether there are any such queues.
+        Return whether one was scheduled.
         """
         if self.served_queues.listener.is_reliable:
             return False
@@ -422,7 +431,7 @@ class Poller:
     def _count_ended_runs(self, claimer: Claimer) -> Counter[str]:
         """Count, by queue, the runs that have ended but whose outcomes aren't written yet.
 
-        Only planned claims need the counts, so they are empty if no busy queue needs a plan.
+        Only claims under limits or fairness need the counts, so they are empty if no such queue has work.
         """
         busy = [name for name, state in self._queues.items() if state.has_backlog or state.is_limited]
         if not any(claimer.hints[name].needs_plan for name in busy):

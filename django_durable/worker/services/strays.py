@@ -1,4 +1,4 @@
-"""Adopts runs that this worker owns but is not executing.
+"""Finds and executes the runs that the database assigns to this worker but that it is not executing.
 
 Such runs appear when the response to a claim is lost, when a failover loses the outcome of a run, and when a
 claim is revoked because a failover lost some of its records.
@@ -50,7 +50,10 @@ class AdoptStrayRuns(Service):
         self._searched_at = time.monotonic()
 
     def search_soon(self) -> None:
-        """Search now, and again at growing intervals, because a lost claim may still be committing."""
+        """Search for this worker's unexecuted runs now, and again at growing intervals.
+
+        One search isn't enough, because a claim whose response was lost may still be committing.
+        """
         self._pause = RECHECK_DELAY / 2
         self.wake()
 

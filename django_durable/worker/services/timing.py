@@ -77,7 +77,10 @@ class ExtraPolls:
         self._pause_after_end = pause if runs == 1 else None
 
     def record_end(self) -> bool:
-        """Record that a run has ended. Return whether that restarts the series of extra polls."""
+        """Record that a run has ended, and restart the extra polls if the last claim took only one run.
+
+        Return whether they were restarted.
+        """
         pause = self._pause_after_end
         self._pause_after_end = None
         if pause is not None:
@@ -209,7 +212,7 @@ class QueueState:
         self.next_poll_at = min(self.next_poll_at, instant)
 
     def joins_poll(self, now: float) -> bool:
-        """Return whether to include this queue in a poll that is sent now."""
+        """Return whether this queue's poll is due, or so nearly due that it should join one sent now."""
         return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval)
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:

@@ -51,7 +51,9 @@ class Postponed:
 
 
 class ResultWriter(Writer, Service):
-    """The writer that all slots share. It calls `wake` when there is something to write.
+    """Collects the database writes of all of a worker's runs, and commits them in batches.
+
+    It calls `wake` when there is something to write.
 
     `expect_work(queue, ready)` is called before a batch that may make runs of a queue ready, so that the
     claim which is sent with the batch can take them. It is called again after the commit, with their number.
@@ -121,7 +123,8 @@ class ResultWriter(Writer, Service):
     def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
         """Commit the writes that are due. The last batch goes through `send`, which may add a claim to it.
 
-        `is_busy` says that claimed runs are waiting for slots, so outcomes aren't needed to start more.
+        `is_busy` means that claimed runs are already waiting for slots. The outcomes of successful runs may
+        then be left for a later batch.
         """
         # Outcomes make a batch much slower, so keep them out of most batches that bodies are waiting for.
         holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
@@ -134,7 +137,7 @@ class ResultWriter(Writer, Service):
         self._give_up_at = instant
 
     def finish(self) -> None:
-        """Write what is left. Later writes are rejected as superseded."""
+        """Commit the remaining writes at shutdown. Any that are submitted later fail with Superseded."""
         self._is_closed = True
         while self.backlog:
             try:
@@ -330,7 +333,7 @@ def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
 
 
 def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
-    """Return the queues in which these writes will probably make runs ready."""
+    """Return the queues in which these writes will probably enqueue child runs or wake waiting runs."""
     queues = set()
     active = {receipt.fence.workflow_id for receipt in receipts}
     for write in [receipt.write for receipt in receipts]:
@@ -347,7 +350,10 @@ def _can_replace(outcome: Outcome | Released) -> bool:
 
 
 def _is_caused_by_a_write(error: Exception) -> bool:
-    """Return whether the error may come from a signal receiver, a trigger or an unstorable value."""
+    """Return whether a single write may have caused this error, as opposed to an outage or bad SQL.
+
+    Examples are an unstorable value, a transaction conflict, and an error in a trigger or a signal receiver.
+    """
     kind = classify_error(error)
     if kind is None:
         return not isinstance(error, OperationalError | InterfaceError)
