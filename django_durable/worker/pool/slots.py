@@ -501,13 +501,18 @@ class ClaimAhead:
         return batch if self.slots.unstarted <= (BATCHES_AHEAD - 1) * batch else 0
 
     @property
+    def has_runs(self) -> bool:
+        """Whether runs that were claimed ahead may still be waiting for a slot."""
+        return self.claimed_at != math.inf
+
+    @property
     def keeps_slots_busy(self) -> bool:
         """Whether enough claimed runs are waiting for slots that the next claim isn't urgent."""
-        return self.claimed_at != math.inf and self.slots.unstarted > self.throughput.per_second * BATCH
+        return self.has_runs and self.slots.unstarted > self.throughput.per_second * BATCH
 
     def release_stalled(self, now: float) -> float:
         """Release runs claimed ahead if the slots have slowed. Return the seconds until the next check."""
-        if self.claimed_at == math.inf or not self.slots.unstarted:
+        if not self.has_runs or not self.slots.unstarted:
             self.claimed_at = math.inf
             return math.inf
         stalled_at = max(self.throughput.last_end, self.claimed_at) + STALLED

@@ -8,7 +8,6 @@ slots, so that no slot is idle.
 
 from __future__ import annotations
 
-import math
 import time
 from collections.abc import Sequence
 
@@ -76,7 +75,7 @@ class WorkerLoop(Service):
         if self.slots.unstarted and self._ahead.count:
             # Under a limit, these quick runs were only just claimed. If their results were written apart from
             # the earlier ones, each claim from now on would get only a part of the limit's capacity.
-            return self._ahead.claimed_at == math.inf and self.poller.is_limited
+            return not self._ahead.has_runs and self.poller.is_limited
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def request_tick(self) -> None:
