@@ -98,7 +98,10 @@ class ActiveRuns:
                 self._states[execution] = state
 
     def remove(self, execution: Execution, label: str) -> bool:
-        """Remove an execution and count it under `label`. Return False if it has already been removed."""
+        """Remove an execution, and add it to the total for `label`, such as "failed".
+
+        Return False if it has already been removed.
+        """
         with self._lock:
             if execution not in self._states:
                 return False
@@ -148,7 +151,11 @@ class Slots:
 
     @property
     def free_slots(self) -> int:
-        """The number of free sync slots. It shrinks while over `sync_slots` outcomes wait to be written."""
+        """The number of sync runs that the worker can take on now.
+
+        If more than `sync_slots` finished runs wait for their outcomes to be written, the excess uses slots
+        too.
+        """
         return self._count_free_slots(0)
 
     @property
@@ -159,7 +166,7 @@ class Slots:
 
     @property
     def absent(self) -> int:
-        """The number of sync runs that have left their slots because of a lock, and are not back yet."""
+        """The number of sync runs that left their slots to wait for a lock or a task, and aren't back."""
         return self._threads.absent
 
     @property
@@ -223,7 +230,10 @@ class Slots:
         return all(self._predict_kinds(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Return whether less than 1/`enough` of the slots are free, for each kind of slot in use."""
+        """Return whether the slots are nearly full: fewer than one in `enough` is free.
+
+        If both sync and async slots are in use, that must be true of both. If none are, return False.
+        """
         count = self.active.in_state
         kinds = []
         if count["async"] or count["async ended"]:
@@ -235,8 +245,8 @@ class Slots:
     def start(self, runs: list[Run], ahead: int = 0) -> None:
         """Execute the runs of a claim. Up to `ahead` sync runs may wait for a slot.
 
-        A run may find no free slot if its queue previously had only runs of the other kind. Such a run is
-        released.
+        Runs that don't fit go back to their queue. That can happen if the claim was sized for async runs and
+        found sync ones, or the reverse.
         """
         free = {True: self.free_async_slots, False: max(self.free_slots, self._limit(ahead))}
         kinds = {name: is_async(name) for name in {run.name for run in runs}}
@@ -288,7 +298,7 @@ class Slots:
         return self._forget(unstarted)
 
     def release_unstarted(self) -> int:
-        """Release the sync runs that are waiting for a thread, and return their number."""
+        """Return the sync runs that are waiting for a thread to their queues. Return how many there were."""
         unstarted = self._threads.take_back()
         runs = self._forget(unstarted)
         self.writer.release(runs)
@@ -309,9 +319,10 @@ class Slots:
         self.max_runs = self.active.totals["claimed"]
 
     def interrupt(self, execution: Execution) -> None:
-        """Stop an execution while the worker lives on. Its run is released once its code has stopped.
+        """Stop one execution while others continue. Its run is requeued once its code has stopped.
 
-        A sync run that has made no durable call can't be stopped, and is left to finish.
+        A sync run that hasn't called a step or another recorded operation can't be stopped, and is left to
+        finish.
         """
         context = execution.context
         if context is None or execution.is_stopped:
@@ -321,9 +332,10 @@ class Slots:
             execution.stop()
 
     def release_all(self, deadline: float) -> None:
-        """Stop and forget all executions and release their runs, because the worker is exiting.
+        """Stop all executions and return their runs to their queues, because the worker is exiting.
 
-        Task processes are killed first, by the monotonic `deadline`, so that they can't overlap a new start.
+        First wait until their task processes are killed, at most until the monotonic `deadline`, so that
+        another worker doesn't start a run whose old process is still working.
         """
         executions = list(self.active.copy())
         calls = {each: context.process_calls for each in executions if (context := each.context) is not None}
@@ -364,7 +376,10 @@ class Slots:
         return list(ages[:MAX_REPORTED])
 
     def _list_obstacles(self, now: float) -> list[tuple[object, ...]]:
-        """Return an (obstacle, run id, seconds) tuple for each of the longest waits in this worker."""
+        """Return (obstacle, run id, seconds waited) for the longest waits in this worker.
+
+        The `Obstacle` says what a run or the worker itself is waiting for, such as a database connection.
+        """
         executions = self.active.copy()
         waits = [
             (since, obstacle, execution.run.id)
@@ -485,7 +500,10 @@ def is_async(workflow: str) -> bool:
 
 
 class ClaimAhead:
-    """Decides how many runs to claim ahead of free slots, based on throughput. Times are monotonic."""
+    """Decides how many runs to claim beyond the free slots, so that slots don't idle between short runs.
+
+    The number depends on how fast runs have been finishing. Times are monotonic.
+    """
 
     def __init__(self, slots: Slots) -> None:
         self.slots = slots
@@ -511,7 +529,10 @@ class ClaimAhead:
         return self.has_runs and self.slots.unstarted > self.throughput.per_second * BATCH
 
     def release_stalled(self, now: float) -> float:
-        """Release runs claimed ahead if the slots have slowed. Return the seconds until the next check."""
+        """Requeue the claimed runs that are still waiting for a slot, if slots aren't becoming free in time.
+
+        Return the seconds until the next check.
+        """
         if not self.has_runs or not self.slots.unstarted:
             self.claimed_at = math.inf
             return math.inf

@@ -1,6 +1,9 @@
-"""The worker's loop: write the results, poll, claim, start, wait. `WorkerLoop.tick()` is one round.
+"""The worker's loop: write the results, poll, claim, start, wait.
 
-One batch of bodies runs while the results of the previous batch are written. When there is a backlog, a
+`WorkerLoop.tick()` is one round. `ServiceThread` (in `base.py`) is what repeats the round: it calls `tick()`,
+waits for the returned number of seconds or until it is woken, and calls it again.
+
+One batch of runs executes while the results of the previous batch are written. When there is a backlog, a
 single result doesn't wake the thread. It waits briefly for other results, and they are all written in one
 transaction with the next claim. If runs take only milliseconds, the worker claims more runs than it has free
 slots, so that no slot is idle.
@@ -37,7 +40,10 @@ class WorkerLoop(Service):
         self._is_tick_requested = False  # by another thread, since the last tick began
 
     def tick(self) -> float:
-        """Do one round, and return the seconds that the thread waits before the next, unless it is woken."""
+        """Do one round: write the pending results, poll the queues, claim runs and start them.
+
+        Return the seconds that `ServiceThread` waits before it repeats the round, unless it is woken earlier.
+        """
         self._is_tick_requested = False
 
         # Let more results gather, but never twice in a row.
@@ -67,7 +73,7 @@ class WorkerLoop(Service):
 
     @property
     def _may_gather(self) -> bool:
-        """Whether results can wait for a larger batch: no body is waiting for them, and more work exists."""
+        """Whether to wait for more results before writing: no run needs a write yet, and slots are busy."""
         if self.writer.is_waited_for:
             return False
         if self._ahead.keeps_slots_busy:
@@ -79,14 +85,21 @@ class WorkerLoop(Service):
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def request_tick(self) -> None:
-        """Wake the thread, unless it has already been woken or is still gathering results."""
+        """Ask for the next round to begin now.
+
+        Do nothing if that is already requested, or if the loop is waiting to collect a larger batch of
+        results.
+        """
         if self._is_tick_requested or (self._is_gathering and self._may_gather):
             return
         self._is_tick_requested = True
         self.wake()
 
     def _write_and_claim(self) -> bool:
-        """Write the results with a claim, and start its runs. Return whether they fill their slots."""
+        """Write the pending results, claim runs in the same transaction if possible, and start those runs.
+
+        Return whether the claim got all the runs that it asked for and its queue has more.
+        """
         self._ahead.throughput.record(self.slots.ended, time.monotonic())
         is_busy = bool(self.slots.unstarted)
         if self._last_batch_claim is not None and self._last_batch_claim.has_failed:
@@ -118,7 +131,10 @@ class BatchClaim:
         self._using = using
 
     def send_with(self, batch: Sequence[Statement]) -> list[Rows]:
-        """Send the batch, with a claim if the poller wants one. Return the batch's rows after the commit."""
+        """Commit the batch of writes, together with a claim if the poller chooses one.
+
+        Return the result rows of each statement in the batch.
+        """
         claim = self._poller.choose_claim(self._ahead.count, is_alone=not batch)
         if claim is None:
             return statements.fetch_all(batch, self._using) if batch else []
