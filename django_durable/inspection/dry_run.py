@@ -68,7 +68,7 @@ class Findings(NamedTuple):
 
 
 class BodyResult(NamedTuple):
-    """The result or error of the body in the dry run."""
+    """The result or error of the workflow function in the dry run."""
 
     output: str | None = None
     error: BaseException | None = None
@@ -77,7 +77,7 @@ class BodyResult(NamedTuple):
 def _compare_outcomes(row: WorkflowStatus, end: BodyResult) -> str:
     """Describe how the dry run's outcome differs from the recorded one.
 
-    Return an empty string if they match, or if the body has no recorded outcome.
+    Return an empty string if they match, or if the workflow function has no recorded outcome.
     """
     if row.status not in (Status.SUCCESS, Status.ERROR):
         return ""  # The run is still active, or it was ended from outside.
@@ -123,7 +123,10 @@ def _format_error(error: BaseException, row: WorkflowStatus) -> str:
 
 
 class RejectedWrites:
-    """Collects the first words of each write that the database rejects, even if the error is caught."""
+    """Notes the SQL writes that a workflow attempts in a read-only dry run, even if it catches the error.
+
+    `statements` holds the first three words of each.
+    """
 
     def __init__(self) -> None:
         self.statements: list[str] = []
@@ -152,7 +155,10 @@ def _read_only(using: str) -> Iterator[RejectedWrites]:
 
 @dataclass(frozen=True, slots=True)
 class Replay:
-    """The result of a dry run. `divergence` says how the body departed from its history, if it did."""
+    """The result of a dry run.
+
+    `divergence` says how the workflow function departed from its history, if it did.
+    """
 
     workflow_id: str
     name: str
@@ -169,9 +175,9 @@ class Replay:
 
 
 class ReplayContext(WorkflowContext):
-    """A context that only replays recorded calls, and stops the body at the first unrecorded one.
+    """The context of a dry run, which replays recorded calls and stops at the first unrecorded one.
 
-    An async body ends once each of its branches has reached an unrecorded call.
+    An async workflow ends once each of its branches has reached an unrecorded call.
     """
 
     is_dry_run = True

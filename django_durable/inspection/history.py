@@ -94,7 +94,7 @@ MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
 
 
 class State(IntEnum):
-    """What a run was doing. Where periods overlap, the highest value counts."""
+    """What a run was doing during a period of time. Where periods overlap, the highest value counts."""
 
     OTHER = 0  # executing workflow code between calls
     SUSPENDED = 1  # away from a worker for a reason that was not recorded
@@ -125,7 +125,7 @@ class Record(NamedTuple):
 
     @property
     def branch(self) -> str:
-        """The id of the asyncio task or `keyed()` block that made the call, or "" for the body itself."""
+        """The id of the asyncio task or `keyed()` block that made the call, or "" if there was none."""
         if self.key is not None:
             return self.key.rpartition(":")[0]
         return str(abs(self.step) // numbering.WIDTH) if abs(self.step) >= numbering.FIRST else ""
@@ -176,7 +176,10 @@ class Durations(NamedTuple):
 
 
 class History:
-    """The calls of a run around one step number. Most histories are short enough to be read whole."""
+    """A run's calls and their timing, reconstructed from its checkpoints for display.
+
+    If the history is too long to read whole, only the part near the step number `around` is read.
+    """
 
     def __init__(self, run: Any, using: str, *, around: int = 1, most: int | None = None) -> None:
         self.run, self.using, self._most = run, using, most or RECORDS_READ
@@ -226,7 +229,7 @@ class History:
         ]
 
     def is_copied(self, call: RunCall | Record) -> bool:
-        """Return whether a fork took the call over from its original."""
+        """Return whether this run is a fork that copied the call's result instead of making the call."""
         begin = call.begin if isinstance(call, RunCall) else call.started_at
         return self.run.forked_from is not None and begin < self.created_at
 
@@ -281,7 +284,10 @@ class History:
         return Period(max((sign for sign in signs if sign < end), default=end), end, State.UNKNOWN)
 
     def lacks_record(self, number: int) -> bool:
-        """Return whether the step is in the part of the history that was read, and has no record there."""
+        """Return whether this step has no checkpoint and no recorded failed attempt.
+
+        Return False for a step before the loaded part of a long history, about which nothing is known.
+        """
         numbers = [abs(record.step) for record in self.records]
         return number not in numbers and (self.has_start or number > numbers[0])
 
@@ -535,7 +541,7 @@ class History:
 
 
 def describe_call(name: str) -> tuple[str, str]:
-    """Return the title for a recorded name, and a detail to show beside it."""
+    """Return the (title, detail) to display for a checkpoint's name, such as ("Patch", the patch's name)."""
     if name in TITLES:
         return str(TITLES[name]), ""
     if name.startswith(PATCH):

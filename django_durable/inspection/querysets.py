@@ -1,4 +1,4 @@
-"""The queryset that `Runs` gives a row."""
+"""The queryset of the runs that are linked to a model instance, as returned by its `Runs` attribute."""
 
 from __future__ import annotations
 

@@ -114,7 +114,8 @@ def get_base_paths(kind: type) -> Iterator[str]:
 def find_error_class(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
     """Return the class of a recorded error, or None if it cannot be restored here.
 
-    In a workflow body, a missing class is replaced by one of the same name that extends the recorded bases.
+    In a workflow function, a missing class is replaced by one of the same name that extends the recorded
+    bases.
     """
     found = _find_exception(data["type"], importing=in_body)
     if found is not None:
@@ -272,7 +273,10 @@ def fill(value: Any, parts: Parts) -> None:
 
 
 def _get_members(parts: Parts, attributes: dict[str, Any], base: type) -> Any:
-    """Return the `data` of a recorded UserDict or UserList, or an empty `base` for any other object."""
+    """Return the contents with which to rebuild a UserDict or UserList that a stored error holds.
+
+    `base` is the container type, such as dict. For any other object, return an empty container of that type.
+    """
     kind, data = _find(parts.path), attributes.get("data")
     return data if kind is not None and issubclass(kind, (*WRAPPERS,)) and type(data) is base else base()
 

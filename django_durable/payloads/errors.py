@@ -186,7 +186,7 @@ def restore(text: str, *, in_body: bool = False) -> BaseException:
 
     This raises nothing, except for UnknownModel in a run.
 
-    Set `in_body` if a workflow body may catch the error. In that case, the error's module is imported if
+    Set `in_body` if a workflow function may catch the error. In that case, the error's module is imported if
     needed, errors such as SystemExit keep their type, and a missing class is replaced by one with the same
     name and bases.
 

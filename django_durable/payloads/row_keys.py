@@ -93,7 +93,11 @@ def list_prefixes(model: type[Model], using: str) -> list[str]:
 
 
 def list_keyed_models(model: type[Model]) -> list[type[Model]]:
-    """Return the concrete model, and those of its parent models whose primary key it doesn't share."""
+    """Return one model for each separate primary key that a row of `model` has.
+
+    That is normally just the concrete model. With multi-table inheritance, a parent may have a key of its
+    own.
+    """
     model = model._meta.concrete_model or model
     by_root: dict[type[Model], type[Model]] = {}
     for each in (model, *model._meta.get_parent_list()):

@@ -223,7 +223,7 @@ def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
 def cancel(
     ids: Sequence[str], *, reason: str = "", cascade: bool = False, using: str, own: str | None = None
 ) -> Changes:
-    """Cancel runs. A running body stops at its next durable call.
+    """Cancel runs. A running workflow function stops at its next durable call.
 
     With `cascade`, all descendants are cancelled too, in separate transactions. If a crash interrupts this, a
     second call finishes the job. `own` is the id of the caller's own run. If that run is affected, its id is
@@ -356,10 +356,11 @@ def read_origin(error: str | None) -> FailureOrigin | None:
 def reset_failed_steps(
     origins: Origins, using: str, *, delay: timedelta | None = None, is_rewind: bool = False
 ) -> None:
-    """Delete these runs' failed steps, and retry the failed descendants behind them after `delay`.
+    """Delete these runs' failed steps from their histories, so that the steps are executed again.
 
-    The caller must lock the runs. `origins` maps each run id to the steps to delete, or to None for the
-    failures after its last successful step. Deleting a successful step logs a warning, unless `is_rewind`.
+    If a step failed because a child run did, retry that child too, after `delay`. The caller must lock the
+    runs. `origins` maps each run id to the steps to delete, or to None for the failures after its last
+    successful step. Deleting a successful step logs a warning, unless `is_rewind`.
     """
     while origins:
         rows = [

@@ -103,9 +103,10 @@ def find_existing(
     given: str,
     call_hash: str | None = None,
 ) -> str | None:
-    """Return the id of the run that an insert conflicted with, or raise if the options forbid a conflict.
+    """Return the id of the existing run whose id or deduplication id kept a new run from being inserted.
 
-    Return None if that run has ended since the insert. `call_hash` is the new run's CALL_HEADER.
+    Raise an error if the options reject duplicates. Return None if that run has ended since the insert.
+    `call_hash` is the hash of the arguments by which a unique task recognizes an equal call.
     """
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input", "serialization").first()

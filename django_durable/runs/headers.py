@@ -73,8 +73,8 @@ class ContextHook(Protocol):
     def restored(self, value: Any) -> AbstractContextManager[Any]:
         """Return a context manager that restores the captured value.
 
-        It is entered around each execution of the body, and around an isolated step in the step's own
-        process.
+        It is entered around each execution of the workflow function, and around an isolated step in the
+        step's own process.
         """
 
 

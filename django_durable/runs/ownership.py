@@ -1,8 +1,8 @@
 """Checks that an execution still owns its run, and that its earlier commits have not been lost.
 
 After a failover to an asynchronous replica, a run's claim may still be valid although its latest writes are
-gone. The body would then continue with results that exist only in memory. The worker may not even notice the
-failover, because a pooler hides it, and so does a connection that was opened afterwards.
+gone. The workflow function would then continue with results that exist only in memory. The worker may not
+even notice the failover, because a pooler hides it, and so does a connection that was opened afterwards.
 
 The writer therefore remembers evidence of each execution's commits, called *witnesses*, and every batch
 checks them first. If one is missing, the claim is revoked. The write then fails like that of any superseded

@@ -143,9 +143,9 @@ class PersonalRuns:
         return self._owners[key]
 
     def _find_users(self) -> set[str]:
-        """Fill `needs` with the dependencies on the person's runs.
+        """Return the ids of other runs that use the person's runs, as by awaiting them, and may continue.
 
-        Return the ids of the other runs that depend on them and may still continue.
+        Also record in `needs` which runs each run depends on, so that the erasure can keep them.
         """
         if not self.runs:
             return set()

@@ -36,7 +36,7 @@ class ChildrenRejected(ControlFlow):
 
 
 class Deferral(ControlFlow):
-    """Raised by a body to end its execution, and to have the run retried after a delay."""
+    """Raised by a workflow function to end its execution, and to have the run retried after a delay."""
 
     def __init__(self, outcome: Deferred) -> None:
         super().__init__()
@@ -78,10 +78,10 @@ class Change(NamedTuple):
 
 
 class Ending(NamedTuple):
-    """A write that stores the outcome of an execution.
+    """A write that stores how an execution has ended, for example with a result, an error or a suspension.
 
-    For a suspension, the answer is False if the run was not suspended because its wait is already over. With
-    `is_optional`, the suspension is also skipped if it needs a locked row.
+    A suspension is skipped, and the write's result is False, if the run's wait is already over. With
+    `is_optional`, it is also skipped if it needs a locked row.
 
     `step` is the number of the waiting call. If that call already has a checkpoint, the wait is over: an
     earlier try has received the message, but the server's response was lost.

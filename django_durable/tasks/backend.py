@@ -167,8 +167,8 @@ class DurableBackend(BaseBackend):
     def enqueue(self, task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> Any:
         """Enqueue the task in the caller's transaction.
 
-        In a workflow body this is a recorded step and happens once. In another task it is repeated whenever
-        that task runs again, as on every backend.
+        In a workflow function this is a recorded step and happens once. In another task it is repeated
+        whenever that task runs again, as on every backend.
         """
         # Import these lazily, because tasks are declared before the models are loaded.
         from django_durable.tasks import storage

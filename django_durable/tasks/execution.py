@@ -1,4 +1,4 @@
-"""Runs a task as the body of a run: imports it, calls it and sends the signals of django.tasks."""
+"""Executes a Django task as a run: imports it, calls it and sends the signals of django.tasks."""
 
 from __future__ import annotations
 

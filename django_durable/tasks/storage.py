@@ -78,7 +78,7 @@ def begin_enqueue(
     ids: list[str],
     hashes: list[str],
 ) -> Operation:
-    """Enqueue a task, as a recorded step in a workflow body and directly anywhere else, even in a task.
+    """Enqueue a task, as a recorded step in a workflow function and directly anywhere else, even in a task.
 
     `ids` and `hashes` are the deduplication ids and call hashes that an equal call may have.
     """

@@ -1,7 +1,7 @@
-"""Decodes the arguments of a run and calls its body: the workflow or task function.
+"""Decodes the arguments of a run and calls its workflow or task function (the "body" in names).
 
-A worker runs all its async bodies on one event loop. Without that loop (in tests, dry runs and `start()`),
-the coroutine gets a loop of its own, and its database work runs on the calling thread.
+A worker runs all async workflows on one event loop. Without that loop (in tests, dry runs and `start()`), the
+coroutine gets a loop of its own, and its database work runs on the calling thread.
 """
 
 from __future__ import annotations
@@ -43,7 +43,8 @@ class Body:
     """Calls a workflow function once, with the run's arguments and context.
 
     The arguments may refer to the rows of a tenant, so they are decoded only after the run's context is
-    restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the body.
+    restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the
+    workflow function.
     """
 
     __slots__ = ("_delay", "_token", "argument_error", "context", "declaration")
@@ -55,7 +56,7 @@ class Body:
         self._delay: tuple[BaseException, float | None] | None = None  # an error and its retry delay
 
     def call(self) -> Any:
-        """Call the body on this thread and return its result."""
+        """Call the workflow function on this thread and return its result."""
         if self.declaration.is_async:
             return async_to_sync(self.acall)()
         context = self.context
@@ -83,7 +84,7 @@ class Body:
                     context.await_on_loop(context, threads.wait_for_threads(context))
 
     async def acall(self) -> Any:
-        """Call an async body on the running loop and return its result."""
+        """Call an async workflow on the running loop and return its result."""
         context = self.context
         run = self.context.run
         with self, running_workflow(context), restored(run.headers, run.id):
@@ -115,7 +116,7 @@ class Body:
         return self.declaration.get_retry_delay(self.context.run, error)
 
     def _choose_retry_delay(self, error: BaseException) -> None:
-        """Compute and cache a task's retry delay, if the error is its own fault.
+        """Compute and cache a task's retry delay, if the task's own code has caused the error.
 
         This happens before the attempt ends, so that its `backoff` function still sees what the context hooks
         have restored, such as the tenant.
@@ -132,10 +133,10 @@ class Body:
         self._token = is_in_run.set(True)
 
     def __exit__(self, kind: object, error: BaseException | None, _: object) -> None:
-        """Raise the error that ended the execution (`context.broken_by`), even if the body caught it.
+        """Raise the error that ended the execution (`context.broken_by`), even if the workflow caught it.
 
-        If the body returned or is suspended for a sleep, its last checkpoint may not be committed yet. After
-        any other exception, wait for that commit.
+        If the workflow function returned or is suspended for a sleep, its last checkpoint may not be
+        committed yet. After any other exception, wait for that commit.
         """
         context = self.context
         is_in_run.reset(self._token)
@@ -187,7 +188,7 @@ class Body:
             raise ArgumentMismatch(str(mismatch)) from None
 
     async def _cancel_branches(self) -> None:
-        """Cancel the asyncio tasks that have made durable calls and outlived the body, and await them.
+        """Cancel and await the asyncio tasks that made durable calls and outlived the workflow function.
 
         Tasks that made no durable call keep running, as they would on any event loop.
         """
@@ -197,7 +198,10 @@ class Body:
             await threads.wait_uncancellable(tasks)
 
     async def _await_body(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        """Await the body. If it raises, close its async generators while they still belong to the run."""
+        """Await the workflow function.
+
+        If it raises, close its async generators while they still belong to the run.
+        """
         try:
             return await self.declaration.function(*args, **kwargs)
         except BaseException as error:

@@ -86,9 +86,10 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
 
 
 def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call: Call) -> str:
-    """Return the fingerprint that identifies this call's undo. Reuse the stored one if there is one.
+    """Return a hash that identifies this step call, so that repeating the call doesn't store a second undo.
 
-    A retry of the run may pass other arguments with the same idempotency key. That call needs its own undo.
+    If the call's undo is already stored, return the hash that it has. A retry of the run may pass other
+    arguments with the same idempotency key. That call needs its own undo.
     """
     try:
         fingerprints = list(iter_fingerprints(step.name, key, dump_call(call)))
@@ -109,7 +110,10 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
 
 
 def build_owner_mark(context: WorkflowContext) -> str:
-    """Return the JSON for a step's checkpoint that names this run as the one to undo the step."""
+    """Return JSON for a step's checkpoint, saying that this run is responsible for undoing the step.
+
+    A run that gets a copy of the checkpoint can then tell that another run may undo it.
+    """
     return json.dumps({"undone_with": context.run.id})
 
 

@@ -1,4 +1,4 @@
-"""Turns the result or error of a body into an outcome: the run succeeds, fails, waits or is deferred.
+"""Turns a workflow function's result or error into an outcome: the run succeeds, fails, waits or is deferred.
 
 A worker whose code doesn't fit a run defers the run for other workers, or for a later deploy. Such runs keep
 their positions, which may be at the front of the queue, so their delays are spread out. Otherwise a worker
@@ -69,7 +69,9 @@ logger = logging.getLogger("django_durable.worker")
 
 
 def conclude(body: Body, value: Any = None, error: BaseException | None = None) -> Outcome | None:
-    """Turn the body's value or error into an outcome. Return None if the body must be called again.
+    """Turn the workflow function's value or error into an outcome.
+
+    Return None if the workflow function must be called again.
 
     Raise if the run must be left to another worker, or if a signal receiver rejects a suspension or a retry.
     """
@@ -97,9 +99,9 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
 
 
 def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
-    """Return the outcome for an error, depending on whose fault it is, or None to call the body again.
+    """Return the run's outcome for an error, depending on its cause, or None to call the workflow again.
 
-    If the body causes the same outage again and again, that counts as its own error.
+    If the workflow function causes the same outage again and again, that counts as its own error.
     """
     context = body.context
     run = body.context.run

@@ -68,7 +68,7 @@ worker_logger = logging.getLogger("django_durable.worker")
 class Execution:
     """The execution of a run, from its claim until its outcome is written.
 
-    Use it as a context manager around the body, so that `stop()` can interrupt the body.
+    Use it as a context manager around the workflow function, so that `stop()` can interrupt it.
 
     After the outcome's write, `on_written` is called with the execution and whether it still owned the run.
     """
@@ -116,7 +116,10 @@ class Execution:
         self._is_cancelled = False
 
     def stop(self) -> None:
-        """Make the body's durable calls raise Superseded, and cancel it if it is async. Thread-safe."""
+        """Make the workflow function's durable calls raise Superseded, and cancel it if it is async.
+
+        Thread-safe.
+        """
         self.is_stopped = True
         context = self.last_context
         task = self._task
@@ -157,7 +160,7 @@ class Execution:
         report(Span("workflow", facts, self._seconds, error))
 
     def _cancel(self) -> None:
-        """Cancel the body's task. Call this only on its loop."""
+        """Cancel the workflow function's task. Call this only on its loop."""
         if self._task is not None and not self._is_cancelled:
             self._is_cancelled = True
             self._task.cancel()
@@ -186,7 +189,7 @@ class Runner:
             return self.execute(Execution(run))
 
     def execute(self, execution: Execution) -> Outcome:
-        """Execute the run and hand its outcome to the writer. Errors of the body are not raised.
+        """Execute the run and hand its outcome to the writer. Errors of the workflow function are not raised.
 
         The run's database must be the current one.
         """
@@ -244,7 +247,7 @@ class Runner:
         return None
 
     def _call(self, execution: Execution) -> Outcome:
-        """Call the body until it has an outcome.
+        """Call the workflow function until it has an outcome.
 
         It is called again after an outage, if the wait for which it was suspended is already over, or if the
         ids that it gave its children are taken.
@@ -276,7 +279,7 @@ class Runner:
         return NoLongerOwned()
 
     async def _acall(self, execution: Execution) -> Outcome:
-        """Call an async body until it has an outcome; see `_call`. Database work runs on a thread."""
+        """Call an async workflow until it has an outcome; see `_call`. Database work runs on a thread."""
         run = execution.run
         declaration = workflows.get(execution.run.name)
         read = partial(self._read_history_and_topics, run)

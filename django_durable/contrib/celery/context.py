@@ -59,7 +59,7 @@ class Attempt:
         return not self.began_in_transaction and _transaction_on.get() is None and has_atomic_block()
 
     def begin_concluding(self) -> None:
-        """Prepare to write the outcome, now that the task's own code has ended."""
+        """Note that the task's code has ended, and discard its unusable transactions to store the outcome."""
         self.is_concluding = True
         integration.call_package_code(integration.discard_unusable_transactions)
 

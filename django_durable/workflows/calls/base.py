@@ -53,7 +53,7 @@ class RunAddress(NamedTuple):
 def find(ids: Sequence[str]) -> dict[str, str]:
     """Map the ids of existing runs to their databases.
 
-    Return an empty dict if only the current database is relevant, as it is in a body.
+    Return an empty dict if only the current database is relevant, as it is in a workflow function.
     """
     if not routing.has_several() or routing.pinned() or current() is not None:
         return {}
@@ -119,9 +119,10 @@ def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]
 def recording_errors(
     context: WorkflowContext, number: int, name: str, act: Callable[[], Any], to_write: ToWrite = _unchanged
 ) -> Any:
-    """Return the value of `act`. If it raises an exception, record that and return it as `Raised`.
+    """Return `act()`. If it raises, record the error as step `number` and return it wrapped in `Raised`.
 
-    If an earlier attempt has committed although its response was lost, return the result of that instead.
+    If that step is already recorded, because an earlier try committed but the database's response was lost,
+    return the recorded result instead.
     """
     try:
         return act()
@@ -173,9 +174,9 @@ def observe(context: WorkflowContext, name: str, read: Callable[[], Any]) -> Ope
 def build_change(
     context: WorkflowContext, number: int, name: str | None, statement: str, params: Mapping[str, Any]
 ) -> Change:
-    """Build a write for the named SQL statement, which both makes a call's change and inserts its checkpoint.
+    """Build a write that applies a call's effect, such as sending a message, and inserts its checkpoint.
 
-    If `name` is None, no checkpoint is inserted.
+    `statement` names the SQL statement that does both. If `name` is None, no checkpoint is inserted.
     """
     call = {
         "step": number,
@@ -217,13 +218,14 @@ def transact(
     *,
     own_row_first: bool = True,
 ) -> R:
-    """Call `act` in a transaction of its own, which commits only if the execution still owns its run.
+    """Return `act()`, called in a transaction that commits only if this execution still owns its run.
 
-    The run's row is normally locked first, so that a superseded execution does nothing. Pass
-    `own_row_first=False` if a transaction that holds the rows of `act` may be waiting for it.
+    The run's row is normally locked first, so that `act` isn't called once the run is cancelled or taken
+    over. Pass `own_row_first=False` if that could deadlock with a transaction that has locked rows which
+    `act` needs.
 
-    In a body, `record` builds the write that records the value. That makes it safe to repeat the transaction
-    after an outage, because the repetition raises CommittedBefore if the first one did commit.
+    For a call by a workflow function, `record` builds the checkpoint for the value. That makes it safe to
+    repeat the transaction after an outage: the repetition raises CommittedBefore if the first one did commit.
     """
 
     def act_if_owned(write: Callable[[Write], Any]) -> R:

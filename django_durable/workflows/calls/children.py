@@ -1,6 +1,7 @@
 """Enqueues and debounces runs.
 
-A run that a body enqueues is its child, and is committed together with the checkpoint of the call.
+A run that a workflow function enqueues is its child, and is committed together with the checkpoint of the
+call.
 """
 
 from __future__ import annotations
@@ -42,7 +43,7 @@ TRIES = 5
 
 
 def enqueue(name: str, options: Options, call: Call, *, title: str = "enqueue()") -> Handle:
-    """Enqueue a run. Inside a body, the run is a child and the call is a recorded step."""
+    """Enqueue a run. Inside a workflow function, the run is a child and the call is a recorded step."""
     if is_plain_call():
         return _enqueue(name, options, call)
     with unrecorded_in_task_transaction():
@@ -111,7 +112,7 @@ def enqueue_from_body(
     headers: Mapping[str, Any] = NO_HEADERS,
     **kept: Any,
 ) -> EnqueueResult:
-    """Enqueue a run for the body's call with this step number.
+    """Enqueue a run for the workflow function's call with this step number.
 
     The run is a child, except with on_duplicate="follow". Such a run is shared by many callers, so it must
     not be cancelled along with one of them.
@@ -219,7 +220,7 @@ class Debounce:
 
 
 def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Call) -> Operation:
-    """Postpone the key's pending run, or enqueue one. Inside a body this is a recorded step."""
+    """Postpone the key's pending run, or enqueue one. Inside a workflow function this is a recorded step."""
     if options.deduplication_id is not None or options.delay is not None or options.run_at is not None:
         raise InvalidOption("debounce() sets delay and deduplication_id itself, so do not pass them")
     if options.takes_turns:

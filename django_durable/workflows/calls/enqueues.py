@@ -1,4 +1,4 @@
-"""Records the enqueues of a body, and compares them with their checkpoints in a replay.
+"""Records the enqueues of a workflow function, and compares them with their checkpoints in a replay.
 
 A workflow's enqueue is identified by its step number. Different arguments in a replay only cause a warning,
 because the difference may be no more than a timestamp.
@@ -122,7 +122,7 @@ def record_enqueue(context: WorkflowContext, enqueue: Enqueue) -> Operation:
 
 
 def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
-    """Return whether an async body can replay this call without a query or project code."""
+    """Return whether an async workflow can replay this call without a query or project code."""
     if not context.is_async or find_task(context.run.name) is not None:
         return False
     return serializer.is_plain([*call[0], call[1]], serializer.NATIVE)
@@ -197,7 +197,7 @@ def _start_children(
 def _submit(context: WorkflowContext, children: Children) -> bool:
     """Submit new child runs to the writer. Return False if it rejects them, as when their ids already exist.
 
-    A sync workflow doesn't wait to find out. If they are rejected, its body starts over instead.
+    A sync workflow doesn't wait to find out. If they are rejected, it is replayed from the start instead.
     """
     has_receivers = workflow_enqueued.has_listeners(WorkflowStatus)
     if not (has_receivers or context.is_async or find_task(context.run.name)):
@@ -280,7 +280,7 @@ def _add_fingerprints(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Che
 
 
 def _build_replacement(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Change:
-    """Build the write that overwrites the checkpoint of an earlier attempt of a task."""
+    """Build the write by which a retried task overwrites the enqueue that it recorded at this step before."""
     params = _add_fingerprints(fingerprints, checkpoint)._asdict()
     return Change(checkpoint.fence, "update_replaced_step", params, Evidence.CHECKPOINT)
 

@@ -71,7 +71,10 @@ def _build_params(context: WorkflowContext, key: str, value: Any) -> dict[str, s
 
 
 def get_event(run: RunAddress, key: str, timeout: timedelta | float | None) -> DurableCall:
-    """Wait for an event's value, and return None on timeout. Outside a body, wait only if given a timeout."""
+    """Wait for an event's value, and return None on timeout.
+
+    Outside a workflow function, wait only if given a timeout.
+    """
     check_identifier("run id", run.id)
     check_identifier("event key", key)
     seconds = check_timeout("get_event()", timeout)

@@ -43,7 +43,7 @@ NEVER_RECEIVED = (
 
 
 def gather(runs: Sequence[AnyRun], *, return_exceptions: bool) -> Operation:
-    """Wait for the results of all runs. Inside a body, each result gets its own checkpoint."""
+    """Wait for the results of all runs. Inside a workflow function, each result gets its own checkpoint."""
     context = current()
     ids = _ids("gather()", runs)
     results.check_not_own_run(enclosing_workflow(), ids, "gather()")
@@ -125,7 +125,7 @@ def _all(values: Sequence[Any], return_exceptions: bool, context: WorkflowContex
 def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta | float | None) -> Operation:
     """Wait for the first run to end or message to arrive, and return the handle or the topic.
 
-    Return None on timeout. Inside a body, the result is recorded.
+    Return None on timeout. Inside a workflow function, the result is recorded.
     """
     ids = _ids("wait_first()", runs)
     seconds = check_timeout("wait_first()", timeout)

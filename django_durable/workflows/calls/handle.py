@@ -153,7 +153,7 @@ class Handle(Generic[R]):
 
     @property
     def status(self) -> Status:
-        """The run's current status. Inside a body, reading it is a recorded step."""
+        """The run's current status. Inside a workflow function, reading it is a recorded step."""
         return Status(self._observe())
 
     async def astatus(self) -> Status:
@@ -169,7 +169,7 @@ class Handle(Generic[R]):
         return workflows.get(run.name).arguments(*call)
 
     def result(self, timeout: float | timedelta | None = None) -> R:
-        """Wait for the run to end, and return its body's value or raise its error.
+        """Wait for the run to end, and return its workflow function's value or raise its error.
 
         Raise ResultTimeout after `timeout` seconds, which doesn't stop the run. Raise WorkflowCancelled or
         WorkflowParked if the run was cancelled or quarantined, and WorkflowFailed if the type of its error
@@ -185,7 +185,7 @@ class Handle(Generic[R]):
 
     @property
     def result_now(self) -> R | None:
-        """The body's return value if the run has succeeded, otherwise None.
+        """The workflow function's return value if the run has succeeded, otherwise None.
 
         This is meant for templates, which can't wait for a result.
         """
@@ -200,7 +200,8 @@ class Handle(Generic[R]):
     def cancel(self, reason: str = "", *, cascade: bool = False) -> None:
         """Stop the run at its next durable call. Raise TransitionRefused if it has already ended.
 
-        `cascade` also cancels the runs that it started. A body that cancels its own run ends at this call.
+        `cascade` also cancels the runs that it started. A workflow function that cancels its own run ends at
+        this call.
         """
         return calls.cancel([get_address(self)], reason=reason, cascade=cascade)
 
@@ -228,7 +229,7 @@ class Handle(Generic[R]):
     def rewind(self, to_step: int | None = None) -> None:
         """Enqueue an ended run again, and delete its history from `to_step` on.
 
-        Without `to_step` nothing is deleted: the body replays its whole history and continues.
+        Without `to_step` nothing is deleted: the workflow function replays its whole history and continues.
         """
         return self._do("rewind", partial(commands.rewind, to_step=to_step))
 
@@ -258,7 +259,10 @@ class Handle(Generic[R]):
     adelete = twin(delete)
 
     def seen(self) -> Operation:
-        """Check that the run exists, and return this handle. Inside a body the check is recorded."""
+        """Check that the run exists, and return this handle.
+
+        Inside a workflow function the check is recorded.
+        """
         return records.converted(self._observation(), lambda status: self)
 
     def _do(self, verb: str, command: Callable[..., commands.Changes]) -> Any:

@@ -68,7 +68,7 @@ def send(
 
 
 def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
-    """Deliver a message from outside a body, in the caller's transaction if there is one.
+    """Deliver a message from outside a workflow function, in the caller's transaction if there is one.
 
     Nothing is committed until all receivers are found. Databases and ids are sorted to prevent deadlocks.
     """
@@ -132,7 +132,7 @@ def _recv(
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
     """Receive, record and return the oldest message on the awaited topic. Return `wait` if there is none.
 
-    The asyncio tasks of an async body share one query for the topics that have messages.
+    The asyncio tasks of an async workflow share one query for the topics that have messages.
     """
     (topic,) = wait.mailboxes
     mailbox = context.mailbox

@@ -84,7 +84,7 @@ class RunResult(NamedTuple):
         return self.has_ended and (not self.size or self.output is not None or self.error is not None)
 
     def outcome(self) -> Any:
-        """Return the body's value, or the run's error as `Raised`, for a caller outside of workflows."""
+        """Return the run's value, or its error as `Raised`, for a caller outside of workflows."""
         error = self.failure(exceptions.WorkflowCancelled)
         if error is not None:
             show_traceback(error, f"run {self.id}")
@@ -150,9 +150,10 @@ def _load_payloads(context: WorkflowContext, runs: Sequence[RunResult]) -> dict[
 
 
 def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> None:
-    """Cache the polled statuses and results for the body's next result() and wait_first() calls.
+    """Cache the polled statuses and results for the workflow function's next result() and wait_first() calls.
 
-    Do nothing if the body has started asyncio tasks, which could retry or delete those runs in the meantime.
+    Do nothing if the workflow function has started asyncio tasks, which could retry or delete those runs in
+    the meantime.
     """
     if not context.numbering.has_tasks:
         ended = {run.id: run for run in found.values() if run.has_ended}
@@ -162,7 +163,8 @@ def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> N
 def _take_remembered(context: WorkflowContext, workflow_id: str) -> RunResult | None:
     """Remove and return a run's cached result, or None if there is none.
 
-    If the body is collecting several results in a row, also load the payloads of the other small ones.
+    If the workflow function is collecting several results in a row, also load the payloads of the other small
+    ones.
     """
     ended = context.awaited.ended
     if workflow_id not in ended:
@@ -282,7 +284,7 @@ def await_result(
     timer_number: int = 0,
     seconds: float | None = None,
 ) -> Operation:
-    """Wait for a run's result inside a body.
+    """Wait for a run's result inside a workflow function.
 
     If the call isn't recorded yet, it doesn't block before its first yield, so it can begin on an event loop.
     """
@@ -345,7 +347,7 @@ def _await_run(
 
 
 def _poll_for_branches(context: WorkflowContext, calls: Sequence[ResultCall]) -> Remaining:
-    """Poll all runs that an async body is waiting for, and record the result of each wait that is over."""
+    """Poll all runs that an async workflow is awaiting, and record the result of each wait that is over."""
     ids = [call.run_id for call in calls]
     has_timers = any(call.until is not None for call in calls)
     now = database_time(context) if has_timers else 0.0

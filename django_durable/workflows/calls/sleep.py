@@ -39,8 +39,9 @@ def wait_for(
 ) -> Operation:
     """Poll until there is a value and return it, or return TIMED_OUT. Without `poll`, just wait.
 
-    In a body, `until` is a Unix time on the database's clock, and `expected` is what the run will wait for,
-    if that is known before the poll. Outside a body, there is no context, and the clock is the monotonic one.
+    In a workflow function, `until` is a Unix time on the database's clock, and `expected` is what the run
+    will wait for, if that is known before the poll. Outside a workflow function, there is no context, and the
+    clock is the monotonic one.
     """
     for attempt in count(1):
         if context is None:

@@ -36,7 +36,10 @@ class ResultCall:
 
 
 class Remaining(NamedTuple):
-    """The state of the runs still awaited after a poll: their statuses, and the `Wait` to suspend on."""
+    """Describes the awaited runs that are still unfinished after a poll.
+
+    `wait` says what should wake the waiting run if it is suspended now.
+    """
 
     wait: Wait | None  # None if a timeout is too close for a suspension
     statuses: Sequence[str]
@@ -139,7 +142,7 @@ class Watcher:
                     self._withdraw_offer()
 
     async def _wait_for_other_branches(self) -> None:
-        """Give the branches that are replaying or starting children a moment to join the next poll."""
+        """Delay the next poll briefly, so that it also covers runs that other asyncio tasks will await."""
         await self._context.deliveries.wait_for_earlier(LEAVING)
         if self._has_changed and not self._is_body_idle:
             await self._sleep(get_poll_interval(self._context.branches.running))

@@ -46,7 +46,10 @@ def call_async(
 
 
 def _lend_connections_until(ended: asyncio.Event) -> None:
-    """Until `ended` is set, close the main thread's spare connections whenever other code needs one."""
+    """Close the main thread's idle database connections whenever other code is waiting for a connection.
+
+    This check repeats on the event loop until `ended` is set.
+    """
     if not ended.is_set():
         if is_connection_wanted() and (main_thread := compat.get_parent_executor()) is not None:
             main_thread.submit(lend_connections)

@@ -91,7 +91,10 @@ class TaskProcess:
         return measure_memory([self.pid], max_bytes) < max_bytes
 
     def call(self, pickled: bytes, limits: Limits, recycling: Recycling) -> None:
-        """Send a call, preceded by the memory limit and the environment if they have changed."""
+        """Send a pickled call to the task process for execution, without waiting for its result.
+
+        If the memory limit or the worker's `Environment` has changed, send that first.
+        """
         if limits.max_memory != self._max_memory:
             self._max_memory = limits.max_memory
             with suppress(OSError):  # The supervisor is gone, which `receive()` will notice.

@@ -1,11 +1,11 @@
-"""Keeps the asyncio tasks of a body in the same order in every replay.
+"""Keeps the asyncio tasks of a workflow function in the same order in every replay.
 
-If all recorded calls of an async body returned immediately, its branches could continue in a different order
-in each replay. `ResultOrder` therefore holds each result back until the earlier ones are delivered, and gives
-the body time to react between two results. It does so in the first execution as well as in replays.
-Unrecorded calls come after all recorded ones.
+If all recorded calls of an async workflow returned immediately, its branches could continue in a different
+order in each replay. `ResultOrder` therefore holds each result back until the earlier ones are delivered, and
+gives the workflow function time to react between two results. It does so in the first execution as well as in
+replays. Unrecorded calls come after all recorded ones.
 
-In a sync body, tasks start in a fixed order, so they replay consistently as long as each makes only one
+In a sync workflow, tasks start in a fixed order, so they replay consistently as long as each makes only one
 durable call. A task's second call raises AsyncBodyNeeded if it could race with a call of another task.
 """
 
@@ -50,7 +50,7 @@ NEAR = 0.001  # seconds; more than the rounding error of a Unix time as a float
 
 @dataclass(slots=True)
 class Branches:
-    """Tracks the asyncio tasks of an async body, and what their durable calls are waiting for."""
+    """Tracks the asyncio tasks of an async workflow, and what their durable calls are waiting for."""
 
     tasks: dict[asyncio.Task[Any], TaskScope] = field(default_factory=dict)  # unfinished tasks
     running: int = 0
@@ -69,7 +69,7 @@ class Branches:
         task.add_done_callback(self._on_task_done)
 
     def record_call(self) -> None:
-        """Mark the current task as awaiting a durable call, which another task may have created."""
+        """Note that the current asyncio task has awaited a durable call, so that `get_callers()` lists it."""
         task = asyncio.current_task()
         if task is not None and task in self.tasks:
             self.tasks[task].has_called = True
@@ -79,7 +79,7 @@ class Branches:
         return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
     def get_unfinished(self) -> dict[asyncio.Task[Any], TaskScope]:
-        """Return the body's own task, and the unfinished ones that it has started."""
+        """Return the workflow function's own task, and the unfinished ones that it has started."""
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
 
     def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
@@ -93,7 +93,10 @@ class Branches:
         }
 
     def find_wakeable(self) -> set[Branch]:
-        """Return the branches that a timer or I/O may wake, even if no other task makes progress."""
+        """Return the `Branch` objects of the asyncio tasks that are waiting for a timer or I/O.
+
+        Unlike a task that waits for another task, these can continue by themselves, so they aren't stuck.
+        """
         return {
             branch
             for task, scope in self.get_unfinished().items()
@@ -176,7 +179,7 @@ class Caller:
 
 
 class SyncBodyTasks:
-    """The asyncio tasks that have made durable calls in one execution of a sync body."""
+    """The asyncio tasks that have made durable calls in one execution of a sync workflow."""
 
     def __init__(self) -> None:
         self._callers: dict[asyncio.Task[object], Caller] = {}
@@ -221,7 +224,7 @@ class Waiter(NamedTuple):
 
 
 class ResultOrder:
-    """Delivers results to an async body in their recorded order. Use it only on the event loop."""
+    """Delivers results to an async workflow in their recorded order. Use it only on the event loop."""
 
     def __init__(self, history: Mapping[int, StoredCheckpoint], numbering: Numbering) -> None:
         ended = sorted(filter(_has_ended, history.values()), key=lambda row: (row.completed_at, row.step))
@@ -242,7 +245,10 @@ class ResultOrder:
         return number in self._indexes
 
     def get_index(self, numbers: Sequence[int]) -> int:
-        """Return the position in the delivery order of the call with these step numbers."""
+        """Return where a call's result comes in the order in which the workflow must receive its results.
+
+        `numbers` are the call's step numbers. Return UNRECORDED if the history has no result for it.
+        """
         if len(numbers) == 1:
             return self._indexes.get(numbers[0], UNRECORDED)
         indexes = sorted(self._indexes[number] for number in numbers if number in self._indexes)
@@ -257,14 +263,15 @@ class ResultOrder:
 
     @property
     def is_replaying(self) -> bool:
-        """Whether the body has repeated a recorded call, and is still waiting to be given its result."""
+        """Whether the workflow is still waiting to receive the result of a replayed call."""
         return bool(self._replaying) or (bool(self._waiters) and self._waiters[0].order < UNRECORDED)
 
     @contextmanager
     def replaying(self, index: int) -> Iterator[None]:
-        """Hold back the results recorded after position `index` until the block's replayed call has its own.
+        """While the block replays the result at position `index`, withhold later results from the workflow.
 
-        That call may first have to load its result, or wait for the body to cancel it as it did originally.
+        This keeps the results in their recorded order. That call may first have to load its result, or wait
+        for the workflow to cancel it as it did originally.
         """
         task = current_task()
         self._replaying[task] = index
@@ -277,12 +284,12 @@ class ResultOrder:
                 self._schedule_delivery()
 
     def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
-        """Reserve the next place in the delivery order for a task that is about to wake up."""
+        """Queue an asyncio task for its result now, so that tasks which wake sooner can't overtake it."""
         self._reserved[task] = next(self._arrivals)
         self._schedule_delivery()
 
     async def wait_for_earlier(self, index: int = UNRECORDED) -> None:
-        """Wait until all earlier results are delivered to the body."""
+        """Wait until all earlier results are delivered to the workflow function."""
         task = current_task()
         self._replaying.pop(task, None)
         arrival = self._reserved.pop(task, next(self._arrivals))
@@ -341,7 +348,7 @@ class ResultOrder:
         self._schedule_delivery()
 
     def _skip_missing_calls(self) -> None:
-        """Skip recorded calls that the body does not repeat, for example after a code change."""
+        """Skip recorded calls that the workflow function does not repeat, for example after a code change."""
         self._skip_timer = None
         # The calls after one that is being replayed may be waiting for its result.
         end = min([self._waiters[0].order, *self._replaying.values()])

@@ -1,9 +1,10 @@
 """Decides whether a replay still fits its history.
 
-It doesn't if the body makes another call than the one that is recorded in its place, or if it leaves recorded
-calls behind. In a body with tasks, the second kind shows only as an absence: a renamed task finds no records,
-and looks like new work. An unrecorded call therefore waits until the replay has repeated all recorded ones.
-None of those can depend on its result, so a replay that gets no further without it doesn't fit.
+It doesn't if the workflow function makes another call than the one that is recorded in its place, or if it
+leaves recorded calls behind. In a workflow function with tasks, the second kind shows only as an absence: a
+renamed task finds no records, and looks like new work. An unrecorded call therefore waits until the replay
+has repeated all recorded ones. None of those can depend on its result, so a replay that gets no further
+without it doesn't fit.
 
 Calls under `keyed()` may come in any order, so they neither wait nor are waited for.
 """
@@ -71,7 +72,7 @@ class Fit:
         self._lock = asyncio.Lock()
 
     def reject_call(self, number: int, recorded: str, called: str) -> NoReturn:
-        """End the execution, because the body has made another call than the one that is recorded."""
+        """End the execution, because the workflow's call at step `number` differs from the recorded one."""
         context = self._context
         if recorded.startswith(PATCH):
             context.broken_by = UnknownPatch(context.run.id, number, recorded, f"calls {called!r} there")
@@ -100,7 +101,7 @@ class Fit:
     def check_branches(self) -> None:
         """End the execution if the history has calls of an unstarted asyncio task or `keyed()` block.
 
-        This is checked before the body ends or is suspended.
+        This is checked before the workflow function ends or is suspended.
         """
         started = self._context.numbering.branches
         self._stop_at_first(
@@ -111,7 +112,7 @@ class Fit:
         )
 
     def check_end(self) -> None:
-        """After the body has returned, check for recorded calls that it didn't repeat.
+        """After the workflow function has returned, check for recorded calls that it didn't repeat.
 
         A skipped asyncio task or patch() ends the execution with an error. Other skipped calls log a warning.
         """
@@ -126,14 +127,15 @@ class Fit:
             logger.warning(FEWER_CALLS, context.run.name, context.run.id, skipped[0].name, skipped[0].step)
 
     def find_skipped(self) -> list[StoredCheckpoint]:
-        """Return the recorded calls that the body should make, but hasn't made so far."""
+        """Return the recorded calls that the workflow function should make, but hasn't made so far."""
         return list(filter(self._is_skipped, self._context.history.values()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
-        """After the body has failed, return a recorded call that this replay didn't reach, or None.
+        """Return a recorded call beyond the point at which this replay has failed, or None.
 
-        Only branches that ended by themselves count, because the others may just be slower this time. A
-        TaskGroup interrupts the branch that has started it.
+        Such a call shows that an earlier execution got further. Calls of unfinished asyncio tasks don't
+        count, because those tasks may just be slower this time. With `is_from_group`, neither do the calls of
+        code that has started tasks, because its failing TaskGroup may have interrupted it.
         """
         scopes = self._context.branches.get_unfinished().values()
         unfinished = {branch for scope in scopes for branch in scope.branches}
@@ -156,7 +158,7 @@ class Fit:
         return not (context.branches.has_cancelled_task if owner is None else owner.was_cancelled)
 
     def _find_owner(self, row: StoredCheckpoint) -> Branch | None:
-        """Return the branch (the body, an asyncio task or a `keyed()` block) that recorded this call.
+        """Return the branch (workflow function, asyncio task or `keyed()` block) that recorded this call.
 
         If this replay hasn't started that branch, return its nearest ancestor that has started, or None.
         """
@@ -193,7 +195,7 @@ class Fit:
         return True
 
     def _find_busy(self, rows: Iterable[StoredCheckpoint]) -> set[Branch]:
-        """Return the branches that are still working, and so may yet make these calls.
+        """Return the branches (asyncio tasks) that are still working, and may yet replay the calls in `rows`.
 
         A branch that waits for a timer or I/O doesn't count if it has started a task that isn't in the
         history. That task may be about to make the same calls under a new name.
@@ -207,7 +209,10 @@ class Fit:
         }
 
     def _stop_at_first(self, rows: Iterable[StoredCheckpoint]) -> None:
-        """End the execution if the replay has skipped one of these calls, unless its branch is still busy."""
+        """End the execution with CallLeftBehind if the replay has skipped one of these recorded calls.
+
+        A call doesn't count as skipped while the asyncio task that should make it is still working.
+        """
         context = self._context
         if context.broken_by is not None:
             return

@@ -49,7 +49,7 @@ def is_keyed(branch_name: str) -> bool:
 
 @dataclass(slots=True, eq=False)
 class Branch:
-    """The sequence of durable calls made by the body itself, one asyncio task, or one `keyed()` block."""
+    """The sequence of durable calls of the workflow function, one asyncio task, or one `keyed()` block."""
 
     name: str = ""
     calls: int = 0
@@ -76,7 +76,11 @@ class Branch:
 
 
 def get_old_number(path: tuple[int, ...], call: int) -> int:
-    """Return the number that older releases gave to call `call` (from 1) of the branch at `path`."""
+    """Return a call's step number under the scheme of older releases, so that their runs still replay.
+
+    `path` identifies the asyncio task, and is empty for the workflow function itself. `call` is the call's
+    position in that task, starting at 1.
+    """
     if not path:
         return call
     number = FIRST + path[0] * WIDTH + call - 1
@@ -126,9 +130,10 @@ class NumbersInOrder:
         return number
 
     def _find_unkeyed(self, branch: Branch, call: int) -> int | None:
-        """Return the step number of a call that the body recorded before it had other branches, or None.
+        """Return the step number of a call recorded before any asyncio task or `keyed()` block made one.
 
-        Such a checkpoint has no key, and its number is simply the call's position in the body.
+        Such a checkpoint has no key, and its number is simply the position of the call in the workflow
+        function. Return None if there is no such checkpoint.
         """
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
@@ -170,7 +175,7 @@ class RecordedBranches:
         return tasks[0] if tasks else None
 
     def comes_next(self, name: str, caller: Branch) -> bool:
-        """Return whether the task `name` was recorded before the caller's remaining calls and tasks."""
+        """Return whether, according to the history, `caller` starts the asyncio task `name` next."""
         # The first record of a wait may be its timer, which has the second number.
         numbers = [self._numbers.get(caller.build_key(caller.calls + ahead), LAST) for ahead in (1, 2)]
         numbers.append(self._first.get(self.find_next_task(caller) or "", LAST))
@@ -229,7 +234,7 @@ class Numbering:
 
     @property
     def _scope(self) -> TaskScope | None:
-        """The caller's `TaskScope` in this run's async body or in one of its `keyed()` blocks, else None."""
+        """The caller's `TaskScope`, or None outside this run's async workflow and `keyed()` blocks."""
         scope = scope_here.get()
         return scope if scope is not None and scope.numbering is self else None
 
@@ -348,11 +353,19 @@ class Numbering:
         return self._order is not None
 
     def ordinals(self, numbers: tuple[int, ...]) -> tuple[int, ...]:
-        """Map step numbers to their positions in this execution's order of calls."""
+        """Convert step numbers to the positions (from 1) at which this execution made those calls.
+
+        The two can differ in a workflow with asyncio tasks or `keyed()` blocks: a replayed call keeps its
+        recorded number, even if the calls come in another order this time. The positions tell which calls
+        came after a failure, and so must be repeated by a retry.
+        """
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """Return the step numbers assigned in this execution, in order, except the first `ordinal - 1`."""
+        """Return the step numbers of this execution's calls, from the `ordinal`-th call (from 1) onward.
+
+        A retry uses them to delete the calls that were made after a failure. See `ordinals()`.
+        """
         return list(self._order or ())[ordinal - 1 :]
 
     def numbers(self, ordinals: tuple[int, ...]) -> list[int]:

@@ -1,9 +1,9 @@
 """Defines the forms that a durable call can take, and replays a call from its checkpoint.
 
 In general, a durable call is a generator (`Operation`) that yields what it is waiting for: `Pause` (a short
-delay), `Wait` (the run may be suspended), `AwaitAttempt` (the body of an async step) or `Commit` (a
-checkpoint of an async body). After each yield, it must check again whether the wait is over. It returns the
-call's value, or `Raised`.
+delay), `Wait` (the run may be suspended), `AwaitAttempt` (an attempt of an async step) or `Commit` (a
+checkpoint of an async workflow). After each yield, it must check again whether the wait is over. It returns
+the call's value, or `Raised`.
 """
 
 from __future__ import annotations
@@ -42,7 +42,7 @@ class OnLoop(partial[Awaitable[Any]]):
     """A durable call that is awaited directly on the event loop, without a thread.
 
     The driver calls it with a callback, `on_cancel`, to invoke if the call is cancelled. An `Operation` of an
-    async body may also yield one, as the last thing that it waits for.
+    async workflow may also yield one, as the last thing that it waits for.
     """
 
 

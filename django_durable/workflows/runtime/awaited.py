@@ -1,4 +1,4 @@
-"""What one execution knows about the runs that its body waits for."""
+"""What one execution knows about the runs that its workflow function waits for."""
 
 from __future__ import annotations
 
@@ -7,10 +7,10 @@ from typing import Any
 
 
 class AwaitedRuns:
-    """The children that a body has started, and a cache of its last poll for results.
+    """The children that a workflow function has started, and a cache of its last poll for results.
 
-    A body may ask for many results in a row, and one poll can answer them all. Any other durable call
-    invalidates the cache, because that call may retry or delete a run.
+    A workflow function may ask for many results in a row, and one poll can answer them all. Any other durable
+    call invalidates the cache, because that call may retry or delete a run.
     """
 
     def __init__(self) -> None:
@@ -47,7 +47,11 @@ class AwaitedRuns:
         return result if result in self.recorded or result in history else step
 
     def begin_wait(self, calls: int) -> None:
-        """Begin a `result()` or `wait_first()`. Clear the cache if another call came since the last wait."""
+        """Before a `result()` or `wait_first()`, clear the cached results of other runs if they may be stale.
+
+        They may be if the workflow has made another durable call since its last wait. `calls` counts its
+        calls so far.
+        """
         if calls != self._last_call:
             self.streak = 0
             self.remember({}, ())

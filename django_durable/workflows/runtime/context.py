@@ -168,7 +168,7 @@ def step_number() -> int | None:
 
 
 def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
-    """Throttle a body that keeps making calls after its execution has ended.
+    """Throttle a workflow function that keeps making calls after its execution has ended.
 
     At REFUSALS rejected calls, log an error. From then on, delay each call.
     """
@@ -207,12 +207,12 @@ class WorkflowContext:
     """The state of one execution of a run. Parts that only durable calls need are created lazily.
 
     A call takes its step number when it is made, so concurrent calls are numbered in source order. Each async
-    task counts its calls separately. Only the body's own `threads` may take numbers.
+    task counts its calls separately. Only the workflow function's own `threads` may take numbers.
 
     Once the run is lost or has diverged from its history, `broken_by` holds the error. Every later durable
-    call raises it, even if the body has caught it before.
+    call raises it, even if the workflow function has caught it before.
 
-    A sync body doesn't wait for the commit of a checkpoint or a child until it has to. In the meantime,
+    A sync workflow doesn't wait for the commit of a checkpoint or a child until it has to. In the meantime,
     `pending_write` holds the receipt of its last write. The writer keeps the writes of an execution in order.
     """
 
@@ -322,7 +322,7 @@ class WorkflowContext:
 
     @property
     def suspends_early(self) -> bool:
-        """Whether a waiting call may write the run's suspension at once, before the body has exited.
+        """Whether a waiting call may mark the run as suspended before the workflow function has exited.
 
         That is not so if other branches or threads may still be running, if the run is a task, which must
         record that it waits, or if a signal receiver may reject the suspension.
@@ -332,7 +332,11 @@ class WorkflowContext:
 
     @property
     def patience(self) -> float:
-        """The seconds for which a sync body waits in its slot for a reply or a child, before it suspends."""
+        """How many seconds a sync workflow waits for a message or a child before the run is suspended.
+
+        It keeps its worker slot meanwhile. The time grows with the number of calls that a replay would
+        repeat.
+        """
         return min(SUSPENSION_COST + REPLAY_COST * self.calls, MAX_PATIENCE)
 
     @property
@@ -357,7 +361,7 @@ class WorkflowContext:
             self.obstacles.remove(wait)
 
     def check_no_transaction(self, call: str) -> None:
-        """Raise InsideTransaction if the body has opened a transaction.
+        """Raise InsideTransaction if the workflow function has opened a transaction.
 
         The call is not allowed there, because its checkpoint would outlive a rollback.
         """
@@ -410,7 +414,7 @@ class WorkflowContext:
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Mark a call as `NonBlocking` if an async body can replay it without a query.
+        """Mark a call as `NonBlocking` if an async workflow can replay it without a query.
 
         `numbers` defaults to the last number that was taken.
         """
@@ -423,9 +427,9 @@ class WorkflowContext:
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
         """Submit checkpoints or new children to the writer. If a write fails, the execution ends.
 
-        A sync body continues, and its next call waits for the commit. An async body waits here, because its
-        next call can't block the event loop. With `waits=False`, it must await the receipt itself.
-        `is_last` says that only the outcome follows, so that the two can share a batch.
+        A sync workflow continues, and its next call waits for the commit. An async workflow waits here,
+        because its next call can't block the event loop. With `waits=False`, it must await the receipt
+        itself. `is_last` says that only the outcome follows, so that the two can share a batch.
         """
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
@@ -467,21 +471,21 @@ class WorkflowContext:
             yield lambda write: join(write) if connections[self.using].in_atomic_block else self.commit(write)
 
     def await_writes(self) -> None:
-        """Wait until everything that a sync body has recorded is committed."""
+        """Wait until everything that a sync workflow has recorded is committed."""
         receipt = self.pending_write
         self.pending_write = None
         if receipt is not None:
             self.await_commit(receipt)
 
     def await_children(self) -> None:
-        """Wait until the runs that the body has started exist, and are known to have the expected ids."""
+        """Wait until this run's new children are committed, and are known to have the expected ids."""
         if self.pending_write is not None and type(self.pending_write.write) is Children:
             self.await_writes()
 
     def await_quick_child(self, child: str) -> None:
-        """Wait briefly for a child that the body has just started, in case this worker executes it.
+        """Wait briefly for a newly started child run to finish, in case this worker executes it.
 
-        The child's outcome then precedes the body's first poll, which saves a suspension and a replay.
+        If it finishes in time, the parent gets its result without being suspended and replayed.
         """
         if (
             self.endings is not None
@@ -537,8 +541,8 @@ class WorkflowContext:
     def check_result_wanted(self, number: int) -> None:
         """Raise an exception if this step's result must not be recorded.
 
-        That is the case if the body has cancelled the call, or if cancelled() may have made the step return
-        early.
+        That is the case if the workflow function has cancelled the call, or if cancelled() may have made the
+        step return early.
         """
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by
@@ -552,7 +556,7 @@ class WorkflowContext:
 
     @property
     def is_ending(self) -> bool:
-        """Whether the execution is ending, so that nothing the body still does can affect the run."""
+        """Whether the execution is ending, so that the workflow function can no longer affect the run."""
         return self.is_over or self.is_due or self.broken_by is not None
 
     def check_live_call(self, number: int, name: str) -> None:
@@ -578,12 +582,12 @@ class running_workflow:
 
 
 def current() -> WorkflowContext | None:
-    """Return the current run's context if called from its body; None in a step or outside a run."""
+    """Return the run's context inside a workflow function, or None in a step or outside a run."""
     return None if step_here.get() is not None else _workflow.get()
 
 
 def enclosing_workflow() -> WorkflowContext | None:
-    """Return the current run's context if called from its body or one of its steps."""
+    """Return the current run's context if called from its workflow function or one of its steps."""
     return _workflow.get()
 
 
@@ -599,12 +603,12 @@ def required(call: str) -> WorkflowContext:
 
 
 def check_outside_workflow(call: str) -> None:
-    """Raise InsideWorkflow in a body, for calls whose result could differ in a replay."""
+    """Raise InsideWorkflow in a workflow function, for calls whose result could differ in a replay."""
     if current() is not None:
         raise exceptions.InsideWorkflow(call)
 
 
 def workflow_id() -> str | None:
-    """Return the id of the current run if called from its body or one of its steps, otherwise None."""
+    """Return the current run's id inside a workflow function or one of its steps, otherwise None."""
     context = _workflow.get()
     return None if context is None else context.run.id

@@ -111,7 +111,10 @@ def _begin_with_hooks(call: str, begin: Callable[[], DurableCall]) -> Operation:
 
 
 def call_hooks(call: str, value: R) -> R:
-    """Pass a finished call to the `after_calls` hooks, unless it was made in a run. Return its value."""
+    """Tell the `after_calls` hooks that a call such as enqueue() has returned `value`, and return that value.
+
+    Eager mode in tests uses these hooks. They are skipped for calls that are made inside a run.
+    """
     if enclosing_workflow() is None:
         for hook in after_calls:
             hook(call, value)
@@ -227,7 +230,7 @@ def _raising(error: BaseException) -> Operation:
 
 
 async def _adrive(context: WorkflowContext, begun: DurableCall, call: AsyncCall | None) -> Any:
-    """Run a durable call of an async body."""
+    """Run a durable call of an async workflow."""
     if isinstance(begun, FromRecord) and call is not None and not context.numbering.has_tasks:
         context.deliveries.delivered(call.order)
         return drive(context, begun)
@@ -301,7 +304,11 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
 
 
 async def _adrive_freely(begin: Callable[[], DurableCall], context: WorkflowContext | None) -> Any:
-    """Run an awaited call that was made outside any body, or by async code within a sync body."""
+    """Run a durable call that is awaited anywhere but in an async workflow, and return its value.
+
+    The caller may be an async view, for example, or a coroutine that a sync workflow function runs. In the
+    latter case, `context` is that workflow's context.
+    """
     with ExitStack() as stack:
         if context is not None:
             stack.enter_context(context.sync_body_tasks.calling())

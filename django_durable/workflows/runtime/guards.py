@@ -3,9 +3,10 @@
 These are durable calls from other threads, queries outside steps, asyncio timers in a run that is suspended,
 calls that are never awaited, arguments that change, and histories that grow without end.
 
-A thread that was given the body's context variables gets an error when it takes a step number. Any other
-thread looks like code outside a run, because Python doesn't record who started it. The only evidence is that
-a body is waiting for a thread at the moment of the call. That is not proof, so it only causes a warning.
+A thread that was given the workflow function's context variables gets an error when it takes a step number.
+Any other thread looks like code outside a run, because Python doesn't record who started it. The only
+evidence is that a workflow function is waiting for a thread at the moment of the call. That is not proof, so
+it only causes a warning.
 """
 
 from __future__ import annotations
@@ -99,7 +100,7 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 def warn_if_thread_of_body() -> None:
-    """Warn, once per workflow, if a workflow body seems to have started the current thread."""
+    """Warn, once per workflow, if a workflow function seems to have started the current thread."""
     if not sync_bodies or enclosing_workflow() is not None:
         return
     thread = threading.current_thread()
@@ -113,7 +114,7 @@ def warn_if_thread_of_body() -> None:
 
 
 def _body_waits_for_thread(innermost: FrameType | None) -> bool:
-    """Return whether this stack waits for a thread in the body's own code, rather than in a step."""
+    """Return whether this stack waits for a thread in the workflow function itself, not in a step."""
     waits = False
     for frame in compat.walk_stack(innermost):
         module = frame.f_globals.get("__name__", "")
@@ -125,7 +126,7 @@ def _body_waits_for_thread(innermost: FrameType | None) -> bool:
 
 
 def watch_connections() -> None:
-    """Watch for queries by bodies on this thread's connections, and on all connections opened later."""
+    """Detect queries that workflows make outside steps, on this thread's connections and all new ones."""
     if getattr(_here, "is_watched", False):
         return
     _here.is_watched = True
@@ -147,7 +148,7 @@ def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
 
 
 def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
-    """Warn about a query that the body's own code has sent.
+    """Warn about a query that the workflow function's own code has sent.
 
     The package may send one on its behalf, for example to load a model argument or to enter a context hook.
     """
@@ -204,7 +205,7 @@ def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
 
 
 def warn_about_lost_timers(context: WorkflowContext) -> None:
-    """Warn about the asyncio timers of an async body that is being suspended."""
+    """Warn about the asyncio timers of an async workflow that is being suspended."""
     now = asyncio.get_running_loop().time()
     for task, scope in context.branches.get_unfinished().items():
         line = scope.line
@@ -231,7 +232,8 @@ def _is_unawaited(call: AwaitableCall) -> bool:
 def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> None:
     """Warn about calls that were never awaited.
 
-    Unless the body has ended, skip the coroutines that it still references, because it may await them later.
+    Unless the workflow function has ended, skip the coroutines that it still references, because it may await
+    them later.
     """
     calls = [
         (ref(call.coroutine), call.title, call.line) for call in filter(_is_unawaited, context.unawaited)

@@ -64,7 +64,10 @@ _here = _ThreadState()
 
 @contextmanager
 def guard_connection_wait() -> Iterator[Callable[[], None]]:
-    """Mark the run as waiting for a connection. Yield a check that raises on a cancel or a timeout."""
+    """Mark the current run as waiting for a database connection during the block.
+
+    Yield a function to call while waiting, which raises if the run is cancelled or has timed out.
+    """
     if (context := enclosing_workflow()) is None:
         yield lambda: None
         return

@@ -1,11 +1,11 @@
-"""Manages the asyncio tasks of an async body: their identity, their cancelled calls and their waits.
+"""Manages the asyncio tasks of an async workflow: their identity, their cancelled calls and their waits.
 
 A task is identified when it starts, because the order in which tasks reach their calls is not deterministic.
 The run is suspended once all its active calls are waiting.
 
-`asyncio.timeout`, a failing TaskGroup or the body itself may cancel a durable call. If a replay saw that
-call's result, it would take a different path. A replay therefore waits for the same cancellation, and makes
-the call only if none arrives.
+`asyncio.timeout`, a failing TaskGroup or the workflow function itself may cancel a durable call. If a replay
+saw that call's result, it would take a different path. A replay therefore waits for the same cancellation,
+and makes the call only if none arrives.
 
 asyncio logs a task's unretrieved exception when the task is garbage collected, which is often after the
 execution has ended. For that reason, the handler that silences this package's control-flow exceptions stays
@@ -54,10 +54,11 @@ ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branc
 
 
 class tasks_as_branches:
-    """A context manager that gives each asyncio task of the body its own branch of durable calls.
+    """A context manager that gives each asyncio task of a workflow its own sequence of durable calls.
 
-    The error that ends an execution is raised in its durable calls. It doesn't reach a body that awaits
-    something else, such as a queue which those calls were to fill. Such a body is cancelled.
+    The error that ends an execution is raised in its durable calls. It doesn't reach a workflow function that
+    awaits something else, such as a queue which those calls were to fill. Such a workflow function is
+    cancelled.
     """
 
     def __init__(self, context: WorkflowContext) -> None:
@@ -104,7 +105,11 @@ class tasks_as_branches:
         self._timer = self._loop.call_later(CHECK_INTERVAL, self._cancel_if_unmoved, awaited, deadline)
 
     def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
-        """Cancel the body if its tasks are stuck. If they are still cleaning up, check again later."""
+        """Cancel a workflow whose execution has ended, if its asyncio tasks are stuck or `deadline` is past.
+
+        They are stuck if they still await only what they did at the last check (`awaited`). Otherwise they
+        may be cleaning up, so check again later.
+        """
         if self._task.cancelling():
             return
         if self._list_awaited() <= awaited or time.monotonic() >= deadline:
@@ -150,7 +155,7 @@ class CountingTaskFactory:
 
 
 class AsyncCall(NamedTuple):
-    """A durable call of an async body, identified by the first step number that it took."""
+    """A durable call of an async workflow, identified by the first step number that it took."""
 
     title: str
     number: StepNumber
@@ -160,7 +165,7 @@ class AsyncCall(NamedTuple):
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
     """Record that the call was cancelled, unless it has a checkpoint or the execution is ending.
 
-    If the cancellation ends the body, this call counts as the one that failed.
+    If the cancellation ends the workflow function, this call counts as the one that failed.
     """
     context.record_failure(cancel, (call.number,))
     discard_result(context, call)
@@ -182,7 +187,10 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
 
 
 async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
-    """In a replay, wait for the body to cancel this call again. If it doesn't, delete the old record."""
+    """Replay a call that was cancelled, as by `asyncio.timeout()`, by waiting to be cancelled again.
+
+    If that doesn't happen in time, delete the record of the cancellation, so that the call can be made.
+    """
     recorded = json.loads(context.history[call.number].output or "{}")
     if recorded["call"] != call.title:
         context.fit.reject_call(call.number, recorded["call"], call.title)
@@ -227,7 +235,10 @@ def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
 
 
 async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
-    """Suspend the run if all its branches wait. Otherwise return after a pause, to poll again."""
+    """Suspend an async workflow's run if all its durable calls are waiting.
+
+    Otherwise return after a pause, so that the caller can check again whether `wait` is over.
+    """
     await context.deliveries.wait_for_earlier(LEAVING)
     branches = context.branches
     branches.waits.append(wait)

@@ -64,7 +64,7 @@ def track_temporary_loop() -> None:
 
 
 async def wait_for_threads(context: WorkflowContext) -> None:
-    """Wait for the calls that a finished body has left on threads, ignoring cancellations.
+    """Wait for the calls that a finished workflow function has left on threads, ignoring cancellations.
 
     Calls that begin later aren't awaited. They come from background tasks, which may never end.
     """

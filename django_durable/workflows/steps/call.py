@@ -96,7 +96,7 @@ def _begin(
 
 
 class RecordedStepCall(StepCall):
-    """A call of a step by a workflow body, whose result is recorded.
+    """A call of a step by a workflow function, whose result is recorded.
 
     The failed attempts of step number n are stored in a separate record with the number -n.
     """
@@ -374,7 +374,8 @@ class RecordedStepCall(StepCall):
 def step_transaction(step: StepContext, using: str) -> Iterator[None]:
     """Open a transaction whose `on_commit()` callbacks count as part of the step.
 
-    Otherwise their durable calls would be recorded as calls of the body, and a replay would not make them.
+    Otherwise their durable calls would be recorded as calls of the workflow function, and a replay would not
+    make them.
     """
     token = step_here.set(step)
     try:

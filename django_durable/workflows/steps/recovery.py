@@ -1,6 +1,6 @@
 """Waits until the project's code can be repeated after an outage or a conflict.
 
-Steps, bodies and the queries between batches all recover in this way.
+Steps, workflow functions and the queries between batches all recover in this way.
 """
 
 from __future__ import annotations

@@ -55,7 +55,10 @@ class StepFunction(Protocol):
 
 
 def mark_as_begun() -> None:
-    """Record that the current step's code is starting. Raise Superseded if the run is no longer owned."""
+    """Record that the current step's code is starting, so that `has_begun()` can detect a repeat.
+
+    Raise Superseded if this worker no longer owns the run.
+    """
     context = get_run_context()
     headers = json.dumps({BEGUN_HEADER: _identify_step(), FORMAT_HEADER: BEGUN_FORMAT})
     with pausing_timeouts():

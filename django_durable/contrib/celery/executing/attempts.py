@@ -83,7 +83,10 @@ def create_attempt(message: Message, key: str) -> Attempt:
 
 
 def build_request(attempt: Attempt) -> dict[str, Any]:
-    """Decode the message. Linked tasks get their ids here, so that a repeated attempt sends the same ones."""
+    """Return the request dict that Celery needs to execute the attempt's message.
+
+    Callbacks and errbacks get deterministic task ids here, so that a repeated attempt sends the same ones.
+    """
     request, context = attempt.message.build_request(), integration.get_run_context()
     if context.run.executor and not integration.is_draining.get():
         request["hostname"] = _read_node_name(context.run.executor, context.using)

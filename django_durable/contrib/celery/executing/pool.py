@@ -44,7 +44,7 @@ def _read_count(app: Any, name: str) -> int | None:
 
 
 def is_prefork_worker() -> bool:
-    """Return whether this process is a worker that gives all Celery tasks to its task processes."""
+    """Return whether this is a worker that runs all Celery tasks in child processes, as prefork does."""
     return integration.process_pool.prefork is not None
 
 

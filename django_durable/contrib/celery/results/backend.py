@@ -242,7 +242,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return True
 
     def _call_task_errbacks(self, *args: Any) -> None:
-        """Call the errbacks. In a chord's transaction, a savepoint contains their failed queries."""
+        """Call the errbacks, in a savepoint if a transaction is open, so a failed query can't break it."""
         using = get_results_alias()
         with transaction.atomic(using) if connections[using].in_atomic_block else nullcontext():
             super()._call_task_errbacks(*args)

@@ -113,7 +113,10 @@ def _list_nodes(*more_queues: str) -> list[Node]:
 
 
 def _select_tasks(**filters: Any) -> Iterator[QuerySet[WorkflowStatus]]:
-    """Yield a query for each database. The runs of Celery tasks are recognized by their failure handler."""
+    """Yield, for each database, a queryset of the Celery tasks' runs that match `filters`.
+
+    Such runs are recognized by their failure handler.
+    """
     handler = runs.report_ending.declaration.name
     for alias in control.databases():
         yield WorkflowStatus.objects.using(alias).filter(headers__on_failure__name=handler, **filters)
