@@ -298,11 +298,11 @@ class Claimer:
         return result
 
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
-        """Choose whether the claim reads from the front of the queue or from cursors.
+        """Choose whether the claim reads from the front of the queue or from remembered positions (cursors).
 
-        Return the reader, and a list that will receive the results of a poll for newly queued runs. The list
-        is empty unless `with_batch` lets that poll share the claim's round trip. The runs that it finds are
-        left to the next claim.
+        Return the reader and a list. If the claim is sent with a batch of writes (`with_batch`), a poll for
+        newly queued runs may be sent too, and the list then receives its results for the next claim.
+        Otherwise the list stays empty.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
@@ -366,9 +366,10 @@ class Claimer:
         return ClaimResult([*woken, *(queued or ())], has_more=queued is None or has_other_ranks)
 
     def _take_planned(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
-        """Claim the woken runs first, and then make a plan for the remaining slots.
+        """Claim the suspended runs that are due, then fill the remaining slots as limits and fairness allow.
 
-        Woken runs need no plan, because they already count toward the limits that workers share.
+        The suspended runs bypass the planner, because they already count toward the limits that workers
+        share.
         """
         claim = reader.claim
         hints = self.hints[claim.queue]
@@ -387,7 +388,7 @@ class Claimer:
         return result
 
     def _plan(self, reader: Reader, request: ClaimRequest, expected: QueueLimits) -> ClaimResult:
-        """Count the usage of the queue's limits, make a plan, and claim its runs.
+        """Count the usage of the queue's limits, choose the runs that may start, and claim them.
 
         The first round trip assumes that the queue still has the `expected` limits. It is repeated if the
         actual limits need other locks or counts.

@@ -114,9 +114,10 @@ class CursorSwitch:
         self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
-        """Return the query for the dead rows and the age of the xmin horizon, which `choose()` needs.
+        """Return the query that measures how far vacuum is behind.
 
-        Return an empty list unless CURSORS is "auto" and one of the queues may use cursors.
+        `choose()` decides from its result whether to use cursors. Return an empty list unless CURSORS is
+        "auto" and one of the queues may use cursors.
         """
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
         return [("select_vacuum_lag", {})] if is_auto else []
@@ -147,7 +148,7 @@ class CursorSwitch:
         return not (is_off or connections[self.using].in_atomic_block)
 
     def is_used_for(self, queue: str) -> bool:
-        """Return whether to read the queue from cursors."""
+        """Return whether reads of this queue should start at remembered positions instead of at its front."""
         is_needed = queue in self._needed_until or queue in self._needed_for_pause
         return (is_needed or settings().cursors == "always") and self.is_allowed_for(queue)
 
@@ -262,7 +263,7 @@ class Cursors(CursorSwitch):
         return time.monotonic() < self._empty_until.get(queue, 0.0)
 
     def may_have_runs(self, queue: str) -> bool:
-        """Return False if the queue's cursors are up to date and show that it is empty."""
+        """Return whether the queue may have queued runs: True unless current cursors show it is empty."""
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
     def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:
@@ -296,7 +297,7 @@ class Cursors(CursorSwitch):
         self._polled_at = dict.fromkeys(self._cursors, time.monotonic())
 
     def expire_poll(self, queue: str) -> None:
-        """Keep the queue's next claim from reusing the last poll."""
+        """Make the queue's next claim check for newly queued runs itself, instead of using the last poll."""
         self._polled_at.pop(queue, None)
 
     def load(self, queue: str, limits: QueueLimits, *, has_limited_keys: bool) -> QueueCursors | None:
@@ -318,7 +319,10 @@ class Cursors(CursorSwitch):
         return known
 
     def get_simple(self, queue: str) -> QueueCursors | None:
-        """Return the queue's cursors, or None if they are missing, kept per group or due for a rebuild."""
+        """Return the positions from which to read the queue, without querying the database to update them.
+
+        Return None if they are missing, due for a rebuild, or kept separately for each group.
+        """
         self._forget_other_connection()
         known = self._cursors.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known

@@ -172,7 +172,10 @@ class LimitedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """List more of the queue's groups for the planner. Return whether the list is now complete."""
+        """Continue listing the groups that have queued runs, and return whether all of them are now known.
+
+        If so, pass them to the planner, which can then ask for the runs of just the groups that matter.
+        """
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None:
             return False

@@ -46,9 +46,9 @@ READ_LIMIT = ("lock_limit_for_step", "select_limits_of_keys")
 
 
 class StartRequest(NamedTuple):
-    """A step's request to count `cost` starts against the rate of a limit key.
+    """A step's request for permission to start under the rate limit of a limit key.
 
-    `call` identifies the step's call among the key's waiters.
+    The step counts as `cost` starts. `call` is the id under which it waits if it can't start yet.
     """
 
     key: str
@@ -59,7 +59,7 @@ class StartRequest(NamedTuple):
 
 
 class Answer(NamedTuple):
-    """The reply to a `StartRequest`.
+    """Says whether a rate-limited step may start now. It is the reply to a `StartRequest`.
 
     `due` is None if the step may start. Otherwise it is when to ask again, as a Unix timestamp on the
     database's clock.
@@ -172,10 +172,11 @@ def _take_start(request: StartRequest, using: str) -> Answer:
 
 
 def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
-    """Wake the run whose step `calls` wait for this limit key, if the key's rate or hold has changed.
+    """Wake a suspended run if the limit that its steps are waiting for has changed since they read it.
 
-    `seen` has the limits as the calls last read them. This locks the limit, and so waits for a change that
-    has not committed yet.
+    `calls` has the ids of the waiting step calls, and `seen` has the versions of the limit that they read. A
+    change is a different rate, or a pause of the limit key (see `Limit.objects.hold()`) that has begun, moved
+    or ended. This locks the limit, and so waits for a change that has not committed yet.
     """
     params = {"key": key, "keys": text_array([key])}
     with bounded_transaction(using):

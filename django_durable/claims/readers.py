@@ -65,7 +65,7 @@ class Window(NamedTuple):
 
 
 class FrontReader:
-    """Reads rows for one planner from the front of one queue."""
+    """Reads the queued runs that a claim chooses from, starting at the front of the queue."""
 
     def __init__(self, claim: Claim) -> None:
         self.claim = claim
@@ -111,12 +111,12 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """List the next batch of the groups that have queued runs.
+        """Continue listing the groups with queued runs, so that the planner reads only those that matter.
 
-        Return the position of each group's first row once all groups are listed, and None until then.
-
-        Call this when the windows have not made the plan final. Groups without any capacity are skipped.
-        `busy` is the number of groups with runs in flight. About as many are likely to have queued runs.
+        Return None until all groups are listed, and then the queue position of each group's earliest run.
+        Call this when the windows read so far haven't settled which runs to claim. Groups without any
+        capacity are skipped. `busy`, the number of groups with runs in progress, is an estimate of how many
+        there are to list.
         """
         if self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
@@ -140,7 +140,10 @@ class FrontReader:
 
 
 class CursorReader:
-    """Reads rows for one planner from the cursors of one queue; the counterpart of `FrontReader`."""
+    """Reads the queued runs that a claim chooses from, starting at remembered positions (cursors).
+
+    Unlike `FrontReader`, it skips the dead rows that earlier claims have left at the front of the queue.
+    """
 
     def __init__(self, claim: Claim, cursors: QueueCursors, *, rank_by_rank: bool = False) -> None:
         self.claim = claim
@@ -204,9 +207,11 @@ class CursorReader:
         ]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """Return the position of each group's first cursor, so that the planner can compare all groups.
+        """Map each group to the queue position from which to read that group's runs.
 
-        Return None while it is cheaper to keep reading in queue order.
+        With these, the planner of a fair queue works out which groups are next in turn, and reads only those.
+        Return None if the queue isn't fair, or has so many groups that reading in queue order is still
+        cheaper.
         """
         return self.cursors.positions() if self._compares_all_groups else None
 
@@ -243,9 +248,10 @@ class CursorReader:
     def _sort_rows(
         self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
     ) -> dict[GroupCursor, list[Candidate]]:
-        """Send the pending query for `window`, and return its rows grouped by cursor, in queue order.
+        """Send the pending query that fills the list `window`, and return the runs read from each cursor.
 
-        Also remember the rows for `advance`, unless the excluded limit `keys` may have hidden some.
+        Also remember the runs, so that `advance()` can move the cursors past those that get claimed. That
+        isn't done for a cursor if skipping the limit keys in `keys` may have hidden some of its runs.
         """
         self.claim.send()
         self._cursors_read += len(cursors)
@@ -269,7 +275,10 @@ def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return how many cursors the next window uses, and how many rows it reads from the first."""
+    """Return the size of a claim's next read, as (number of cursors, rows to read from the earliest cursor).
+
+    `window` is the number of rows that the planner asks for, and `windows` the number of reads so far.
+    """
     slots = (window >> windows) // FIRST_WINDOW  # the inverse of window_size()
     # A plan takes few rows per group, so the number of cursors grows faster than the number of rows.
     return slots * GROWTH**windows, max(slots, window // DEPTH)

@@ -36,7 +36,10 @@ class Rival(NamedTuple):
 
 @dataclass(slots=True)
 class Allowance:
-    """How much longer a key's capacity may be reserved for another queue. It is renewed at `ends_at`."""
+    """For how many more seconds a limit key's capacity may be left unused for the runs of another queue.
+
+    The allowance is renewed at the time `ends_at`.
+    """
 
     seconds: float
     ends_at: float
@@ -106,8 +109,8 @@ class Rivals:
     def record_found(self, rows: Rows) -> None:
         """Record the runs of other queues that wait for the same limit keys, from the rows of select_rivals.
 
-        If one still waits although capacity was reserved for it, deduct the idle time from how long its queue
-        may keep reserving that key.
+        Capacity is reserved for another queue only for a limited time (its `Allowance`). If a run still waits
+        although capacity was reserved for it, the wasted time is deducted from that allowance.
         """
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)

@@ -99,7 +99,7 @@ class ClaimNumbers:
             self._connection = connection
 
     def build_poll(self) -> list[Statement]:
-        """Return the statements that poll the sequence, or an empty list if no poll is due."""
+        """Return the statements that read the last number given to a claimed run; none if no poll is due."""
         if time.monotonic() < self._due:
             return []
         # The proof in the module's docstring depends on the order of the two statements.
@@ -107,9 +107,10 @@ class ClaimNumbers:
         return [last, ("select_open_draws", self._params)] if self._is_usable else [last]
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Record the results of the statements from `build_poll`.
+        """Record the results of `build_poll`'s statements, so that later counts of runs skip more old rows.
 
-        If the sequence was set back, this replaces `oldest`, and the caller must count again.
+        If the sequence that numbers claimed runs was set back, this resets `oldest`, and the caller must
+        count again.
         """
         if not results:
             return
@@ -335,9 +336,9 @@ class UsageCounter:
         )
 
     def learn_full(self) -> bool:
-        """Fetch the list of full keys or partitions, once the claim has met many that are full.
+        """Fetch all limit keys or partitions that have no capacity, so that the claim can skip their runs.
 
-        Return whether the usage changed.
+        Do so only once the claim has come across many of them. Return whether `usage` changed.
         """
         found_keys = False
         if not self._knows_full_keys and self._met_many_full_keys:

@@ -34,7 +34,7 @@ WAIT_FIRST_TIMER = WAIT_FIRST + TIMER_SUFFIX
 TIMERS = (RECV_TIMER, GET_EVENT_TIMER, RESULT_TIMER, WAIT_FIRST_TIMER)
 
 RETRIES = "durable.retries"  # the failed attempts of a step, under its negated number
-GIVEN_UP = "durable.given_up"  # a call that an async body has cancelled
+GIVEN_UP = "durable.given_up"  # a call that an async workflow function has cancelled
 
 # Prefixes
 PATCH = "durable.patch:"  # followed by the name of the patch

@@ -78,7 +78,7 @@ def is_stale(error: BaseException) -> bool:
 
 
 def record_disruption(using: str, moment: float | None = None) -> None:
-    """Record that one of the worker's own connections failed, which shows that no step caused the outage."""
+    """Record when a connection of the worker itself failed, so that steps aren't blamed for that outage."""
     _disrupted_at[using] = time.monotonic() if moment is None else moment
 
 

@@ -126,9 +126,10 @@ def routed(queue: str | None) -> str | None:
 
 
 def for_enqueue(queue: str | None, *, from_body: bool = False) -> str:
-    """Return the database for new runs of a queue.
+    """Return the alias of the database in which to store new runs of a queue.
 
-    Raise WrongDatabase if a workflow body enqueues into a database other than its own.
+    `from_body` means that the caller is a workflow function. In that case, raise WrongDatabase if the queue
+    is not in the database of the calling run.
     """
     if from_body:
         require_queue_in(current(), queue, NO_CHILDREN)

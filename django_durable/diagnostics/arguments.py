@@ -29,7 +29,10 @@ def list_parameters(workflow: str) -> list[Parameter] | None:
 
 
 def name_positions(workflow: str, count: int) -> list[str]:
-    """Name the first `count` positional arguments. Redaction, display and search all use these names."""
+    """Return the parameter names of a workflow's first `count` positional arguments.
+
+    An argument without a known name gets one like "args[0]". Redaction, display and search all use these.
+    """
     parameters = (list_parameters(workflow) if count else None) or []
     names = [each.name for each in parameters if each.kind < Parameter.VAR_POSITIONAL][:count]
     rest = next((each.name for each in parameters if each.kind == Parameter.VAR_POSITIONAL), None)
@@ -109,9 +112,10 @@ def _unwrap(stored: Any) -> PlainCall | None:
 
 
 def _read_message(result: Any, stored: Any, message: PlainCall) -> PlainCall | None:
-    """Return the arguments to show for a task message that redaction has turned from `stored` into `result`.
+    """Return the redacted arguments to display for a task of another library, such as Celery.
 
-    Return None if `result` is just a string. If it has any other unexpected shape, hide all arguments.
+    `stored` is the run's input, and `result` is that input after redaction. Return None if `result` is just a
+    string. If it has any other unexpected shape, hide all arguments.
     """
     if isinstance(result, str):
         return None

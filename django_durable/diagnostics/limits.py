@@ -68,7 +68,7 @@ class FullLimits:
             yield from self._once("key", key, lambda: self._explain_key(key, run.clock))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
-        """Return the reasons for one limit, cached for all runs that share it."""
+        """Return the reasons why one limit keeps runs waiting. `find` computes them, once per limit."""
         if (kind, name) not in self._reasons:
             self._reasons[kind, name] = list(find())
         return self._reasons[kind, name]

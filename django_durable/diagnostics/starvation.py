@@ -1,4 +1,4 @@
-"""Warns when parents hold all slots of a limit while they wait for children that need one."""
+"""Warns of a deadlock in which runs fill a concurrency limit while they wait for children under it."""
 
 from __future__ import annotations
 

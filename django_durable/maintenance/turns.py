@@ -22,7 +22,7 @@ class OldestTurns:
         self.server: int | None = None  # The positions are void on another, which may have lost commits.
 
     def read(self) -> dict[str, int]:
-        """Return the lowest position that may be in use for each key, polling the sequence first if due."""
+        """Map each key to the lowest `Turn.position` that its runs may have, so that queries start there."""
         numbers = self._numbers
         numbers.forget_if_unreliable()
         if poll := numbers.build_poll():
@@ -30,7 +30,10 @@ class OldestTurns:
         return {key: numbers.oldest.get(key) for key in numbers.oldest.buckets}
 
     def record(self, firsts: dict[str, int | None], server: int) -> None:
-        """Record the lowest position that `pass_turns()` found for each key on this database server."""
+        """Remember the lowest `Turn.position` that `pass_turns()` found for each key, for its next search.
+
+        Earlier positions are forgotten if `server` is a different database server, as after a failover.
+        """
         if self.server not in (None, server) or len(self._numbers.oldest.buckets) > BATCH:
             self._numbers.forget()  # Each pass sends all of them, so they must stay few.
         self.server = server

@@ -38,9 +38,10 @@ class ClaimManager(models.Manager[Any]):
     """Builds and sends the statements that claim runs. See docs/claim.md."""
 
     def claim(self, queue: str, worker: Mapping[str, Any], batch: Sequence[Statement] = ()) -> Claim:
-        """Begin a claim from a queue. `worker` has the executor, the claim's token and the app version.
+        """Return a `Claim`, whose methods read this queue and take runs from it. Nothing is sent yet.
 
-        The statements of `batch` are sent first, in the claim's first round trip.
+        `worker` has the worker's executor id and app version, and a token that identifies the claim. The
+        statements of `batch` are sent first, in the claim's first round trip.
         """
         return Claim(queue, worker, batch, self.db)
 
@@ -100,11 +101,10 @@ class Claim:
     def add_woken(
         self, slots: int, *, ahead: bool = False, lookback: float | None = None, oldest: int = 0
     ) -> None:
-        """Add the statement that claims the suspended runs that are due to the next round trip.
+        """Make the next round trip claim up to `slots` suspended runs whose waits are over.
 
-        `take_first` and `take_after` then fill only the slots that are left.
-
-        `lookback` comes from `TimerCursors`, and `oldest` from `OldestInFlight`. Both skip dead rows.
+        `take_first` and `take_after` then fill only the slots that are left. `lookback` (from `TimerCursors`)
+        and `oldest` (from `OldestInFlight`) let the statement skip dead rows.
         """
         self._woken = self.add(
             "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
@@ -112,7 +112,7 @@ class Claim:
 
     @property
     def woken(self) -> list[Run]:
-        """The runs that `add_woken` has claimed, by priority and then by position."""
+        """The suspended runs that were claimed because their waits are over, in queue order."""
         if self._woken is None:
             return []
         self.send()
@@ -163,11 +163,19 @@ class Claim:
         return [Candidate(*row) for row in rows], reached
 
     def list_groups(self, after: str | None, count: int, full: Sequence[str]) -> Rows:
-        """List the next `count` groups by name, with the position of each one's first row."""
+        """List up to `count` groups that have queued runs, in order of name, starting after the name `after`.
+
+        Each row has a group, the queue position of its earliest run, and the number of groups visited so far.
+        The groups in `full` are left out, unless one is number `count`, which shows where to continue.
+        """
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 
     def read_groups(self, starts: Sequence[GroupCursor], excluded_keys: Sequence[str]) -> Rows:
-        """Read each group's next queued rows after its start, including those of lower priority."""
+        """Read the next queued runs of several groups, except those whose limit key is in `excluded_keys`.
+
+        Each item of `starts` gives a group, the position to read after, and how many runs to read. A read
+        continues into the group's lower priorities.
+        """
         return self._fetch(
             "select_waiting_of_groups", keys=SEPARATOR.join(excluded_keys), **_to_columns(starts)
         )

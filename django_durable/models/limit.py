@@ -171,7 +171,7 @@ def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
 
 
 def _wake_waiters(keys: Collection[str], using: str) -> None:
-    """Wake steps that wait for these limit keys to recheck their limits, which may allow an earlier start."""
+    """Wake steps that wait for these limit keys, because a changed limit may let them start earlier."""
     prefixes = text_array(key[:-1] for key in keys if key.endswith("*"))
     if statements.fetch("update_woken_by_limit", {"keys": text_array(keys), "prefixes": prefixes}, using):
         notify_workers(using)

@@ -6,7 +6,7 @@ from django.db.models import Func, JSONField
 
 
 class FirstStep(Func):
-    """Takes the id of a run, and selects the `column` of its first checkpoint."""
+    """A subquery that, given a run's id, selects one `column` of the run's first recorded step."""
 
     arity = 1
     template = (
@@ -16,7 +16,10 @@ class FirstStep(Func):
 
 
 class CurrentExecution(Func):
-    """Takes the ids of a run and its worker. Selects [worker's name, step in progress, last checkpoint]."""
+    """A subquery that shows what a run is doing, given the ids of the run and its worker.
+
+    It selects the JSON array [worker's name, step in progress, last recorded step].
+    """
 
     arity = 2
     output_field = JSONField()

@@ -129,7 +129,10 @@ class ReadProgress:
 
     @property
     def exclusions(self) -> Exclusions:
-        """What the next read should skip. Once groups are read one by one, only full keys are skipped."""
+        """The limit keys, partitions and groups whose rows the next read should skip.
+
+        Once the claim reads the queue group by group, it skips only the limit keys that have no capacity.
+        """
         if self.unread is not None:
             return Exclusions([*self.full.keys], [], [])
         keys, partitions, groups = self.left_out
@@ -144,7 +147,10 @@ class ReadProgress:
         return all(position == END for positions in starts for position in positions)
 
     def advance(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
-        """Move the cursor past a window that was read."""
+        """Record how far the queue has been read, so that the next window of rows starts there.
+
+        That is the end of the queue if `ended`, or else the position `reached`, or else the last of `rows`.
+        """
         if ended:
             self.cursor = END
         elif reached is not None:
@@ -236,7 +242,7 @@ class ReadProgress:
             self._pull_back_full(position)
 
     def _pull_back_full(self, position: Position) -> None:
-        """Record that the rows of full limit keys may be unread from this position on."""
+        """Record that the claim may have skipped rows after `position` because their limit keys are full."""
         _pull_back(self.full.keys, position)
 
 

@@ -25,7 +25,10 @@ NEVER = sys.maxsize
 
 
 class Candidate(NamedTuple):
-    """A queued run. `rank` is its negated priority, and `line` is its unique number within the queue."""
+    """A queued run that a claim has read and may take.
+
+    Runs are queued in order of `rank`, the negated priority, and then of `line`, a unique sequence number.
+    """
 
     id: str
     rank: int
@@ -43,7 +46,10 @@ class Candidate(NamedTuple):
 
 
 def get_group(partition: str | None, limit_key: str | None) -> str:
-    """Return the name of a row's fairness group. The prefix distinguishes partitions from limit keys."""
+    """Return the name of a run's group. Groups are what a fair queue shares its capacity between.
+
+    A run is grouped by its partition, or else by its limit key. The runs that have neither form one group.
+    """
     if partition is not None:
         return PARTITION + partition
     return "" if limit_key is None else LIMIT_KEY + limit_key

@@ -51,7 +51,10 @@ class Arrival(NamedTuple):
 
 
 class GroupCursor(NamedTuple):
-    """A request to read up to `limit` rows of one group and rank, starting after `line`."""
+    """A request to read up to `limit` queued runs of one group and priority.
+
+    `rank` is the negated priority, and `line` is the sequence number after which the read starts.
+    """
 
     group: str
     rank: int
@@ -85,12 +88,15 @@ class QueueCursors:
         return len(self._in_order)
 
     def move_back(self, arrivals: Iterable[Arrival]) -> None:
-        """Move the cursors back to just before the new rows."""
+        """Move the cursors back to just before these newly queued runs, so that the next claim reads them."""
         for _, group, rank, line in arrivals:
             self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
     def positions(self) -> dict[str, Position]:
-        """Return the position of each group's first cursor. All its queued rows come after it."""
+        """Map each group to the queue position from which to read that group's runs.
+
+        A group has one cursor for each priority, and this is the position of the one for the highest.
+        """
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
@@ -105,11 +111,13 @@ class QueueCursors:
     def next_cursors(
         self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
     ) -> tuple[list[GroupCursor], Position]:
-        """Choose the cursors from which to read the next window, which starts after `after`.
+        """Choose the cursors from which to read the next window of runs, after the queue position `after`.
 
-        Return them with the position of the first cursor that was not chosen, or END. All cursors before
-        `after` are chosen, and the first `most` beyond it. The first cursor reads `size` rows. Later ones
-        read progressively fewer, because their rows are further back in the queue.
+        Return the chosen cursors, and the position of the next cursor in queue order, or END. The cursors at
+        or before `after` are chosen, except those of a higher priority, and so are the next `most`. A group
+        is skipped if `leaves_out(group)` is true.
+
+        Up to `size` rows are read from the first cursor, and fewer from those further back in the queue.
         """
         cursors: list[GroupCursor] = []
         rank, line = after

@@ -94,7 +94,7 @@ class QueueLimits(NamedTuple):
 
     @property
     def counts(self) -> bool:
-        """Whether a claim must count runs in flight, for the queue or for a limit key."""
+        """Whether a claim must first count the runs in progress in the queue, or under limit keys."""
         return self.counts_in_flight or self.any_keys
 
     @property
@@ -135,10 +135,10 @@ FULL_PARTITION = PartitionCapacity(0, 0)
 
 @dataclass(slots=True)
 class Usage:
-    """The usage of the limits when a claim is planned. Only starts within the sliding window count.
+    """How much of each concurrency and rate limit is in use when a claim chooses its runs.
 
-    `partitions` and `keys` have only those that the claim has seen. `busy` counts the runs in flight by
-    group.
+    `partitions` and `keys` cover only the partitions and limit keys that the claim has come across. `busy`
+    has the number of runs in progress for each group.
     """
 
     queue: ScopeUsage = NOTHING

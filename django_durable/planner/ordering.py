@@ -109,7 +109,10 @@ class RankedLine:
         return sorted(self._heads.keys() | self._opened.keys())
 
     def heads(self, rank: int) -> list[Head]:
-        """Return a new heap with the first row of each group that has rows of this rank."""
+        """Return a new heap of the runs that compete to start next at one priority (`rank` is its negation).
+
+        In a fair queue, the heap has each group's earliest run, and that of the least busy group is on top.
+        """
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
             self._stale.discard(rank)
@@ -185,7 +188,7 @@ Pick = tuple[int, int, int]
 
 
 class Ranking:
-    """The order in which the rows read so far would start, up to the point where no more fit."""
+    """Picks runs from those that a claim has read, in starting order, until slots or limits allow no more."""
 
     __slots__ = ("_line", "_own", "held", "ledger", "picks", "rows")
 
@@ -201,7 +204,7 @@ class Ranking:
 
     @property
     def plan(self) -> list[Candidate]:
-        """The rows to take, in the order in which they were picked."""
+        """The runs to claim, in starting order: those picked, except any that are locked elsewhere."""
         return [row for row in self.rows if row.id not in self.held]
 
     @property
@@ -315,9 +318,10 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
 def stopped_by(
     ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
 ) -> StoppedBy:
-    """Return the limits that kept the ranking from picking more of `rows`.
+    """Return the limits that kept a claim from choosing more of the queued runs in `rows`.
 
-    `unread` lists the groups that have unread rows, and `ended` means that the whole queue was read.
+    `ranking` has the runs that were chosen, `unread` lists the groups that have unread runs, and `ended`
+    means that the whole queue was read.
     """
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)

@@ -111,11 +111,11 @@ class Planner:
         self._take_in(rows)
 
     def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
-        """Add groups to the *directory*, the list of all groups that have queued rows.
+        """Tell the planner which groups have queued runs, so that it can read only the groups that matter.
 
-        `positions` maps each group, even one already read or excluded, to the position of its first row, or
-        to a later position with no unread row before it. `complete` means that every group outside
-        `full_groups` is now listed; from then on `next_groups` replaces windows.
+        `positions` maps each group, even one already read or skipped, to a queue position before which the
+        group has no unread run. `complete` means that this list (the *directory*) now has every group outside
+        `full_groups`. From then on, the caller reads what `next_groups` asks for, instead of windows.
         """
         self._reading.add_directory(positions, complete)
         self._ranking = None
@@ -222,9 +222,9 @@ class Planner:
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
-        """Return whether the rows that were just read may advance the cursor.
+        """Return whether the rows just read still continue from the planner's position in the queue.
 
-        They may not if the cursor has gone back for skipped rows since they were requested.
+        They don't if, since they were requested, the planner has gone back to read rows that it had skipped.
         """
         return self._requested_in_pass == self._reading.passes
 
@@ -241,7 +241,10 @@ class Planner:
         return self._ranking
 
     def _check(self, ranking: Ranking) -> bool:
-        """Return whether the plan is final, and update the exclusions for the next read."""
+        """Return whether the choice of runs is final, because no unread run could change it.
+
+        If it isn't, also decide which rows the next read needs.
+        """
         if self._reading.unread is not None:
             return self._check_by_groups(ranking, self._reading.unread)
         if not bounds.any_may_win(ranking, self._reading.cursor):
@@ -279,9 +282,9 @@ class Planner:
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
-        """Return how many rows of a group to read.
+        """Return how many rows to read next from the group `found`, one of `groups` competing groups.
 
-        This is twice the group's share of the slots, but no more rows than could still be picked.
+        This is twice an equal share of the slots, but no more rows than could still be picked.
         """
         slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))  # rounded up

@@ -34,8 +34,8 @@ def expects_isolated_code(options: WorkerOptions) -> bool:
 def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
     """Start the server that forks task processes. Call this before the worker starts its threads.
 
-    A fork is cheap, so it is made even if no code is known to be isolated. A run may still be enqueued
-    with a time limit that needs a process.
+    Forking the server is cheap, so that is done even if no task is known to need a separate process. A run
+    may still be enqueued with a time limit that needs one.
     """
     server = pool.fork_server
     if server.is_started or not fork_server.is_supported():

@@ -238,10 +238,10 @@ def _call_in_fork(function: Callable[[], object]) -> None:
 
 
 class ProcessSupervisor:
-    """Replaces each child process that exits. It uses no database connection.
+    """Runs worker processes, and replaces each one that exits. It uses no database connection.
 
-    A burst has to end, so in burst mode only a child that crashed is replaced, and not indefinitely. If no
-    child can start in the first place, the supervisor fails, as a single worker would.
+    With `--burst`, workers exit when the work is done, so only one that crashed is replaced, and not
+    indefinitely. If no worker can start in the first place, the supervisor fails, as a single worker would.
     """
 
     def __init__(
@@ -405,7 +405,10 @@ def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]
 
 
 def build_program(command_line: list[str] | None, arguments: list[str]) -> Program:
-    """Return how to start a child process: with this process's `command_line`, or else as run_queues."""
+    """Return the command and environment variables that start a child worker with these arguments.
+
+    The command is `command_line`, with which this process was started, or `run_queues` if that is None.
+    """
     if command_line is None:
         return Program(build_command("run_queues", arguments))
     # The project's own command may not pass on further arguments.

@@ -386,10 +386,11 @@ class Burst:
 
 
 class Worker:
-    """A worker. When asked to stop, it drains and then releases the runs that are left.
+    """Claims and executes runs until it is asked to stop.
 
-    A second signal skips the drain. Python can't stop a thread, so a worker that `has_own_process` exits with
-    an error once all its slots have been stuck for the shutdown timeout, or a service thread for a lease.
+    It then gives the active runs time to finish, and returns the rest to their queues. A second signal ends
+    that wait. Python can't stop a thread, so with `has_own_process` the worker exits with an error once all
+    its slots have been stuck for the shutdown timeout, or a service thread for a lease period.
     """
 
     def __init__(

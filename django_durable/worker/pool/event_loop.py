@@ -23,7 +23,7 @@ from django_durable.workflows.runtime.hosting import ClosingThreads
 from django_durable.workflows.runtime.tasks import CountingTaskFactory
 
 DATABASE_THREADS = 8
-GRACE = 1.0  # seconds for the `finally` blocks of bodies that a shutdown stops
+GRACE = 1.0  # seconds for the `finally` blocks of workflow functions that a shutdown stops
 
 
 class EventLoop:

@@ -57,8 +57,8 @@ KILL_CHECK_INTERVAL = 0.01
 logger = logging.getLogger("django_durable.worker")
 
 
-# A sync run takes a slot from its claim until its body ends. An async run keeps its slot until its outcome is
-# written.
+# A sync run takes a slot from its claim until its workflow function ends. An async run keeps its slot until
+# its outcome is written.
 ExecutionState = Literal["sync", "sync ended", "async", "async ended"]
 
 
@@ -130,7 +130,7 @@ class Slots:
         self.async_slots = async_slots
         self.max_runs = max_runs
         self.active = ActiveRuns()
-        self.ended = 0  # approximate number of sync bodies that have ended
+        self.ended = 0  # approximate number of sync workflow functions that have ended
         self.writer = writer
         self.on_slot_free = on_slot_free
         self.on_end = on_end
@@ -166,7 +166,10 @@ class Slots:
 
     @property
     def absent(self) -> int:
-        """The number of sync runs that left their slots to wait for a lock or a task, and aren't back."""
+        """The number of sync runs that gave up their slots to wait for a lock or a task.
+
+        A run is counted until it has a slot again.
+        """
         return self._threads.absent
 
     @property
@@ -190,7 +193,7 @@ class Slots:
         return [execution.run for execution in self.active.copy()]
 
     def list_long_steps(self) -> dict[str, list[tuple[object, ...]]]:
-        """Return the number, name and age in seconds of the longest steps in progress, by their run's id.
+        """Return the longest steps in progress, as {run id: [(step number, name, seconds so far), ...]}.
 
         Two special keys are added: STUCK_RUNS lists the runs whose code should have stopped, and OBSTACLES
         lists what the worker and its runs are waiting for.
@@ -217,7 +220,7 @@ class Slots:
     def capacity(self, queue: str, written: int = 0) -> int:
         """Return how many runs to claim from this queue, so that they fit whether they are sync or async.
 
-        `written` is the number of outcomes that will be committed with the claim.
+        `written` is the number of finished runs whose results will be committed together with the claim.
         """
         kinds = self._predict_kinds(queue)
         if all(kinds):
@@ -347,7 +350,10 @@ class Slots:
         self._forget(executions)
 
     def _release_interrupted(self, runs: list[Run]) -> None:
-        """Release interrupted runs, and record the interruption in their headers for the health check."""
+        """Return runs that a shutdown interrupted to their queues.
+
+        The interruption is recorded in each run's headers, for the health check.
+        """
         for run in runs:
             starts = [*json.loads(run.headers).get(INTERRUPTIONS_HEADER, ()), run.started_us]
             headers = json.dumps({INTERRUPTIONS_HEADER: starts[-MAX_INTERRUPTIONS:]})
@@ -434,7 +440,7 @@ class Slots:
         try:
             refresh_connections()
             self._defaults.copy().run(self.runner.execute, execution)
-        except BaseException as error:  # The slot must survive anything that a body raises.
+        except BaseException as error:  # The slot must survive anything that a workflow function raises.
             self.runner.defer_crashed(execution, error)
         finally:
             try:
@@ -462,7 +468,7 @@ class Slots:
     async def _aexecute(self, execution: Execution) -> None:
         try:
             await self.runner.aexecute(execution)
-        except BaseException as error:  # The loop must survive anything that a body raises.
+        except BaseException as error:  # The loop must survive anything that a workflow function raises.
             self.runner.defer_crashed(execution, error)
         finally:
             self.active.move(execution, "async ended")

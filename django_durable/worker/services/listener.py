@@ -41,10 +41,11 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Listener(Service):
-    """Calls `on_notification` with the subject of each notification, and with ANYTHING when it connects.
+    """Listens for PostgreSQL notifications, so that the worker learns of new work without polling.
 
-    A probe checks that notifications arrive. Senders drop notifications during a burst, so the subject is
-    then always ANYTHING, and `on_notification` is called once more when the burst has ended.
+    It calls `on_notification` with each one's *subject*, which says what to check for work. When
+    notifications may have been missed, the subject is ANYTHING. That is so on connecting, and during and once
+    after a burst, in which senders drop some. A test notification checks that they arrive at all.
     """
 
     name = "listener"

@@ -73,7 +73,10 @@ class WorkerLoop(Service):
 
     @property
     def _may_gather(self) -> bool:
-        """Whether to wait for more results before writing: no run needs a write yet, and slots are busy."""
+        """Whether to put off writing results, in order to collect a larger batch.
+
+        That requires that the slots have enough work, and that no run is waiting for a write to commit.
+        """
         if self.writer.is_waited_for:
             return False
         if self._ahead.keeps_slots_busy:

@@ -45,7 +45,7 @@ from django_durable.workflows.runner import Execution
 from django_durable.workflows.runtime.context import WorkflowContext, enclosing_workflow
 from django_durable.workflows.runtime.guards import warn_about_long_replay
 
-SLOT_STUCK_AFTER = 5.0  # seconds that a body may take to return after its run is lost
+SLOT_STUCK_AFTER = 5.0  # seconds that a workflow function may take to return after its run is lost
 SLOT_STUCK = (
     "Run %s %s was cancelled, timed out or taken over %.0f s ago, but its code is still running. "
     "%d of %d slots are stuck this way."
@@ -62,7 +62,7 @@ UNSERVED = "Queue %r has queued runs and no worker serves it. Start one, or chec
 
 INTERVAL = 0.5
 
-# A body that makes more durable calls than this between two samples is replaying, not blocked.
+# A workflow function that makes more durable calls between two samples is replaying, not blocked.
 FEW_CALLS = 100
 PLACES = (*map(sysconfig.get_path, ("stdlib", "purelib", "platlib")), str(Path(__file__).parents[1]))
 LIBRARIES = (*(place + os.sep for place in PLACES), "<")  # not project code; "<" is for "<frozen …>"
@@ -222,7 +222,7 @@ class SampledCallback:
 
     # A callback is identified by its frame, because the loop reuses the Handle of a socket.
     frame: FrameType | None = None
-    calls: int = 0  # the number of durable calls that the body had made at the first sample
+    calls: int = 0  # the number of durable calls that the workflow function had made at the first sample
     is_reported: bool = False
 
 

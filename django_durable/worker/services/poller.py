@@ -150,10 +150,10 @@ class Poller:
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Return the claim to send with the next batch of writes, or None if none should be sent.
+        """Choose the queue and size of the claim to send with the next batch of writes; None for no claim.
 
-        It may take `ahead` more runs than there are free slots. `is_alone` means that the batch was already
-        sent. A claim is then returned only if it takes such extra runs.
+        The claim may take `ahead` more runs than there are free slots. `is_alone` means that the batch was
+        already sent. A claim is then returned only if it takes such extra runs.
         """
         executor = self.executor
         states = self._queues.values()
@@ -205,9 +205,9 @@ class Poller:
     def expect_work(self, queue: str, ready: int = 0) -> None:
         """Mark a queue as having work, because this worker's own writes enqueue or wake runs in it.
 
-        Call this on the poller's thread. Before a batch, it lets the claim that is sent with the batch take
-        these runs. After the commit, `ready` is their number. The other workers are then notified, unless
-        this worker claims as many runs at once.
+        Call this on the poller's thread before the writes are sent, so that a claim sent with them can take
+        those runs. Call it again after the commit, with the number of runs as `ready`. The other workers are
+        then notified, unless this worker claims as many runs at once.
         """
         for _ in range(ready):
             self.notifier.queue_freed(queue)

@@ -70,13 +70,13 @@ class ResultWriter(Writer, Service):
         super().__init__(using)
         self.wake = wake
         self.expect_work = expect_work
-        self.is_waited_for = False  # whether a body may be waiting for one of the writes
+        self.is_waited_for = False  # whether a workflow function may be waiting for one of the writes
         self._queue: deque[Receipt] = deque()
         self._batch: list[Receipt] = []
         self._held: list[Receipt] = []  # outcomes that wait for a later batch
         self._outcomes_due = 0.0
         self._postponed: dict[Fence, Postponed] = {}
-        # The errors of writes that a body didn't wait for. Its later writes must not overtake them.
+        # The errors of writes that a run didn't wait for. Its later writes must not overtake them.
         self._failed: dict[Fence, BaseException] = {}
         self._pid = os.getpid()
         self._give_up_at = math.inf
@@ -126,7 +126,7 @@ class ResultWriter(Writer, Service):
         `is_busy` means that claimed runs are already waiting for slots. The outcomes of successful runs may
         then be left for a later batch.
         """
-        # Outcomes make a batch much slower, so keep them out of most batches that bodies are waiting for.
+        # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
         holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
         self._is_closed = False
         self.is_waited_for = False
@@ -345,7 +345,7 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
 
 
 def _can_replace(outcome: Outcome | Released) -> bool:
-    """Return whether an outcome that can't be stored may be replaced by a failure or a deferral."""
+    """Return whether a run may be failed or delayed instead if this outcome of it cannot be stored."""
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
 
