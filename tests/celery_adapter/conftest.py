@@ -59,7 +59,7 @@ def app(_installed, db):
     project.calls.clear()
     project.app.set_current()
     project.app.set_default()
-    before = deepcopy(dict(project.app.conf.changes))
+    before = deepcopy(dict(project.app.conf.finalize().changes))
     code_loaded.connect(worker.load_project)
     yield project.app
     code_loaded.disconnect(worker.load_project)

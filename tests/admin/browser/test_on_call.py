@@ -56,11 +56,13 @@ def test_an_operator_sees_why_a_run_is_still_queued(hands):
     assert hands.clicks <= 3
 
 
-@pytest.mark.parametrize(("term", "found"), [("order=4712", "order-4712"), ("import-spr", "import-spring")])
-def test_an_operator_finds_a_run_by_an_attribute_or_an_id_prefix(hands, term, found):
+@pytest.mark.parametrize(
+    ("term", "found"), [("order=4712", {"order-4712", "order-4712-5"}), ("import-spr", {"import-spring"})]
+)
+def test_an_operator_finds_runs_by_attribute_argument_or_id_prefix(hands, term, found):
     hands.open().search(term)
-    (row,) = hands.list_rows()
-    assert found in row
+    rows = hands.list_rows()
+    assert {row.split()[1] for row in rows} == found
 
 
 def test_an_operator_retries_all_runs_that_failed_in_an_outage(hands):

@@ -155,6 +155,9 @@ def wait_for_turns_and_holds():
 
 
 def leave_runs_waiting():
+    question = workflows.answer_customer.using(id="question-1").enqueue("My print arrived torn.")
+    # The agent's imports and other runs' tracebacks both use ast, which isn't thread-safe in Python 3.11.
+    wait_for(Status.WAITING, question.id)
     control.pause("reports")
     reports = workflows.build_report.enqueue_many([((customer,), {}) for customer in range(150)])
     workflows.sync_contact.enqueue_many([((contact,), {}) for contact in range(13)])
@@ -167,9 +170,6 @@ def leave_runs_waiting():
         exports.using(id="export-large").enqueue("large"),
         exports.using(id="export-next").enqueue("R-2042"),
     )
-    question = workflows.answer_customer.using(id="question-1").enqueue("My print arrived torn.")
-    # The agent's imports and the bookings' tracebacks both use ast, which isn't thread-safe in Python 3.11.
-    wait_for(Status.WAITING, question.id)
     bookings = [workflows.book.using(id=f"booking-{order}").enqueue(order).id for order in range(4713, 4721)]
     late = workflows.confirm_order.using(id="confirm-late", timeout=timedelta(minutes=30)).enqueue(4730)
     waiting = workflows.confirm_order.using(id="confirm-4731").enqueue(4731)
@@ -236,7 +236,14 @@ def move_back(seconds_by_id):
 
 
 def wait_for(status, *ids):
-    wait_until(lambda: WorkflowStatus.objects.filter(pk__in=ids, status=status).count() == len(ids))
+    runs = WorkflowStatus.objects.filter(pk__in=ids)
+
+    def have_arrived():
+        errors = list(runs.filter(status=Status.ERROR).exclude(status=status).values_list("error"))
+        assert not errors, errors
+        return runs.filter(status=status).count() == len(ids)
+
+    wait_until(have_arrived)
 
 
 def wait_until(condition):
