@@ -17,7 +17,10 @@ from django.db.backends.base.base import BaseDatabaseWrapper
 
 
 class ErrorKind(Enum):
-    """A category of database error. The first two are outages, after which the same work succeeds."""
+    """A category of database error, which determines whether the failed work is retried.
+
+    CONNECTION_LOST and SERVER_FULL are outages: the same work can succeed once the server recovers.
+    """
 
     CONNECTION_LOST = "the server ended or refused the connection"
     SERVER_FULL = "the server lacks disk, memory or connections at the moment"

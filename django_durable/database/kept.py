@@ -103,7 +103,7 @@ class _KeptConnection:
 
     @property
     def is_short_lived(self) -> bool:
-        """Whether Django would open a new connection for each request."""
+        """Whether Django would reconnect for each request: CONN_MAX_AGE is 0, and there is no pool."""
         return self.connection.settings_dict["CONN_MAX_AGE"] == 0 and not self.is_pooled
 
     @property
@@ -171,7 +171,10 @@ class _KeptConnection:
         discard(self.connection)
 
     def _is_left_in_transaction(self) -> bool:
-        """Return whether the code has left a transaction open, or has changed how the next one begins."""
+        """Return whether a run left a transaction open, or changed its transaction options.
+
+        Those options are autocommit, the isolation level and read-only mode.
+        """
         connection = self.connection
         if connection.in_atomic_block:
             return True
@@ -376,10 +379,11 @@ def refresh_connections() -> None:
 
 
 def expire_set_up() -> None:
-    """Make the next query send `connection_created` again, so that its receivers see the run's context.
+    """Make this thread's next query send Django's `connection_created` signal again.
 
-    The package may have used the connection before that context was restored, for example to read the run's
-    history.
+    Receivers may depend on context that is restored for the run, such as its tenant, and the package may have
+    used the connection before that was restored. This affects only connections that are pooled or have
+    CONN_MAX_AGE = 0, and that hold no state that the run needs.
     """
     for kept in _list_open():
         if kept.is_short_lived and kept.is_spare:
@@ -451,7 +455,10 @@ def close_spare_connections() -> bool:
 
 
 def own_statements(connection: BaseDatabaseWrapper) -> AbstractContextManager[None]:
-    """Protect the package's statements in the block from a role or search path that the run has set."""
+    """Return a context manager in which the connection has its original PostgreSQL role and search path.
+
+    The package's SQL can then reach its tables even if the run's code has changed those settings.
+    """
     kept = _here.kept.get(connection.alias)
     return nullcontext() if kept is None or kept.connection is not connection else _use_session(kept)
 
@@ -500,10 +507,10 @@ connection_created.connect(_track_connection, dispatch_uid="django_durable.datab
 
 
 def wait_for_two_connections(using: str, pool: Any) -> None:
-    """Wait until the pool, or else the server, has two free connections.
+    """Wait until two database connections are free in `pool`, or on the server if there is no pool.
 
-    One is for this thread, and one for a thread that the user's code starts. The package can't make that
-    thread wait for a connection, so this one waits before it retries the code.
+    Call this before retrying user code that failed because a thread that it started couldn't connect. The
+    retry needs one connection for that thread, and one for the calling thread.
     """
     if _here.guard is None:
         return

@@ -77,10 +77,11 @@ def get_slot_pool() -> Pool | None:
 
 
 def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
-    """Leave this thread's slot to another run during the block, if it has a slot.
+    """Return a context manager that lets another run use this thread's worker slot while the block waits.
 
-    With `keeps_process`, the run holds on to a task process while it waits. Processes are expensive, so
-    it keeps its slot if as many runs are already waiting as there are slots.
+    It does nothing if the thread has no slot. `keeps_process` means that the waiting run occupies a task
+    process. To limit such processes, the run then keeps its slot if as many runs are already waiting as there
+    are slots.
     """
     pool = get_slot_pool()
     if pool is None or (keeps_process and pool.aside >= pool.size):
@@ -90,12 +91,10 @@ def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
 
 @contextmanager
 def short_lock_waits(using: str | None) -> Iterator[None]:
-    """Within the block, limit the lock waits of the package's statements to PATIENCE seconds.
+    """Within the block, make the package's SQL give up waiting for a lock after PATIENCE seconds.
 
-    This applies to statements that are sent inside a transaction on the database `using`.
-
-    The project's own queries are not affected. None restores the usual timeouts, for code that would not
-    retry, such as a signal receiver.
+    This applies inside transactions on the database `using`, and never to the project's own queries. Pass
+    `using=None` to restore the usual timeouts for code that would not retry, such as a signal receiver.
     """
     token = statements.impatient_on.set(using)
     try:

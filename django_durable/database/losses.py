@@ -20,7 +20,10 @@ _stale: WeakSet[Error] = WeakSet()
 
 
 class _ConnectionCount:
-    """Counts the connections that this thread has opened to one database, and how many were expected."""
+    """Counts how often this thread has connected to one database, in order to detect a lost connection.
+
+    If `opened` exceeds `expected`, Django has reconnected although nothing was closed on purpose.
+    """
 
     def __init__(self) -> None:
         self.opened = 0
@@ -78,7 +81,10 @@ def is_stale(error: BaseException) -> bool:
 
 
 def record_disruption(using: str, moment: float | None = None) -> None:
-    """Record when a connection of the worker itself failed, so that steps aren't blamed for that outage."""
+    """Record the monotonic time at which one of the worker's own database connections failed.
+
+    That shows a general outage, so steps that lose their connections then don't use up their retries.
+    """
     _disrupted_at[using] = time.monotonic() if moment is None else moment
 
 

@@ -86,7 +86,7 @@ def parse_subjects(payloads: Sequence[str]) -> set[str]:
 
 
 class _AfterCommit(NamedTuple):
-    """A commit hook that sends a notification."""
+    """An `on_commit()` callback that notifies workers of new work, unless notifications are throttled."""
 
     using: str
     subject: str

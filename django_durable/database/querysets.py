@@ -33,7 +33,10 @@ def count_or_estimate(rows: QuerySet[Any, Any]) -> int:
 
 
 def unindexed(**lookups: Any) -> Func:
-    """Return a filter that no index can serve, so that the query's other conditions choose the index."""
+    """Return a condition for `filter()` that matches `lookups`, but for which PostgreSQL can't use an index.
+
+    This makes the planner choose an index for the query's other conditions.
+    """
     return Coalesce(Q(**lookups), False, output_field=BooleanField())
 
 

@@ -111,7 +111,10 @@ class RetryState:
         self.conflicts = 0
 
     def after(self, error: BaseException) -> float | None:
-        """Return the seconds to wait before a retry, or None to give up. Block while the database is down."""
+        """Return the seconds to wait before retrying the work that raised `error`, or None to give up.
+
+        If the database is down, first block until it is back.
+        """
         return self.after_outage(error) if is_outage(error, self.using) else self.after_conflict(error)
 
     def wait(self, error: BaseException) -> bool:

@@ -95,7 +95,7 @@ def pinned() -> str | None:
 
 
 def is_executing_in(alias: str) -> bool:
-    """Return whether the caller is part of a run in this database."""
+    """Return whether the calling code is executing inside a run that is stored in the database `alias`."""
     scope = _scope.get()
     return scope is not None and not scope.pinned and scope.alias == alias
 

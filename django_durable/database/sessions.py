@@ -88,7 +88,7 @@ def changes_session(statement: str) -> bool:
 
 
 class Access(NamedTuple):
-    """The settings that determine which tables a statement finds, and whether it may use them."""
+    """The user, role and search path of a PostgreSQL session, which determine the tables that it can use."""
 
     user: str | None  # None stands for the session's default.
     role: str | None
@@ -149,9 +149,10 @@ class Session:
         return any(not cursor.closed for cursor in self._cursors)
 
     def begin_set_up(self) -> None:
-        """Begin the connection's initialization: statements count as set-up until `end_set_up()`.
+        """Note that Django and the receivers of `connection_created` are about to initialize the connection.
 
-        From now on, all cursors report their statements, even those that bypass Django's execute wrappers.
+        Statements aren't attributed to the run until `end_set_up()`. Also install a cursor class that reports
+        every statement to this object, even those that bypass Django's execute wrappers.
         """
         self._raw.cursor_factory = _build_observed_cursor(self._cursor_class)
         self._is_setting_up = True

@@ -106,7 +106,7 @@ class ConnectionWait(ExitStack):
     def check(self, reason: str) -> None:
         """Note that this thread still has no connection, and ask the other threads to close their idle ones.
 
-        Log `reason` if the wait is long. The guard raises an exception if the run must stop waiting.
+        Log `reason` once if the wait is long. Raise an exception if the waiting run has to stop.
         """
         if self._check is None:
             self.enter_context(requesting_connection(self.began))

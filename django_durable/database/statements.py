@@ -46,7 +46,7 @@ _raw_transaction: ContextVar[_RawTransaction | None] = ContextVar("durable_raw_t
 
 @dataclass(slots=True)
 class _RawTransaction:
-    """The state of a `raw_transaction` block. Its planner settings last from one round trip to the next."""
+    """Tracks the PostgreSQL planner settings in a `raw_transaction()` block, to avoid sending them again."""
 
     using: str
     may_sort: bool = True
@@ -72,7 +72,10 @@ class ClockTimestamp(models.Func):
 
 
 class Seconds(models.Func):
-    """Converts an interval to seconds, because the length of a day varies with daylight saving time."""
+    """A database function that expresses an interval in seconds only, such as 86,400 seconds for one day.
+
+    Adding the result to a timestamp adds a fixed duration, even across a daylight saving time change.
+    """
 
     template = "make_interval(secs => extract(epoch FROM %(expressions)s)::float8)"
     arity = 1
@@ -207,9 +210,10 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
 
 
 def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[Script, bool]:
-    """Add settings that turn the planner's sorts off and on, as each statement's header asks.
+    """Insert commands that allow or forbid sorts in query plans, as each statement's .sql file asks.
 
-    Return the script, and whether sorts are allowed after it.
+    `may_sort` says whether sorts are allowed at the start. Return the extended list of statements, and
+    whether sorts are allowed at its end.
     """
     script: list[tuple[str, Mapping[str, Any] | None]] = []
     for statement in statements:
@@ -280,7 +284,10 @@ def _sync_pipeline(connection: BaseDatabaseWrapper) -> Iterator[None]:
 
 
 def sends_together(using: str) -> bool:
-    """Return whether statements are sent as one query, which is one transaction in autocommit mode."""
+    """Return whether `send()` can join several SQL statements into one query on this database connection.
+
+    In autocommit mode, PostgreSQL executes such a query as one transaction.
+    """
     return _can_join_statements(connections[using])
 
 
@@ -300,7 +307,11 @@ def _is_in_pipeline(connection: BaseDatabaseWrapper) -> bool:
 
 
 def check_transaction_intact(what: str, using: str) -> None:
-    """Raise if a receiver of `transition` broke the transaction, as COMMIT would silently roll back."""
+    """Raise TransactionManagementError if a receiver of the `transition` signal swallowed a database error.
+
+    The transaction has then failed, and COMMIT would silently roll it back. `what` names the lost operation
+    in the error message.
+    """
     connection = connections[using]
     is_broken = connection.connection.info.transaction_status.name == "INERROR"
     if compat.needs_rollback(connection) or is_broken:

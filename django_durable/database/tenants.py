@@ -121,7 +121,10 @@ class TenantThreadPool(ThreadPoolExecutor):
 
 
 class _ParentThread(Executor):
-    """Like `TenantThreadPool`, but calls each function on the thread that waits in `async_to_sync`."""
+    """An executor that calls functions on the thread that is blocked in `async_to_sync()`.
+
+    Each function runs with the active tenants of the async task that submitted it.
+    """
 
     def __init__(self, executor: Executor) -> None:
         self._executor = executor
@@ -154,7 +157,10 @@ def _replace_connections() -> None:
 
 @contextmanager
 def _carry_to_parent_thread() -> Iterator[None]:
-    """Pass tenants to the blocking calls of async code outside a worker, as in `drain()` or `start()`."""
+    """Within the block, make `sync_to_async()` calls use the active tenants of the calling async task.
+
+    This is for async code that runs under `async_to_sync()` outside a worker, as in `drain()` or `start()`.
+    """
     parent = None
     with suppress(RuntimeError):  # There is no event loop.
         loop = asyncio.get_running_loop()

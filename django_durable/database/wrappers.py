@@ -40,7 +40,10 @@ def _call_unless_own(wrapper: Wrapper, execute: Wrapper, sql: Any, *rest: Any) -
 
 
 def is_own_query(sql: Any) -> bool:
-    """Return whether the package sent the current query. Reads of the project's models never count."""
+    """Return whether django_durable, rather than the project, sent this query, judging by the call stack.
+
+    Return False for a SELECT from the project's tables, whoever sent it.
+    """
     if isinstance(sql, str) and sql.startswith("SELECT") and 'FROM "' in sql and 'FROM "durable_' not in sql:
         return False
     modules = map(compat.get_module_name, compat.walk_stack_of_query(inspect.currentframe()))

@@ -77,7 +77,10 @@ def start(name: str, options: Options, call: Call) -> Handle:
 
 
 def _check_limits(options: Options, using: str) -> None:
-    """Raise InvalidOption if bypassing the queue would also bypass a limit or a pause."""
+    """Raise InvalidOption if the run's queue is limited, paused or missing, or its limit key has a limit.
+
+    `start()` executes a run without waiting in its queue, so it would bypass those restrictions.
+    """
     if _is_restricted(options.queue or DEFAULT_QUEUE, using):
         raise InvalidOption(
             f"start() would bypass queue {options.queue or DEFAULT_QUEUE!r}, which is limited, paused or "
@@ -97,10 +100,10 @@ def _is_limited(key: str | None, using: str) -> bool:
 
 
 class LocalExecutor(Service):
-    """Executes the runs of `start()` on threads.
+    """Executes the runs that `start()` creates, on threads of the calling process.
 
-    While any is active, this service renews the lease, enforces deadlines and reads the pauses, as
-    there may be no worker to do that.
+    While any run is active, this service renews the process's lease, cancels runs that have passed their
+    deadline, and checks which workflows are paused, as there may be no worker to do that.
     """
 
     name = "start()"
@@ -204,7 +207,10 @@ class LocalExecutor(Service):
                     self._heartbeat.finish()
 
     def _requeue_strays(self, refused: list[str]) -> None:
-        """Requeue the runs that this executor owns after a failover but that no thread is executing."""
+        """Requeue the runs that the database assigns to this process but that no thread is executing.
+
+        A database failover can leave such runs behind. Runs whose ids are in `refused` are skipped.
+        """
         if (executor := self._heartbeat.executor) is not None:
             requeue_runs(executor, BATCH, self.using, refused=[*refused, *self._running])
 

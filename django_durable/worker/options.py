@@ -63,7 +63,10 @@ def get_cores() -> list[int]:
 
 
 def pin_to_core(number: int) -> None:
-    """Pin this thread, and the threads and processes that it starts, to its `number`-th core."""
+    """Restrict this thread, and the threads and processes that it starts, to one CPU core.
+
+    `number` is an index into the cores that this process may use, and wraps around.
+    """
     cores = get_cores()
     os.sched_setaffinity(0, {cores[number % len(cores)]})
 
@@ -214,7 +217,10 @@ def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
 
 
 def build_child_arguments(given: Mapping[str, Any], number: int, prefork: Prefork | None = None) -> list[str]:
-    """Return the arguments for child process `number`, counting from 1."""
+    """Return the command-line arguments for one of the worker processes that `--processes` starts.
+
+    `given` holds the parent's options, and `number` counts the children from 1.
+    """
     values = {name: given.get(name) for name in (*OPTIONS, "verbosity", "settings", "pythonpath")}
     for name in ("core", "metrics_port"):
         values[name] = None if given[name] is None else given[name] + number - 1

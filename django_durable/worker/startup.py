@@ -131,7 +131,10 @@ def find_unapplied_migrations(using: str) -> list[str]:
 
 
 def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
-    """Return whether a pending RequireBackfill migration is waiting for a worker to finish its run."""
+    """Return whether a `RequireBackfill` operation in these migrations needs an unfinished backfill run.
+
+    The worker must then start without waiting for the migrations, or each would wait for the other.
+    """
     if any(migration.app_label == Queue._meta.app_label for migration in plan):
         return False
     operations: list[Any] = [each for migration in plan for each in migration.operations]
@@ -166,7 +169,7 @@ def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
 def count_connections(options: WorkerOptions) -> int:
     """Return how many database connections the worker may need: one per querying thread and task process.
 
-    A slot hands its connection over to a reused process, so the two count as one.
+    With `isolated="reuse"`, a slot's thread and its task process take turns, so they count as one.
     """
     threads = options.slots
     processes = 0 if all(reuses for _, reuses in isolated_steps) else options.slots

@@ -112,10 +112,10 @@ class CodeChanges:
 
 
 def watch_other_modules(requests: StopRequests) -> None:
-    """Watch the modules that this child process imported from outside the project, and stop on a change.
+    """Start a thread that stops this worker process when an imported module outside the project changes.
 
-    The parent watches the project's files, and replaces a child that stops. It doesn't know the modules that
-    a run imports, or those that the code has begun to import since the parent started.
+    The supervisor then starts a new worker, which loads the new code. The supervisor watches the project's
+    files itself, but doesn't know which other modules its workers have imported.
     """
     changes = CodeChanges()
     seen = changes.snapshot()

@@ -191,7 +191,10 @@ class WorkerThreads:
 
     @property
     def has_housekeeping(self) -> bool:
-        """Whether deleting old runs or correcting future times is under way. `--burst` waits for both."""
+        """Whether maintenance is under way that a worker with `--burst` must finish before it exits.
+
+        That means deleting old runs, or correcting stored times after the database's clock was set back.
+        """
         return self.options.maintains and (self.pruning.is_busy or self.future_times.is_busy)
 
     def finish(self, deadline: float) -> bool:
@@ -355,11 +358,11 @@ class Burst:
         self._claimed = 0  # the number of claimed runs when they were requested
 
     def check(self) -> bool:
-        """Return whether a worker with `--burst` has run out of work, requesting polls to find that out.
+        """Return whether a worker with `--burst` has run out of work. Call this repeatedly.
 
-        It has if a poll of all queues that began after the worker became idle has found nothing. The timers
-        are polled first, because maintenance queues the runs whose turn has come. A run may start, enqueue
-        others and end between two checks, so the number of claimed runs must not have changed.
+        Once the worker is idle, successive calls request a maintenance pass, which may enqueue runs, and then
+        a poll of all queues. Return True if that poll finds nothing. If the worker claims a run in the
+        meantime, start over, because that run may have enqueued others.
         """
         threads = self.threads
         timer = threads.maintenance_timer
@@ -475,7 +478,10 @@ class Worker:
         return not runs
 
     def _count_unfinished(self) -> int:
-        """Count the runs that a shutdown waits for. That excludes stuck runs if the worker `is_stuck`."""
+        """Count the active runs that the worker should wait for before it shuts down.
+
+        If it is shutting down because it is stuck, leave out the runs that have failed to stop when told to.
+        """
         active = self.threads.slots.active.copy().keys()
         return len(active - self.threads.ownership.stuck if self.is_stuck else active)
 

@@ -54,12 +54,11 @@ class EventLoop:
         return asyncio.run_coroutine_threadsafe(self._serve(work), self._get_loop())
 
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
-        """Run an async step of a sync workflow on the loop, and return its result.
+        """Run an async step of a sync workflow on the event loop, and block until it returns its result.
 
-        The step is cancelled if the execution has to stop, for example because the run was cancelled.
-
-        Wait until even a cancelled step has ended, because an undo or the next run of its key may follow it.
-        Meanwhile the slot gives up its idle connections if they are scarce, as the step may need one.
+        If the run has to stop, cancel the step and wait for it to end, so that it doesn't overlap with an
+        undo or with a run that is waiting for this one. While waiting, this thread closes its idle database
+        connections if they are scarce, as the step may need one.
         """
 
         async def await_until_lost() -> Any:

@@ -63,7 +63,10 @@ ExecutionState = Literal["sync", "sync ended", "async", "async ended"]
 
 
 class ActiveRuns:
-    """The executions whose outcome hasn't been written yet, each with its state. Thread-safe."""
+    """Tracks each run that this worker has claimed, until its outcome is written. Thread-safe.
+
+    It also counts the runs by queue and by state, which tells the worker how many slots are free.
+    """
 
     def __init__(self) -> None:
         self.in_state: dict[ExecutionState, int] = defaultdict(int)
@@ -153,8 +156,8 @@ class Slots:
     def free_slots(self) -> int:
         """The number of sync runs that the worker can take on now.
 
-        If more than `sync_slots` finished runs wait for their outcomes to be written, the excess uses slots
-        too.
+        Up to `sync_slots` finished runs may wait for their outcomes to be written without occupying a slot.
+        Each further one occupies a slot, so that claims don't outpace writes.
         """
         return self._count_free_slots(0)
 
@@ -218,9 +221,10 @@ class Slots:
         return found
 
     def capacity(self, queue: str, written: int = 0) -> int:
-        """Return how many runs to claim from this queue, so that they fit whether they are sync or async.
+        """Return how many runs the worker has free slots for, if it claims them from this queue.
 
-        `written` is the number of finished runs whose results will be committed together with the claim.
+        Sync slots, async slots or both set the limit, depending on the kinds of runs that the queue has had
+        recently. `written` is the number of finished runs whose results will be committed with the claim.
         """
         kinds = self._predict_kinds(queue)
         if all(kinds):
@@ -233,9 +237,10 @@ class Slots:
         return all(self._predict_kinds(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Return whether the slots are nearly full: fewer than one in `enough` is free.
+        """Return whether less than the fraction `1 / enough` of the worker's slots is free.
 
-        If both sync and async slots are in use, that must be true of both. If none are, return False.
+        Sync and async slots are counted separately, and each kind that is in use must be that full. Return
+        False if no slot is in use.
         """
         count = self.active.in_state
         kinds = []
@@ -367,9 +372,10 @@ class Slots:
         return is_loop_closed and have_ended
 
     def _list_stuck_runs(self, now: float) -> list[tuple[object, ...]]:
-        """Return the id of each run whose code should have stopped, and for how many seconds.
+        """Return (run id, seconds stuck) for each run whose code should have stopped but is still executing.
 
-        A run is listed only if the previous call found it too.
+        An example is a cancelled run whose step hangs. A run is listed only if the previous call found it
+        too.
         """
         self._stuck_since = {
             execution: self._stuck_since.get(execution, now)
@@ -408,7 +414,10 @@ class Slots:
         return self._limit(self.sync_slots - running - max(0, unwritten - self.sync_slots))
 
     def _count_blocked(self, *states: ExecutionState) -> int:
-        """Count the executions in these states that need no slot, because their writes wait for a lock."""
+        """Count the runs in these states whose database writes are waiting for a lock, up to MAX_BLOCKED.
+
+        Such runs don't count as occupying a slot.
+        """
         blocked = self.writer.blocked
         if not blocked:
             return 0

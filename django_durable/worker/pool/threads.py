@@ -76,7 +76,10 @@ class ThreadPool(Generic[T]):
 
     @property
     def absent(self) -> int:
-        """The number of threads that gave up their place in the pool to wait, and aren't back yet."""
+        """The number of threads that are waiting, as for a database lock, and don't count toward `size`.
+
+        That includes threads that have finished waiting, but for which the pool has no room yet.
+        """
         return self.aside + len(self._returning)
 
     def add(self, *items: T) -> bool:
@@ -136,9 +139,10 @@ class ThreadPool(Generic[T]):
         self._on_step_aside()
 
     def take_place(self, timeout: float | None = None) -> None:
-        """Rejoin the pool after `leave_place()`. If it is full, wait until another thread is idle and exits.
+        """Make the calling thread count toward the pool's size again, after `leave_place()` exempted it.
 
-        After `timeout` seconds, continue anyway. The next thread that finishes an item then leaves the pool.
+        If the pool is full, wait for another thread to exit. After `timeout` seconds, continue anyway. The
+        pool is then too large until the next thread finishes an item and exits.
         """
         granted = threading.Lock()
         with self._lock:
@@ -162,7 +166,11 @@ class ThreadPool(Generic[T]):
         return bool(self._returning) or self._count_free_places() < 0
 
     def _fill_place(self) -> None:
-        """If the pool has room, resume a thread that is waiting to rejoin, or else start a queued item."""
+        """Use the room that a thread has freed in the pool.
+
+        A thread that is blocked in `take_place()` gets it first. If items are queued, also try to wake or
+        start a thread for them.
+        """
         with self._lock:
             if self._returning and self._count_free_places() > 0:
                 self._returning.popleft().release()
@@ -227,7 +235,10 @@ class ThreadPool(Generic[T]):
         self._fill_place()
 
     def _handle_items(self, woken: threading.Event) -> None:
-        """Handle items until the pool is closed, or this thread must exit to let a waiting thread rejoin."""
+        """On a pool thread, call `handle` with each queued item, and sleep while there are none.
+
+        Return when the pool is closed, or when this thread must make room for one that called `take_place()`.
+        """
         while True:
             self._is_one_waking = False
             while True:
@@ -244,7 +255,10 @@ class ThreadPool(Generic[T]):
             self._sleep(woken)
 
     def _sleep(self, woken: threading.Event) -> None:
-        """Block this idle thread until it is woken. Meanwhile, close connections that it shouldn't keep."""
+        """Block this idle thread until the event `woken` is set.
+
+        Meanwhile, close its database connections if another thread needs one, or CONN_MAX_AGE calls for it.
+        """
         with self._lock:
             if self._waiting or self._is_crowded() or not self._is_open:
                 return

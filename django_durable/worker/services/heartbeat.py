@@ -198,7 +198,10 @@ class BackupHeartbeat(Service):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Registration:
-    """The fields of an executor's row. `lease` is in seconds."""
+    """The values for the `Executor` row, which records in the database that this process executes runs.
+
+    `lease` is the number of seconds without a heartbeat after which the process counts as dead.
+    """
 
     using: str
     lease: float

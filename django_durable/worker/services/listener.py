@@ -43,9 +43,10 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Service):
     """Listens for PostgreSQL notifications, so that the worker learns of new work without polling.
 
-    It calls `on_notification` with each one's *subject*, which says what to check for work. When
-    notifications may have been missed, the subject is ANYTHING. That is so on connecting, and during and once
-    after a burst, in which senders drop some. A test notification checks that they arrive at all.
+    It calls `on_notification` with each notification's *subject*, which says where to look for work. It
+    passes the subject ANYTHING whenever notifications may have been missed: on connecting, while they are so
+    frequent that senders drop some, and once more afterwards. A test notification checks that they arrive at
+    all.
     """
 
     name = "listener"
@@ -65,7 +66,11 @@ class Listener(Service):
 
     @property
     def is_reliable(self) -> bool:
-        """Whether the listener is connected, and notifications are too rare for senders to throttle them."""
+        """Whether the worker can count on being notified of all new work.
+
+        The listener must be connected, and notifications must be well below the rate at which senders drop
+        some.
+        """
         return self.is_listening and self._throttle.permits >= notifications.PER_SECOND / 2
 
     def interrupt(self) -> None:
@@ -226,9 +231,10 @@ def _read_payloads(pgconn: Any) -> Iterator[str]:
 
 
 class CapacityNotifier(Service):
-    """Notifies other workers when this one frees capacity that it doesn't use itself.
+    """Notifies other workers when this one makes it possible for runs to start, but doesn't claim them.
 
-    Everything that was freed since the last tick is announced in one notification.
+    For example, a run that ends frees capacity under a concurrency limit. Everything that was freed since the
+    last tick is announced in one notification.
     """
 
     name = "Notifying other workers"
@@ -252,7 +258,10 @@ class CapacityNotifier(Service):
             self.wake()
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Deduct newly claimed runs from the freed capacity that other workers are about to be told of."""
+        """Note that this worker has claimed these runs, so that other workers aren't notified needlessly.
+
+        Each run cancels one pending `queue_freed()` call for its queue.
+        """
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)
 

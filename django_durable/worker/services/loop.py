@@ -150,7 +150,10 @@ class BatchClaim:
         return list(self.committed.result.batch_rows)
 
     def start_runs(self) -> bool:
-        """Start the claimed runs. Return whether the claim got all it asked for, and its queue has more."""
+        """Start the runs that were claimed together with the batch of writes, if any.
+
+        Return True if the claim got as many runs as it asked for and more are waiting in the queue.
+        """
         if self.committed is None:
             return False
         committed = self.committed

@@ -31,7 +31,10 @@ RUNS_NAMED = 20  # how many recovered runs a log record names
 
 
 class DueTimes(NamedTuple):
-    """The seconds until each kind of timed work is due, or None if none was found."""
+    """The seconds until each kind of maintenance is next due, such as waking a run or firing a schedule.
+
+    A field is None if no work of its kind was found.
+    """
 
     promotion: float | None
     deadline: float | None
@@ -42,9 +45,10 @@ class DueTimes(NamedTuple):
 
 
 class TurnCursor:
-    """Remembers where to start looking for changed `Turn` rows, in order to skip dead rows.
+    """Remembers where to resume the search for changed `Turn` rows, so that it doesn't rescan old changes.
 
-    A changed row means that the next of the runs that execute one at a time under a key may be able to start.
+    A `Turn` row coordinates runs that share a key and must execute one at a time. When the row changes, the
+    next of those runs may be able to start.
 
     The changes are numbered by a sequence. The cursor stays COMMIT_MARGIN seconds behind that sequence, so
     that it doesn't pass a change that is about to commit.
@@ -94,13 +98,16 @@ class MaintenanceTimer(Service):
         self.last_idle_poll = 0  # the number of the latest requested poll that found nothing to do
 
     def notify(self) -> None:
-        """Reread the timers, because a notification says that one may be due earlier than planned."""
+        """Wake this service to check when the next delay, deadline or schedule is due.
+
+        Call this when a PostgreSQL notification says that one may be due earlier than planned.
+        """
         self.wake_by(self._cooldown.ends_at)
 
     def request_poll(self) -> int:
-        """Request a poll of the timers, and return the number of the request.
+        """Ask this service to check for due delays, deadlines and schedules.
 
-        `last_idle_poll` reaches that number when a poll has found nothing left to do.
+        Return a sequence number, which `last_idle_poll` reaches once a check has found nothing left to do.
         """
         self._wanted_poll += 1
         self.wake()

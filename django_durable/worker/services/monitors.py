@@ -338,9 +338,9 @@ class Watchdog:
 class LeaveFrozenServer(Service):
     """After a failover, closes the worker's remaining connections to the server that stopped answering.
 
-    It acts once `Watchdog` has cut a stuck connection and the database leads to another server. The watchdog
-    can't tell whether a run's own connection is stuck, because a step's query may take any time. The runs
-    then continue as after any other outage.
+    It acts once `Watchdog` has cut a service thread's stuck connection, and reconnecting has reached a
+    different server. The watchdog can't cut the connections of runs itself, because a step's query may take
+    any time. The affected runs continue as after any other outage.
     """
 
     name = "failover"

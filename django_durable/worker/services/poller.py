@@ -54,7 +54,10 @@ class FullPoll(NamedTuple):
 
 
 class NextClaim(NamedTuple):
-    """A claim that the poller has chosen to make."""
+    """A planned request to claim runs from one queue. `send()` executes it.
+
+    It asks for `slots` runs to start now, and `ahead` more that will wait for a slot.
+    """
 
     claimer: Claimer
     state: QueueState
@@ -72,7 +75,7 @@ class NextClaim(NamedTuple):
 
 
 class CommittedClaim(NamedTuple):
-    """A claim whose runs this worker now owns, and has to start."""
+    """The result of claiming runs from a queue. This worker now owns those runs, and has to start them."""
 
     claim: NextClaim
     result: ClaimResult
@@ -150,10 +153,11 @@ class Poller:
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Choose the queue and size of the claim to send with the next batch of writes; None for no claim.
+        """Choose a queue and how many runs to claim from it, in the transaction that writes the next results.
 
-        The claim may take `ahead` more runs than there are free slots. `is_alone` means that the batch was
-        already sent. A claim is then returned only if it takes such extra runs.
+        Return None if nothing should be claimed. The claim may take `ahead` more runs than there are free
+        slots. `is_alone` means that the results were already written, so the claim needs its own transaction.
+        It is then made only if it can ask for those extra runs.
         """
         executor = self.executor
         states = self._queues.values()
@@ -249,7 +253,10 @@ class Poller:
             self.wake()
 
     def poll_all(self) -> int:
-        """Request a poll of every queue. Return its number, which `last_full_poll` shows once it is done."""
+        """Request a poll of every queue, and return the request's sequence number.
+
+        The poll is done once `last_full_poll.number` has reached that number.
+        """
         self._wanted_full_poll += 1
         self.wake()
         return self._wanted_full_poll
@@ -343,7 +350,11 @@ class Poller:
             state.interval = max(state.queue.interval, shortest)
 
     def _prepare_claimer(self, executor: UUID) -> Claimer:
-        """Return the claimer, updating its identity for the current lease, version and workflows to skip."""
+        """Return the `Claimer`, which sends this worker's claim queries, after bringing it up to date.
+
+        It needs the worker's current executor id and app version, and the names of paused or skipped
+        workflows.
+        """
         now = time.monotonic()
         using = self.served_queues.using
         if self._claimer is None:
@@ -363,10 +374,11 @@ class Poller:
         return claimer
 
     def _take_notifications(self, claimer: Claimer) -> None:
-        """Schedule a claim or a poll for each notification that has arrived.
+        """Schedule a claim or a poll for each pending notification of new work.
 
-        One that names a queue leads straight to a claim, unless the worker is pausing because it has just
-        looked for work in vain.
+        If a notification names a queue, claim from that queue without polling it first. During the cooldown
+        that follows a search that found no work, schedule a poll of an idle queue for the cooldown's end
+        instead.
         """
         while self._notified:
             queue = self._notified.pop()
@@ -431,7 +443,8 @@ class Poller:
     def _count_ended_runs(self, claimer: Claimer) -> Counter[str]:
         """Count, by queue, the runs that have ended but whose outcomes aren't written yet.
 
-        Only claims under limits or fairness need the counts, so they are empty if no such queue has work.
+        The counts matter only when claiming from a queue that has limits or fair scheduling. If no such queue
+        has work, return an empty Counter.
         """
         busy = [name for name, state in self._queues.items() if state.has_backlog or state.is_limited]
         if not any(claimer.hints[name].needs_plan for name in busy):

@@ -50,9 +50,10 @@ class AdoptStrayRuns(Service):
         self._searched_at = time.monotonic()
 
     def search_soon(self) -> None:
-        """Search for this worker's unexecuted runs now, and again at growing intervals.
+        """Search for runs that the database assigns to this worker but that it isn't executing.
 
-        One search isn't enough, because a claim whose response was lost may still be committing.
+        The search happens now and again at growing intervals, because a claim whose response was lost may
+        still be committing.
         """
         self._pause = RECHECK_DELAY / 2
         self.wake()

@@ -37,10 +37,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class Cooldown:
-    """Keeps a worker from reacting again and again to work that others take first.
+    """A back-off that keeps a worker from querying for every notification when others take the work first.
 
-    After a search that finds no work, a worker doesn't react to another event until `ends_at`. The pause
-    doubles with each such search. The first event after a quiet period is always answered at once.
+    After a search that finds no work, the worker doesn't react to another notification until `ends_at`. The
+    pause doubles with each such search. The first notification after a quiet period is answered at once.
     """
 
     def __init__(self) -> None:
@@ -59,9 +59,9 @@ class Cooldown:
 class ExtraPolls:
     """Schedules extra polls after a claim, at doubling intervals, in case notifications are dropped.
 
-    The first pause is normally long enough for a batch to gather. But if runs come one at a time, their
-    sender may be waiting for each result. The pauses then start again when the run ends, at half the time
-    that it took to find that run, and so adapt to the sender's pace.
+    The first interval is normally long enough for several runs to be enqueued. But if the claim found only
+    one run, the application may be waiting for its result before enqueueing the next. The polls then restart
+    when that run ends, with a first interval of about half the time that it took to find the run.
     """
 
     def __init__(self) -> None:
@@ -216,7 +216,11 @@ class QueueState:
         return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval)
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:
-        """Return whether this queue is held back by a limit that a run of `queue` with `limit_key` uses."""
+        """Return whether the end of a run with this `queue` and `limit_key` may let this queue's runs start.
+
+        It may if a limit is holding this queue back, and the run is in this queue or has a limit key that
+        blocks it.
+        """
         keys = self.stopped_by.limit_keys if self.stopped_by else ()
         return self.is_limited and (queue == self.queue.name or limit_key in keys)
 

@@ -42,7 +42,7 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(slots=True)
 class Postponed:
-    """The writes of one execution that wait for a retry, in order."""
+    """The database writes of one run that couldn't be committed yet, in order, and when to retry them."""
 
     since: float
     attempts: int = 0
@@ -195,7 +195,7 @@ class ResultWriter(Writer, Service):
             report_lock("Run", oldest.workflow_id, self.using)
 
     def _take(self, most: int) -> int:
-        """Move up to `most` queued writes to the batch, as many as fit but at least one.
+        """Move up to `most` queued writes to the next batch, stopping once it is too large to take more.
 
         Return the number of writes in the batch.
         """
@@ -281,7 +281,11 @@ class ResultWriter(Writer, Service):
             self.blocked.add(receipt.fence)
 
     def _count_failure(self, receipt: Receipt, error: Exception) -> bool:
-        """Handle the error of a single write. Return whether to send it again at once."""
+        """Count a failure of one database write, and return whether to send it again at once.
+
+        If a run's outcome keeps failing to be stored, replace it with an outcome that fails or delays the
+        run.
+        """
         receipt.failures += 1
         write = receipt.write
         run = receipt.fence.workflow_id
@@ -345,7 +349,11 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
 
 
 def _can_replace(outcome: Outcome | Released) -> bool:
-    """Return whether a run may be failed or delayed instead if this outcome of it cannot be stored."""
+    """Return whether the writer may fall back to failing or delaying a run if `outcome` can't be stored.
+
+    It may not if the worker is giving up the run or has lost it, or if `outcome` is already the last
+    fallback.
+    """
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
 
