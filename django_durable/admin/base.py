@@ -196,7 +196,7 @@ class DurableAdmin(Admin):
     def response_action(
         self, request: HttpRequest, queryset: models.QuerySet[Any], *args: Any, **kwargs: Any
     ) -> HttpResponse | None:
-        """Drop selected keys that PostgreSQL cannot store before the action runs."""
+        """Run the admin action, ignoring selected primary keys that PostgreSQL cannot store."""
         selected = request.POST.getlist(ACTION_CHECKBOX_NAME)
         given: Any = request.POST.copy()
         given.setlist(ACTION_CHECKBOX_NAME, [each for each in selected if statements.is_storable(each)])

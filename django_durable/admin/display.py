@@ -77,7 +77,10 @@ class TimeFormat:
         self._format_date = cache(date_format)
 
     def render(self, instant: datetime, shown: str = "") -> SafeString:
-        """Render a datetime, or render `shown` with the datetime as its tooltip."""
+        """Render `instant` as a `<time>` element, with the full date and time as its tooltip.
+
+        The element's text is `shown`, if given, and otherwise the same as the tooltip.
+        """
         local = aware(instant).astimezone(self._zone)
         full = f"{self._format_date(local.date())}, {local:%H:%M:%S %Z}"
         return format_html('<time datetime="{}" title="{}">{}</time>', local.isoformat(), full, shown or full)
@@ -184,9 +187,9 @@ def status_chip(status: str) -> SafeString:
 
 
 def get_label(run: Any) -> str:
-    """Return TIMED_OUT or RETRYING if either applies to the run, and otherwise its status.
+    """Return the status to display for a run: TIMED_OUT, RETRYING, or else its stored status.
 
-    Call `explain()` first, or retries aren't detected.
+    Retries are detected from `run.reasons`, so call `explain()` first to set that attribute.
     """
     if has_timed_out(run):
         return TIMED_OUT
@@ -240,7 +243,10 @@ def _read(text: str) -> timedelta:
 
 
 def with_dots_restored(view: Callable[..., Any]) -> Callable[..., Any]:
-    """Wrap an admin view so that it decodes the keys `.` and `..`, which `Links` escapes in URLs."""
+    """Wrap an admin view so that it can find rows whose primary key is `.` or `..`.
+
+    Browsers treat these as relative paths, so `Links` escapes them in URLs. The wrapper unescapes them.
+    """
     keys = {segment: key for key, segment in DOT_SEGMENTS.items()}
 
     @wraps(view)
@@ -295,7 +301,10 @@ class Links:
         return f"{address}?{'&'.join(pairs)}" if pairs else address
 
     def resume(self, cause: str, queue: str | None, workflow: str | None) -> str:
-        """Return the URL that unpauses the queue or the workflow, or "" if `cause` is not a pause."""
+        """Return the URL that resumes the paused queue or workflow that keeps a run waiting.
+
+        `cause` says why the run is waiting. Return "" if it is not a pause.
+        """
         if cause == Cause.WORKFLOW_PAUSED:
             return self.to("queue", page="pauses", resume=workflow)
         return self.to("queue", queue, page="unpause") if cause == Cause.PAUSED else ""
@@ -323,9 +332,9 @@ class Links:
 
 
 class RowLinks(ChangeList):
-    """A change list that lets its ModelAdmin add data to the rows of a page.
+    """The ChangeList for this app's admin pages. It calls the ModelAdmin's `complete_rows()` for each page.
 
-    Its links also work for rows with the key `.` or `..`.
+    It also builds the link to each row, escaping the primary keys `.` and `..`.
     """
 
     own_parameters: tuple[str, ...] = ("refresh",)  # URL parameters that Django must not treat as lookups
@@ -406,7 +415,10 @@ class ReasonsOnPage:
         return found
 
     def _link_to_limit(self, reason: Reason) -> list[tuple[str, str]]:
-        """Return links to the runs that use up the limit and to the page that sets it."""
+        """Return (label, URL) pairs for the concurrency or rate limit that keeps a run waiting.
+
+        One leads to the runs that count toward the limit, and the other to the page for editing it.
+        """
         runs, links = self.links.runs, self.links
         # A rate limit is used up by runs that have started, and these may have finished since.
         is_rate = reason.cause == Cause.RATE_FULL

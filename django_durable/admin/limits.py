@@ -1,4 +1,4 @@
-"""The admin for the concurrency and rate limits of keys, and for holds, which pause a key for a time."""
+"""The admin for limit keys: their concurrency and rate limits, and holds, which pause a key for a time."""
 
 from __future__ import annotations
 
@@ -40,7 +40,7 @@ MAX_QUEUED = 100_000  # the maximum number of queued runs among which those of e
 
 
 class HoldRow(NamedTuple):
-    """A key that is on hold, with the queued runs and the steps that wait for it."""
+    """A table row for a limit key that is on hold (paused), with its counts of waiting runs and steps."""
 
     key: str
     chip: SafeString
@@ -61,7 +61,7 @@ class LimitAdmin(DurableAdmin):
         return () if obj is None else ("key",)
 
     def get_urls(self) -> list[Any]:
-        """Add the URLs that the buttons for holds post to."""
+        """Add the URLs that put a limit key on hold (pause it for a time) and that lift a hold."""
         prefix = f"{self.opts.app_label}_{self.opts.model_name}"
         view = self.admin_site.admin_view(require_POST(self._change_hold))
         changes = {"hold": self._hold, "lift": self._lift}
@@ -102,7 +102,10 @@ class LimitAdmin(DurableAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Show the keys that are on hold above the list, because such a key may have no Limit row."""
+        """Show the list of limits, and above it the limit keys that are on hold (paused for a time).
+
+        Holds are listed separately because a key can be on hold without having a Limit row.
+        """
         return super().changelist_view(request, self._describe_holds(request) | (extra_context or {}))
 
     def render_change_form(
@@ -113,7 +116,10 @@ class LimitAdmin(DurableAdmin):
         return super().render_change_form(request, context, *args, **kwargs)
 
     def _describe_holds(self, request: HttpRequest, limit: Limit | None = None) -> dict[str, Any]:
-        """Return the template context that lists the keys on hold: all of them, or those under `limit`."""
+        """Return the template context for the table of limit keys that are on hold (paused for a time).
+
+        With `limit`, include only the keys to which that Limit row applies.
+        """
         holds, links = read_holds(self.using), Links(self.admin_site.name)
         if holds and limit is not None:
             limits = read_limits(holds, self.using)
@@ -139,7 +145,11 @@ class LimitAdmin(DurableAdmin):
             self.message_user(request, text % {"key": obj.key}, messages.WARNING)
 
     def change_view(self, request: HttpRequest, object_id: str, *args: Any, **kwargs: Any) -> HttpResponse:
-        """Redirect from a key without a row to the pattern that applies to it, or else to its hold."""
+        """Show the form for a limit key, or redirect if the key is limited but has no Limit row of its own.
+
+        If a wildcard Limit matches the key, redirect to its form. If the key is only on hold (paused for a
+        time), redirect to the list of limits, which shows the holds.
+        """
         key, links = unquote(object_id), Links(self.admin_site.name)
         if self.has_view_or_change_permission(request) and statements.is_storable(key):
             limit = read_limits([key], self.using)[key]
@@ -160,7 +170,7 @@ class LimitAdmin(DurableAdmin):
             limit.backlog, limit.steps = Tally(queued, is_partial), steps.get(limit.key, 0)
 
     def _count_queued(self) -> tuple[dict[str, int], bool]:
-        """Count the queued runs of each limit key. Also return whether some were not examined."""
+        """Return {limit key: number of queued runs}, and whether counting stopped at MAX_QUEUED runs."""
         counts: dict[str, int] = dict(
             statements.fetch("select_queued_by_limit_key", {"most": MAX_QUEUED}, self.using)
         )

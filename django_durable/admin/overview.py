@@ -96,9 +96,9 @@ class QueueRow:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class FailureRow:
-    """Failures of one workflow with one cause. `message` is that of the latest.
+    """A row of the overview's table of failures: the runs of one workflow that failed for the same cause.
 
-    `retry_url` is empty if none of them may be retried.
+    `message` is the latest run's error message. `retry_url` is empty if no retry is offered.
     """
 
     name: str
@@ -371,7 +371,10 @@ def _round_up(count: int) -> int:
 
 
 def _draw_sparkline(periods: Sequence[tuple[int, int, int]], top: int) -> SafeString:
-    """Draw the (position, finished, failed) counts of a queue. All queues share the scale `top`."""
+    """Draw a small SVG bar chart of a queue's finished and failed runs over time.
+
+    `periods` has a (bar index, finished, failed) tuple for each bar. `top` is the count of a full-height bar.
+    """
 
     def draw_bar(position: int, count: int) -> str:
         height = max(count / top * SMALL_HEIGHT, 1.5)

@@ -257,7 +257,7 @@ def _describe_limits(queue: Queue, limits: list[str]) -> str:
 
 
 def _describe_limit(queue: Queue, limit: str) -> str:
-    """Describe one limit. A limit that has no short form is shown with its name."""
+    """Return display text for the queue's concurrency or rate limit in the field named `limit`."""
     count = getattr(queue, limit)
     if limit in PERIODS:
         return format_rate(count, getattr(queue, PERIODS[limit]))

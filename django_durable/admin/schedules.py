@@ -96,7 +96,10 @@ class ScheduleForm(Form):
                 self.add_error(None, ValidationError(str(refusal)))
 
     def _call(self) -> tuple[Any, Any]:
-        """Return the stored args and the edited kwargs, or (None, None) if the form hid the arguments."""
+        """Return the (args, kwargs) for the scheduled workflow: the stored args and the form's kwargs.
+
+        Return (None, None) if the form was submitted without the arguments field.
+        """
         if "arguments" not in self.data:
             return None, None
         call = {"args": self._stored.get("args", []), "kwargs": self.cleaned_data["arguments"] or {}}

@@ -55,7 +55,8 @@ def enqueue_selection(
 ) -> Handle[R]:
     """Enqueue a run whose first argument is a `Selection` of the rows that match `queryset` now.
 
-    Raise WorkflowIDInUse or Deduplicated if the run exists, because that run has other rows.
+    Raise WorkflowIDInUse or Deduplicated if another run has the same id or deduplication id, because that run
+    would not process this selection.
     """
     check_outside_workflow("enqueue_selection()")
     rows, run_id = select_keys(queryset), workflow.options.id or uuid7()

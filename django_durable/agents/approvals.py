@@ -35,7 +35,10 @@ Request = dict[str, Any]  # one entry in the approval event
 
 @dataclass(slots=True)
 class Requests:
-    """The approval requests of one execution, from all its agents."""
+    """Tracks the tool calls that await approval, and the request ids that are already used.
+
+    All agents in one execution of a workflow share an instance.
+    """
 
     waiting: dict[str, Request] = field(default_factory=dict)
     used_ids: set[str] = field(default_factory=set)
@@ -97,7 +100,10 @@ class Approvals(HandleDeferredToolCalls[Any]):
 
 
 async def _publish_new(workflow: WorkflowContext, state: Requests, calls: list[ToolCallPart]) -> list[str]:
-    """Publish a request for each call in one step, and return the ids of the requests."""
+    """Add an approval request for each tool call to the run's `approval` event, and return their ids.
+
+    This is one recorded step, so a replay gets the same ids.
+    """
 
     async def publish() -> list[Request]:
         if not state.has_read_history:  # A concurrent agent may not have replayed its requests yet.
@@ -123,7 +129,10 @@ async def _publish_new(workflow: WorkflowContext, state: Requests, calls: list[T
 
 
 async def _publish(state: Requests) -> list[Request]:
-    """Publish the waiting requests, and return them so that the admin shows them as the step's result."""
+    """Set the run's `approval` event to the unanswered approval requests.
+
+    Return the requests too, so that the admin shows them as the result of the calling step.
+    """
     requests = list(state.waiting.values())
     await aset_event(APPROVAL_EVENT, requests)
     return requests

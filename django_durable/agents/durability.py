@@ -96,7 +96,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
     @property
     def in_durable_unit(self) -> bool:
-        """Whether the caller is inside a step, including the project's own steps."""
+        """Whether the calling code runs inside a workflow's step, rather than in the workflow's body.
+
+        Any step counts: one that wraps an agent's operation, or a `@step` function that calls the agent.
+        """
         return current() is None and enclosing_workflow() is not None
 
     def get_durable_operation_backend(self) -> StepBackend:
@@ -121,9 +124,9 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return _disable_client_retries
 
     def get_wrapper_model(self, model: Model) -> Model | None:
-        """Return the model wrapped in its provider's rate limit, or None outside a step.
+        """Wrap the model so that its requests obey its provider's rate limit. Return None outside a step.
 
-        A fallback model counts toward its first provider.
+        A FallbackModel uses the limit of its first model's provider.
         """
         if not self.in_durable_unit:
             return None
@@ -154,7 +157,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
             return await apatch(patch_id)
 
     def _rolls_up_child_workflow_usage(self) -> bool:
-        """Have pydantic-ai apply the usage that `record_tool_usage()` stores in a tool's result."""
+        """Return True, so that pydantic-ai adds a tool's recorded requests and tokens to the agent's usage.
+
+        `record_tool_usage()` stores them in the tool's result.
+        """
         return True
 
     async def _replay_stable_token(self, ctx: RunContext[AgentDepsT]) -> str | None:

@@ -22,7 +22,11 @@ TOPIC = "pydantic_ai:"  # the topic prefix for answers
 
 @dataclass(frozen=True, slots=True)
 class MessageWaiter(ExternalEventWaiter):
-    """Waits for an answer as a message. The token holds the run id and a topic with the step's number."""
+    """Makes an agent wait until an outside system calls `answer()` or `decline()`.
+
+    The `ask` callback gets a token, "<run id>/<topic>", to pass on to that system. The reply reaches the run
+    as a message on that topic.
+    """
 
     agent_name: str
 
@@ -47,25 +51,31 @@ class MessageWaiter(ExternalEventWaiter):
 
 
 def answer(token: str, payload: object) -> None:
-    """Send an answer to the run that handed out the token. Only the first answer counts."""
+    """Send `payload` to the agent that is waiting for the external event identified by `token`.
+
+    Only the first reply for a token counts.
+    """
     run, topic = _parse_token(token)
     send(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
 
 async def aanswer(token: str, payload: object) -> None:
-    """Send an answer to the run that handed out the token. This is the async version of `answer()`."""
+    """Send `payload` to the agent that is waiting on `token`. This is the async version of `answer()`."""
     run, topic = _parse_token(token)
     await asend(run, {"payload": to_jsonable_python(payload)}, topic, idempotency_key=topic)
 
 
 def decline(token: str, reason: str) -> None:
-    """Tell the run that no answer will come."""
+    """End an agent's wait for the external event identified by `token`, without an answer.
+
+    The wait raises ExternalEventError with `reason` as its message.
+    """
     run, topic = _parse_token(token)
     send(run, {"error": reason}, topic, idempotency_key=topic)
 
 
 async def adecline(token: str, reason: str) -> None:
-    """Tell the run that no answer will come. This is the async version of `decline()`."""
+    """End an agent's wait on `token` without an answer. This is the async version of `decline()`."""
     run, topic = _parse_token(token)
     await asend(run, {"error": reason}, topic, idempotency_key=topic)
 

@@ -115,7 +115,10 @@ async def run_as_step(
 
 @cache
 def _build_step(name: str, options: StepOptions) -> Callable[[AgentOperation], Awaitable[Any]]:
-    """Build a step that takes the operation as its argument. Step arguments are not stored, so this works."""
+    """Return a step that calls the async function passed to it, with the retries and timeout in `options`.
+
+    A function is a valid argument because the arguments of steps are never serialized.
+    """
 
     @step(
         name=name,

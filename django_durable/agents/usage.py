@@ -36,10 +36,10 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 
 @dataclass(slots=True)
 class UsageTotals:
-    """A run's total requests, tokens and cost, including those from before continue_as_new() (`earlier`).
+    """Adds up the model requests, tokens and cost of all agents in a run.
 
-    A RunUsage that agents share counts once. What it held when this execution first saw it doesn't count,
-    because that may already be part of `earlier`.
+    `earlier` holds the totals from before the last continue_as_new(). `by_agents` pairs each RunUsage object
+    with a copy from when tracking began. Only the increase since then is added, so nothing counts twice.
     """
 
     earlier: dict[str, float]
@@ -80,9 +80,9 @@ def _get_earlier_usage(workflow: WorkflowContext) -> dict[str, float]:
 
 
 async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
-    """Save the usage if PAUSE seconds have passed since the last write.
+    """Write the run's total requests, tokens and cost to its attributes, at most every PAUSE seconds.
 
-    With `has_ended`, which means that the agent has finished or is suspended, save it immediately.
+    With `has_ended`, which means that the agent has finished or is suspended, write them immediately.
     """
     workflow = current()
     if workflow is None or workflow.is_dry_run:
@@ -122,7 +122,7 @@ _unlimited: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, float]] = Wea
 
 @dataclass(frozen=True, slots=True)
 class ProviderLimit(AbstractConcurrencyLimiter):
-    """Applies the limit whose key is the provider's name, such as `openai`, if it exists."""
+    """Makes model requests wait for the rate limit, if any, on a provider's limit key, such as `openai`."""
 
     provider: str
 
@@ -134,4 +134,4 @@ class ProviderLimit(AbstractConcurrencyLimiter):
         await await_in_place(self.provider, 1, step_context().name, unlimited)
 
     def release(self) -> None:
-        """Do nothing, because a rate limit counts only starts."""
+        """Do nothing. A rate limit counts requests as they start, so there is no slot to give back."""

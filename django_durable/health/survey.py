@@ -69,10 +69,10 @@ class Severity(IntEnum):
 
 @dataclass(frozen=True, slots=True)
 class Problem:
-    """Something that needs attention.
+    """A problem that the health checks found. `text` describes it, and `todo` says how to fix it.
 
-    It affects `runs` runs of `status`, in `queue` if that is set. The oldest has been queued for `waited`.
-    A problem of a single run, schedule or workflow names that instead.
+    `runs` counts the affected runs, `status` and `queue` say where to find them, and `waited` is how long the
+    oldest has been queued. `run`, `schedule` or `workflow` is set if the problem concerns just one.
     """
 
     cause: str
@@ -124,7 +124,7 @@ class Survey:
 
     @cached_property
     def _busy_queues(self) -> list[QueueAtWork]:
-        """The queues that have queued runs. These runs are not counted, since there may be many queues."""
+        """The queues that have at least one queued run, loaded without counts to keep the query cheap."""
         return [queue for queue in queues_at_work(self.using, most=0) if queue.first]
 
     @cached_property
@@ -181,7 +181,7 @@ class Survey:
             yield Problem("trigger", Severity.OUTAGE, text, todo)
 
     def _find_missing_workers(self, *, is_expected: bool) -> Iterator[Problem]:
-        """Report the lack of any worker once for all queues."""
+        """Yield a single outage if no worker is alive, provided that runs are unfinished or `is_expected`."""
         status = next((status for status in UNFINISHED if self.counts[status].number), None)
         if self.workers.alive or not (status or is_expected):
             return
@@ -232,7 +232,7 @@ class Survey:
         return [replace(each, runs=counts[each.queue]) for each in found if each.queue in counts]
 
     def _examine(self, queue: QueueAtWork) -> Iterator[Problem]:
-        """Report what keeps the queue's first run from starting, or else that its runs wait too long."""
+        """Yield a queue's problems: a blocked first run, no worker, or a wait longer than `max_age`."""
         reasons = [
             reason
             for reason in self.reasons.get(queue.name, ())
@@ -276,7 +276,11 @@ class Survey:
             yield Problem("overdue", severity, text, todo, queue=queue, run=run)
 
     def _find_overdue_timeouts(self) -> Iterator[Problem]:
-        """Report the run that is furthest past its deadline, and the one that is furthest past its expiry."""
+        """Report runs that should have timed out by now, but haven't.
+
+        Only two are reported: the one furthest past `deadline`, and the unstarted one furthest past
+        `expires_at`.
+        """
         unfinished = self._runs.filter(status__in=sorted(UNFINISHED))
         unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
         for column, runs in (("deadline", unfinished), ("expires_at", unstarted)):
@@ -349,7 +353,10 @@ class Survey:
             yield Problem("interrupted", Severity.STUCK, text % {"id": run}, todo, run=run)
 
     def _find_missing_code(self) -> Iterator[Problem]:
-        """Report runs that wait for a deploy. Their age counts from their last step, not their last claim."""
+        """Report runs that can't continue because the workers' code for them is missing or incompatible.
+
+        The severity depends on the time since a run's last recorded step, or else since it was created.
+        """
         if not (count := self.counts[WITHOUT_CODE]).number:
             return
         steps = StepOutput.objects.filter(workflow_id=OuterRef("pk")).order_by("-step")

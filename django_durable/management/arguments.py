@@ -204,10 +204,10 @@ def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
 
 
 class SelectedRuns:
-    """The runs that match a subcommand when it begins, and what it would do to them.
+    """The runs that a subcommand such as `durable_runs cancel` acts on, and how many it would change or skip.
 
-    Later runs, such as the undos and forks that the subcommand itself causes, are never included. Raises
-    CommandError unless it gets either ids or filters.
+    The selection is fixed at the start, so it never includes runs that the subcommand itself creates. Raises
+    CommandError unless the command line has either ids or filters, but not both.
     """
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:

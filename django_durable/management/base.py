@@ -69,7 +69,10 @@ def add_noinput_option(parser: ArgumentParser) -> None:
 
 @contextmanager
 def chosen(given: str | None) -> Iterator[str]:
-    """Yield the alias to work on, and turn database errors in the block into a one-line CommandError."""
+    """Yield the database alias for a command: `given`, or else the app's current database.
+
+    Database and configuration errors in the block are raised as CommandError.
+    """
     try:
         alias = given or routing.current()
         require_postgres(alias)

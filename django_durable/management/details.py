@@ -135,7 +135,7 @@ def format_status(run: WorkflowStatus, reasons: Sequence[Reason]) -> str:
 
 
 def _format_reasons(reasons: Sequence[Reason], indent: str = "") -> Iterator[str]:
-    """Yield the reasons, each followed by those of the run that it waits for."""
+    """Yield a line for each reason why a run is waiting. An awaited run's own reasons follow, indented."""
     for reason in reasons:
         yield printable(f"{indent}{reason}")
         if reason.because:

@@ -124,7 +124,7 @@ def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None
 
 
 def _read_status(given: str) -> str:
-    """Accept a status as it is stored, or as the commands spell it."""
+    """Return the stored value for a status name, such as ERROR for "failed", or raise CommandError."""
     status = find_status(given) or given
     if status not in list(Status):
         raise CommandError(f"the run has the unknown status {quoted(given)}; use one of {', '.join(Status)}")
@@ -132,7 +132,7 @@ def _read_status(given: str) -> str:
 
 
 def _check_keys(given: Iterable[str], known: Collection[str], where: str) -> None:
-    """Refuse an unknown key, because its value would be lost."""
+    """Raise CommandError if the imported JSON has a key that isn't in `known`, since it would be lost."""
     for key in given:
         if key not in known:
             hint = f"did you mean {meant!r}?" if (meant := closest(key.lower(), known)) else "remove it"
@@ -167,7 +167,10 @@ def _row(model: type[models.Model], columns: dict[str, Any], without: set[str], 
 
 
 def _read(field: Any, given: Any) -> Any:
-    """Convert a column value, rejecting any that PostgreSQL accepts but that would break reading the row."""
+    """Convert an imported JSON value to the Python value of a model field.
+
+    Raise ValueError for a value that could be saved but not read back safely, such as an extreme date.
+    """
     value = given if isinstance(field, models.JSONField) else field.to_python(given)
     if field.default is dict and not isinstance(value, dict):
         raise ValueError(f"{field.name} must be a JSON object")

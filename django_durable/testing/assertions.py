@@ -113,7 +113,7 @@ aassert_survives = sync_to_async(assert_survives)
 
 
 class Trial(NamedTuple):
-    """What happened when the runs were executed once."""
+    """The result of one pass of `assert_survives()`: the crash points reached and the unsuccessful runs."""
 
     points: list[CrashPoint]
     endings: Counter[tuple[str, str]]  # the runs that did not succeed, by workflow name and status
@@ -125,7 +125,10 @@ def _run_trial(
     crash: CrashPoint | None = None,
     plain: Trial | None = None,
 ) -> Trial:
-    """Execute and check the runs once. `plain` is the trial without a crash."""
+    """Call `start`, execute its runs with a simulated crash at `crash`, call `check`, and roll back.
+
+    Return the Trial, or raise AssertionError. `plain` is the earlier trial without a crash, for comparison.
+    """
     with _rolled_back():
         earlier = {(row.id, row.status) for row in _find_unsuccessful()}
         details = ""
@@ -155,7 +158,10 @@ def _run_trial(
 
 @contextmanager
 def _rolled_back() -> Iterator[None]:
-    """Undo the block's changes in all databases. Isolated steps run in this process, to see its rows."""
+    """Roll back the block's changes in all databases when it exits.
+
+    Inside the block, isolated steps run in this process, since another one couldn't see uncommitted rows.
+    """
     with ExitStack() as stack:
         stack.callback(is_eager.reset, is_eager.set(True))
         for alias in connections:
@@ -214,7 +220,7 @@ def _describe_trial(crash: CrashPoint | None) -> str:
 
 
 def _describe_repeats(trial: Trial, plain: Trial | None) -> list[str]:
-    """Name the steps that the crash repeated, which may include those of other branches."""
+    """Return a sentence for each step that started more often in `trial` than in the crash-free `plain`."""
     extra = set(trial.points) - set((plain or trial).points)
     return sorted({f"Step {point.step!r} was started again." for point in extra if point.moment == "before"})
 

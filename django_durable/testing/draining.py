@@ -116,7 +116,10 @@ class Drain:
                 return
 
     def raise_first_error(self) -> None:
-        """Raise the first exception of the executed runs, skipping those that a parent has received."""
+        """Raise the exception of the first executed run that failed or is waiting for a retry, if any.
+
+        Skip a child run whose parent received its exception, because the parent may have handled it.
+        """
         errors = self._find_step_errors() | self.errors
         results = StepOutput.objects.filter(name=RESULT, child__in=list(errors)).values_list("child")
         received = {child for using in self.databases for (child,) in results.using(using)}
@@ -161,7 +164,10 @@ class Drain:
             self.executions += 1
 
     def _execute_for_step(self) -> None:
-        """Execute other runs while a step waits for one, as the other slots of a worker would."""
+        """Execute ready runs while a step is blocked on another run's result.
+
+        A worker would execute them concurrently. A test has no worker, so the step would otherwise hang.
+        """
         if enclosing_workflow() is not None and is_draining.get() and self._callbacks.is_committed:
             self._callbacks.run()
             self._context.copy().run(self._execute_claimed)
@@ -219,7 +225,11 @@ class CommitCallbacks:
                 logger.exception("The on_commit() callback %r raised an exception", callback)
 
     def _take_next(self) -> Any:
-        """Remove and return the first callback that is not inside one of the run's own atomic blocks."""
+        """Remove and return the next on_commit() callback that is ready to be called, or None.
+
+        A callback is ready once the atomic() blocks that a run opened on its connection have exited.
+        Callbacks that the test had registered beforehand are left alone.
+        """
         for connection, depth, own in self._open:
             hooks = compat.get_commit_hooks(connection)
             if compat.get_atomic_depth(connection) == depth and len(hooks) > own:

@@ -65,7 +65,7 @@ class eager(TestContextDecorator):
 
 
 def update_hooks(**_: Any) -> None:
-    """Install the hooks of eager mode if it is on, and remove them otherwise."""
+    """Connect the callbacks that execute runs on enqueue if eager mode is on, or else disconnect them."""
     is_on = _blocks[-1].enabled if _blocks else is_eager_configured()
     if is_on and _after_call not in after_calls:
         after_calls.append(_after_call)
@@ -116,7 +116,10 @@ class EagerDrain(Drain):
 
 @contextmanager
 def _as_test_transaction() -> Iterator[None]:
-    """Allow `atomic(durable=True)`, which claims use, inside the caller's transactions, as TestCase does."""
+    """Make Django treat the caller's open transactions like those of a TestCase, within the block.
+
+    Claiming a run uses `atomic(durable=True)`, which Django otherwise rejects inside a transaction.
+    """
     with ExitStack() as stack:
         for connection in connections.all(initialized_only=True):
             if connection.in_atomic_block:
@@ -125,7 +128,7 @@ def _as_test_transaction() -> Iterator[None]:
 
 
 def _skip_delays(ids: set[str], using: str) -> int:
-    """Make the delayed runs among these due, and return their number."""
+    """Remove the remaining delay of each delayed run in `ids`, and return how many runs were changed."""
     runs = WorkflowStatus.objects.using(using).filter(pk__in=ids, status=Status.DELAYED)
     delayed = list(runs.values_list("id", flat=True))
     return len(postpone(delayed, options=Options(delay=0), using=using).changed) if delayed else 0

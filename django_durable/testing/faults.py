@@ -38,7 +38,7 @@ SKIPPED = (
 
 
 class Hits:
-    """Counts how often the fault was injected."""
+    """Counts how many times `fail_step()` or `crash_at()` has injected its failure, in `count`."""
 
     def __init__(self) -> None:
         self.count = 0

@@ -105,7 +105,10 @@ def _cancel(ids: list[str], given: CommandInput) -> list[str]:
 
 
 def _record(event: str, ids: list[str], **details: object) -> list[str]:
-    """Add `event` to the activity log of these runs and return `ids`, for commands that add no entry."""
+    """Add `event` to the activity log of each run in `ids`, and return `ids`.
+
+    This is for admin commands whose underlying operation doesn't write to that log itself.
+    """
     entries, using = {each: {"event": event, **details} for each in ids}, routing.current()
     run_in_transaction(lambda: record_activity(entries, using), using)
     return ids
@@ -509,7 +512,10 @@ def describe_event(entry: Mapping[str, Any]) -> str:
 
 
 def explain_not_again(run: refusals.RunFacts, size: int, stored: str | None) -> str:
-    """Return why the run cannot be run again with arguments of this size, or "" if it can."""
+    """Return why the admin can't offer to run this run again with edited arguments, or "" if it can.
+
+    `stored` is the run's serialized arguments, or None if they are unavailable, and `size` is their length.
+    """
     if refusal := describe_refusal("again", run):
         return refusal
     if hides_arguments(_parse_arguments(stored)):

@@ -106,7 +106,7 @@ def list_ids_if_few(chosen: ChosenRuns, using: str) -> list[str] | None:
 
 
 def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> Handle:
-    """Enqueue the bulk change, preferably in a queue that a worker serves."""
+    """Enqueue a background run that applies `command` to the chosen runs, and return its handle."""
     using = routing.current()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     attributes = {"change": change, "command": command, "count": count, "by": given.by}
@@ -281,9 +281,9 @@ class ConfirmPage:
         return self._apply(given)
 
     def _has_counted_other_runs(self, from_step: int) -> bool:
-        """Return whether `from_step` would affect other runs than the confirmation page counted.
+        """Return whether the user changed the step number so that the command affects different runs.
 
-        That can happen if the user changed the step number before confirming.
+        The confirmation page counted the runs for one step number. `from_step` is the number submitted.
         """
         counted = FromStep(self.request.POST, prefix="counted")
         if not counted.is_valid() or counted.cleaned_data["from_step"] == from_step:

@@ -103,7 +103,10 @@ FURTHER = 20  # Each click on the link to older runs multiplies the time range b
 
 @dataclass(frozen=True, slots=True)
 class StatusTab:
-    """A link to the runs of a status or a label. `runs` is None if they were not counted."""
+    """A tab above the run list that filters it by a status, or by a state such as "Retrying".
+
+    `runs` is the count shown on the tab, or None if the runs were not counted.
+    """
 
     label: str
     tone: str
@@ -113,7 +116,10 @@ class StatusTab:
 
 
 class BoundedList(RowLinks):
-    """A change list that reuses the paginator's ids, because finding a rare value can take a long scan."""
+    """The ChangeList for runs, which limits how much of a large table is scanned.
+
+    It loads each page by the ids that the paginator found, so that a slow search isn't repeated.
+    """
 
     # These filters have their controls above the list, and not in the sidebar.
     own_parameters = (*RowLinks.own_parameters, "status", "since", COUNTS_VAR, *RANGE_FILTERS)
@@ -142,7 +148,7 @@ class BoundedList(RowLinks):
 
     @property
     def description(self) -> str:
-        """The filters in words, which show how the search term was understood."""
+        """A readable summary of the active filters, including how the search term was interpreted."""
         filters = {name: value for name, value in self.chosen.filters.items() if name != "since"}
         return ChosenRuns(filters, self.chosen.at).in_words(self.queryset.db)
 
@@ -196,7 +202,7 @@ class BoundedList(RowLinks):
 
     @property
     def hidden_fields(self) -> list[tuple[str, str]]:
-        """The parameters that the search form has to keep."""
+        """The (name, value) pairs for the search form's hidden inputs, which preserve the other filters."""
         shown = {"q", "since", *RANGE_FILTERS}
         return [(name, value) for name, value in self.params.items() if name not in shown]
 
@@ -206,20 +212,23 @@ class BoundedList(RowLinks):
 
     @property
     def scanned_back_to(self) -> SafeString | str:
-        """The creation time before which ended runs were not searched, or "" if no run is that old."""
+        """The rendered cutoff time of the search: finished runs created before it were not scanned.
+
+        This is "" if there is no cutoff, or if no run is older than it.
+        """
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return moment(self.since) if self.since and runs.filter(created_at__lt=self.since).exists() else ""
 
     @property
     def further_back(self) -> str:
-        """The query string of this list with a longer time range for ended runs."""
+        """The query string that repeats this search with an earlier cutoff, to find older finished runs."""
         at = self.chosen.at
         since = at - min(FURTHER * (at - (self.since or at)), at - datetime.fromtimestamp(0, UTC))
         return str(self.get_query_string({"since": since.isoformat()}))
 
 
 def _list_dropped(status: str | None) -> list[str]:
-    """Return the parameters that are not kept when the user chooses the tab of this status."""
+    """Return the names of the query parameters to omit from the link of the tab for `status`."""
     return [ORDER_VAR, COUNTS_VAR, "since", *(["error"] if status != Status.ERROR else [])]
 
 
@@ -271,7 +280,7 @@ class ListRows:
         return format_html(state, status_chip(label), self.gettext("Queue"), queue)
 
     def _render_context(self, run: Any) -> SafeString:
-        """Render the arguments, the priority, and links to the parent and to the run's rows."""
+        """Render a run's arguments and priority, with links to its parent and its related model instances."""
         parts = []
         if arguments := self._format_arguments(run):
             parts.append(format_html('<code title="{0}">{0}</code>', arguments))
@@ -288,7 +297,10 @@ class ListRows:
         return SafeString(f'<span class="durable-below durable-context">{" ".join(parts)}</span>')
 
     def _list_notes(self, run: Any, facts: RunFacts) -> list[str]:
-        """Render the run's undo state, whose undo or failure handler it is, and its progress."""
+        """Return HTML notes for a run's row: a badge for the state of its undo, and a progress bar.
+
+        If the run is itself an undo or a failure handler, a note links to the original run.
+        """
         notes = [undo_chip(facts), describe_follow_up(facts, self.links)]
         if run.status != Status.SUCCESS and (percent := read_percent(run)) is not None:
             bar = '<progress max="100" value="{0}" aria-label="{1}"></progress> {0} %'
@@ -369,7 +381,10 @@ class ListRows:
         return _shorten(", ".join(f"{name}={text}" for name, text in dict.fromkeys(given) if name))
 
     def _render_button(self, run: Any, facts: RunFacts) -> SafeString | str:
-        """Render the most likely next action. A command's view redirects back to this list."""
+        """Render the button in a run's row: review an approval request, retry, resume, start or cancel.
+
+        Return "" if the user can do none of these to the run.
+        """
         if (run.wait_topic or "").startswith(APPROVAL_TOPIC):
             return _render_link(self.links.run(run.pk), gettext("Review"), run)
         command = find_next_command(facts, self.commands) or self.commands.get("cancel")

@@ -136,7 +136,10 @@ class PublishedValues:
             wanted["key__lt"] = rows[0].key
 
     def read_pending(self) -> list[PublishedValue]:
-        """Return the pending messages, and the ignored arguments of later enqueues with the same id."""
+        """Return the messages that were sent to the run and that it hasn't received yet, newest first.
+
+        These include the arguments of later enqueue calls that were ignored because they reused the run's id.
+        """
         values = []
         # Ordered by id alone, PostgreSQL might walk the primary key through the messages of all runs.
         for row in self._select(Message, "payload", "-sent_at", "-id", consumed_step__isnull=True):
@@ -155,7 +158,10 @@ class PublishedValues:
         return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MAX_SHOWN]
 
     def _build_value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
-        """Build one value, redacted as the output of `step`, or as the run's input if `step` is None."""
+        """Prepare an event, stream entry or message for display, labelled `what` and dated `at`.
+
+        Its content is redacted like the output of `step`, or like the run's arguments if `step` is None.
+        """
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
         name = self.run.name
@@ -270,7 +276,10 @@ class RunPage:
 
     @cached_property
     def _current(self) -> History:
-        """The part of the history that explains the run's state: its failure, or else its latest calls."""
+        """The recorded steps around the one that made the run fail.
+
+        Without such a step, these are the first steps of a successful run, or the last steps of any other.
+        """
         start = self._failed_step or (1 if self.run.status == Status.SUCCESS else LAST_STEP)
         return History(self.run, self.using, around=start)
 

@@ -318,7 +318,10 @@ class ChosenRuns:
 
     @classmethod
     def limit_scan(cls, filters: dict[str, str], at: datetime, using: str) -> ChosenRuns:
-        """If no index can serve the filters, add `since` so that only the newest ended runs are scanned."""
+        """Return a ChosenRuns for `filters`, adding a `since` cutoff if they would scan too many runs.
+
+        The cutoff excludes old finished runs from searches that no index can serve.
+        """
         since = _find_scan_limit(filters, at, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
 
@@ -345,7 +348,10 @@ class ChosenRuns:
         return rows
 
     def _build_condition(self, name: str, value: str, using: str) -> Any:
-        """Return the condition of one filter. Among retrying runs, a search also covers the failing step."""
+        """Return the query condition for the URL filter `name=value`, or None if nothing can match.
+
+        In the list of retrying runs, a text search also matches the failing step's name or error class.
+        """
         condition = FILTERS[name].condition(value, self.at, using)
         if name == "since" and condition is not None:
             return condition | self.at_any_age

@@ -48,7 +48,7 @@ class RunListAdmin(ReadOnlyAdmin):
     change_list_template = "admin/durable/workflowstatus/change_list.html"
 
     def get_list_display(self, request: HttpRequest) -> Any:
-        """Show the time by which the list is sorted."""
+        """Return the columns, with "finished" instead of "created" if the list is sorted by finish time."""
         from django_durable.admin.runs.filters import is_sorted_by_end
 
         time = "finished" if is_sorted_by_end(request.GET.dict()) else "created"
@@ -79,9 +79,9 @@ class RunListAdmin(ReadOnlyAdmin):
     def changelist_view(
         self, request: HttpRequest, extra_context: dict[str, Any] | None = None
     ) -> HttpResponse:
-        """Add links to the commands that can be applied to all matching runs.
+        """Show the list of runs, with links that apply a command to all runs that match its filters.
 
-        A name such as `?status=failed` redirects to the value that the filters, tabs and commands use.
+        A URL with an alias of a status, such as `?status=failed`, redirects to the status's canonical value.
         """
         from django_durable.admin.runs.actions import COMMANDS
 

@@ -25,7 +25,10 @@ MAX_SHOWN = 20  # runs in a panel, and rows on the page of a run
 
 
 class RunsPanel:
-    """A mixin for a ModelAdmin that lists a row's latest runs on its page, for users who may view runs."""
+    """A mixin for a project's ModelAdmin that lists the latest runs about an object on its change page.
+
+    Only users who may view runs see the list.
+    """
 
     admin_site: AdminSite
 
@@ -52,7 +55,10 @@ def _may_view_runs(site: AdminSite, request: HttpRequest) -> bool:
 
 
 def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], using: str) -> dict[str, Any]:
-    """List a row's runs in one database. They have links if the site has pages for runs."""
+    """Return the template context that lists the latest runs about a model instance in one database.
+
+    `keys` identify the instance, as in "shop.order:7". Runs get links if `site` has an admin for them.
+    """
     links = Links(site.name) if site.is_registered(WorkflowStatus) else None
     with routing.DatabaseScope(using, pinned=True):
         # A project's own admin for runs may hide some of them.
@@ -80,7 +86,10 @@ def _build_panel(site: AdminSite, request: HttpRequest, keys: Sequence[str], usi
 
 
 def link_to_row(site: AdminSite, request: HttpRequest, key: str) -> str:
-    """Render a link to a row's page if the row exists and the user may view it, or else return its key."""
+    """Render a link to the admin page of the model instance with a key such as "shop.order:7".
+
+    Return the plain key if the instance doesn't exist or the user may not view it.
+    """
     model, pk = parse_row_key(key) or (None, "")
     if model is None or not site.is_registered(model):
         return key

@@ -67,9 +67,10 @@ def has_argument(name: str, value: str) -> Q:
 
 
 def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
-    """Build a condition on a run's input: `in_message` for an adapter's tasks, and `in_call` for other runs.
+    """Build a query condition that searches the stored arguments of runs.
 
-    The input must also contain `text`. That test is cheap, and rules out most runs.
+    For the tasks of an adapter such as Celery's, `in_message(args, kwargs)` builds the condition. Other runs
+    must match `in_call`. The arguments must also contain `text`, a cheap test that rules out most runs.
     """
     messages = [
         When(

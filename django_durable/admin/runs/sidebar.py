@@ -23,7 +23,7 @@ INTERNAL = ("celery.", "django_durable.", "durable.")  # how the names of built-
 
 
 class RunFilter(admin.SimpleListFilter):
-    """Offers the choices of a filter. BoundedList applies the filter, and accepts other values too."""
+    """A sidebar filter of the run list that only displays choices. BoundedList does the filtering."""
 
     offered: Callable[[HttpRequest], Iterable[tuple[str, Any]]] | None = None
 

@@ -88,7 +88,7 @@ class StepRow:
 
     @property
     def failures(self) -> int:
-        """The number of failed attempts. The last attempt of a finished step is not in `retries`."""
+        """The number of the step's attempts that failed, including the last one if the step itself failed."""
         return max(self.retries.failures if self.retries else 0, self.attempts - (self.failure is None))
 
     @property
@@ -120,7 +120,10 @@ class StepPage:
 
 
 def find_position(history: History, number: int) -> int:
-    """Return the index of the first call at or after step `number`. A child's result belongs to its call."""
+    """Return the index in `history.calls` of the first call at or after step `number`.
+
+    If that step recorded a child run's result, return the index of the call that started the child.
+    """
     for position, call in enumerate(history.calls):
         if call.record is not None and call.record.step == number:
             return position
@@ -134,7 +137,10 @@ def find_start_near(history: History, number: int) -> int:
 
 
 class Steps:
-    """Builds the rows for some calls of a history. Only these calls have their payloads loaded."""
+    """Builds the timeline rows for a run's steps, sleeps, waits and children, one page at a time.
+
+    Stored results and errors are loaded only for the rows that are shown.
+    """
 
     def __init__(self, history: History, links: Links, *, with_payloads: bool) -> None:
         self.history, self.run = history, history.run
@@ -312,7 +318,10 @@ class Steps:
         return what if waits_for == kind else None
 
     def _build_last_row(self, rows: list[StepRow]) -> StepRow | None:
-        """Return a row for what the run has done since its last record, or None if no extra row is needed."""
+        """Return a final timeline row, such as "Running" or "Queued", for the time since the last record.
+
+        Return None if the timeline needs no such row.
+        """
         history, status = self.history, self.run.status
         begin = history.last_progress
         detail = self._find_awaited("message") or self._find_awaited("event") or ""

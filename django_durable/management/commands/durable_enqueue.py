@@ -133,7 +133,10 @@ def _list_annotated_types(function: Callable[..., Any], name: str) -> set[str]:
 
 
 def _find_surprise(name: str, text: str, value: Any) -> str | None:
-    """Return a warning if `text` was read as a value that the user probably didn't mean."""
+    """Return a warning if the command-line argument `name=text` was probably parsed in an unintended way.
+
+    For example, `True` isn't JSON, so its parsed `value` is a string. Return None if nothing looks wrong.
+    """
     if text in PYTHON_CONSTANTS:
         return f"passes the string {text!r}; did you mean {name}={PYTHON_CONSTANTS[text]}?"
     if value == text and text.lstrip().startswith(("[", "{", '"')):

@@ -149,10 +149,10 @@ class Command(DurableCommand):
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:
-    """Keep the runs that workers of this app version could execute, undo or handle the failure of.
+    """Narrow `runs` to those for which a worker of this process's app version might execute code.
 
-    Workers with a version never take a run of another version. They do take its undo and its failure handler,
-    unless that version still has a worker.
+    A run of another version is included only if that version has no live worker left, and the run may need an
+    undo or a failure handler. If no app version is set, return all of `runs`.
     """
     if not (version := settings().app_version):
         return runs

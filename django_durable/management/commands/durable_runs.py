@@ -191,7 +191,10 @@ def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]
 
 
 def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:
-    """Say how many of the runs are left out, and why. `late` runs have changed since they were selected."""
+    """Return text that says how many selected runs the command skips and why, or "" if it skips none.
+
+    `late` is the number of runs that were skipped because they changed after they were selected.
+    """
     others = {"not found": chosen.missing, "changed in the meantime": late}
     parts = [
         refusals.summarize(chosen.refused),
