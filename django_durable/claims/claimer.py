@@ -96,7 +96,7 @@ class QueueHints:
 
 @dataclass(slots=True)
 class ClaimRequest:
-    """What one claim is asked to do. See `Claimer.claim`."""
+    """The arguments of one call to `Claimer.claim()`, such as how many runs to claim."""
 
     slots: int  # including those that it claims ahead
     is_ahead: bool = False
@@ -177,7 +177,11 @@ class Claimer:
         return found
 
     def _record_work(self, queues: Sequence[str], rows: Rows, horizon: float | None) -> set[str]:
-        """Update each queue's hints and cursors from a poll's rows. Return the queues that have work."""
+        """Return the queues in which a poll found queued runs, or suspended runs that are due.
+
+        `rows` is the poll's result. Also remember each queue's limits and when its next suspended run is due.
+        `horizon` is how many seconds ahead the poll looked, or None if it had no such bound.
+        """
         found = set()
         for queue in queues:
             self.hints[queue].has_woken = False
@@ -198,7 +202,10 @@ class Claimer:
         return found
 
     def expect_work(self, queue: str) -> None:
-        """Make the next claim look for runs that have woken or arrived since the last poll."""
+        """Make this queue's next claim check for suspended runs that are due and for newly queued runs.
+
+        Otherwise the claim would rely on what the last poll found.
+        """
         self.hints[queue].has_woken = True
         self.cursors.expire_poll(queue)
 
@@ -298,11 +305,12 @@ class Claimer:
         return result
 
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
-        """Choose whether the claim reads from the front of the queue or from remembered positions (cursors).
+        """Return (reader, poll results), where the reader fetches the queued runs for this claim.
 
-        Return the reader and a list. If the claim is sent with a batch of writes (`with_batch`), a poll for
-        newly queued runs may be sent too, and the list then receives its results for the next claim.
-        Otherwise the list stays empty.
+        The reader starts at the front of the queue, or at remembered positions (cursors). If the claim is
+        sent together with the worker's pending writes (`with_batch`), a poll for newly queued runs may be
+        added too. Its results are filled in when the claim is sent. Without such a poll, they are an empty
+        list.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
@@ -446,7 +454,11 @@ class Claimer:
         return result
 
     def _commits_by_itself(self) -> bool:
-        """Return whether a claim can commit within its round trip, without an atomic() block around it."""
+        """Return whether a claim's statements can be sent and committed at once, without atomic().
+
+        They can't if a transaction is already open, if the connection can't send statements together, or if a
+        signal receiver has to see the claimed runs before they are committed.
+        """
         connection = connections[self.using]
         is_open = connection.in_atomic_block or not connection.get_autocommit()
         return not is_open and statements.sends_together(self.using) and not has_claim_receivers()

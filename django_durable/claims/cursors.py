@@ -104,7 +104,10 @@ class CursorSwitch:
         raise NotImplementedError
 
     def reset(self, paused: tuple[str, ...]) -> None:
-        """Drop all cursors, because the worker may now start runs that were skipped before."""
+        """Forget all remembered read positions, because the worker may now start runs that it skipped.
+
+        `paused` has the names of the workflows that are paused from now on.
+        """
         self.paused = paused
         self._needed_for_pause.clear()
         self.forget()
@@ -153,9 +156,10 @@ class CursorSwitch:
         return (is_needed or settings().cursors == "always") and self.is_allowed_for(queue)
 
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
-        """Turn cursors on for these queues if there are many dead rows that vacuum can't remove.
+        """Make reads of these queues start at remembered positions (cursors) if vacuum is far behind.
 
-        Also turn them off for any queue that has not needed them for KEEP_FOR seconds.
+        That is so if the table has many `dead_rows` and an old transaction (`horizon_age`) keeps vacuum from
+        removing them. A queue that has not needed its cursors for KEEP_FOR seconds loses them.
         """
         now = time.monotonic()
         if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
@@ -193,9 +197,10 @@ class TimerCursors(CursorSwitch):
             self._cursors.pop(queue, None)
 
     def begin_read(self, queues: Iterable[str]) -> float | None:
-        """Note that a read of due times begins, and drop the cursors if it is time to read from the front.
+        """Prepare to query these queues' timers, and return how many seconds ahead the query should look.
 
-        Return how many seconds into the future to read, or None if none of the queues uses cursors.
+        Return None, meaning no bound, if none of the queues uses a remembered read position (a cursor). The
+        cursors are dropped periodically, so that the query also finds any timers that they have passed.
         """
         now = time.monotonic()
         self._read_at = now
@@ -212,10 +217,10 @@ class TimerCursors(CursorSwitch):
         return None if cursor is None or not self.is_used_for(queue) else time.monotonic() - cursor
 
     def advance(self, queue: str, due_in: float | None) -> None:
-        """Move the cursor to shortly before the last read, or before the oldest overdue timer that it found.
+        """Remember the time from which the next query for this queue's due timers should search.
 
-        `due_in` is the seconds until the first timer is due: negative if it is overdue, None if there is
-        none.
+        That is shortly before the last query ran, or before the oldest overdue timer that it found. `due_in`
+        is the seconds until the first timer is due: negative if it is overdue, None if there is none.
         """
         if self.is_used_for(queue):
             overdue_by = max(-(due_in or 0.0), 0.0)
@@ -223,10 +228,11 @@ class TimerCursors(CursorSwitch):
 
 
 class Cursors(CursorSwitch):
-    """Keeps the cursors of all queues for one claimer, and drops them on a reconnect.
+    """Remembers where one worker's claims should start reading each queue, so that they skip dead rows.
 
-    All queues share the snapshot of the last poll. A queue that gets cursors later misses nothing, because
-    its full pass runs after that snapshot.
+    These positions (cursors) are dropped on a reconnect. One poll finds the runs that have arrived in any
+    queue since the previous poll's snapshot. A queue that gets cursors later misses nothing, because it is
+    scanned in full after that snapshot.
     """
 
     def __init__(self, using: str) -> None:
@@ -243,9 +249,11 @@ class Cursors(CursorSwitch):
         self._polled_at: dict[str, float] = {}
 
     def record_listing(self, queue: str, groups: int) -> None:
-        """Record how many groups a claim had to list. Turn cursors on if two claims in a row listed many.
+        """Record how many groups of runs (partitions or limit keys) a claim had to look up in this queue.
 
-        A fair queue lists its groups once per round, which costs less than keeping a cursor for each.
+        If two claims in a row looked up many, start remembering each group's position (its cursor) to save
+        that work. One such claim isn't enough: a fair queue looks up its groups once per round of turns,
+        which costs less than keeping a cursor for each.
         """
         if min(groups, self._last_listing.get(queue, 0)) >= MANY_GROUPS:
             self._needed_until[queue] = time.monotonic() + KEEP_FOR
@@ -301,9 +309,10 @@ class Cursors(CursorSwitch):
         self._polled_at.pop(queue, None)
 
     def load(self, queue: str, limits: QueueLimits, *, has_limited_keys: bool) -> QueueCursors | None:
-        """Bring the queue's cursors up to date, rebuilding them if necessary, and return them.
+        """Update and return the remembered positions (cursors) at which a claim should read this queue.
 
-        Return None if the queue should be read from the front. A paused queue gets an empty set of cursors.
+        This may scan the whole queue to rebuild them. Return None if the claim should read from the front
+        instead. A paused queue gets an empty set of cursors.
         """
         self._poll_unless_fresh(queue)
         # Groups need planned claims, which are slower. A pause must not cause them for unrelated limits.

@@ -191,9 +191,10 @@ class LimitedClaim:
             self.planner.read_group(seek.group, rows, len(rows) < seek.limit)
 
     def _count(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> None:
-        """Count the usage of the limit keys and partitions not seen before, and tell the planner.
+        """Count the usage of limit keys and partitions that are new to this claim, for the planner.
 
-        Call this before the planner gets their rows.
+        Call this before giving the planner any runs with those keys or partitions, so that it knows their
+        capacity.
         """
         found_limits = self.counter.read(keys, partitions)
         if found_limits:

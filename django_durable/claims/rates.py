@@ -85,7 +85,10 @@ class OldestWaiters:
         return self._ids.get((key, using), 0) if time.monotonic() < self._expires else 0
 
     def dump(self, keys: Iterable[str], using: str) -> str:
-        """Return a JSON object with the lowest possible waiter id of each key, where it is known."""
+        """Return JSON that maps limit keys to the `RateWaiter` id from which to search for waiting steps.
+
+        It is passed to queries so that they skip dead rows. Keys with no remembered id are left out.
+        """
         return json.dumps({key: self.get(key, using) for key in keys if (key, using) in self._ids})
 
     def record(self, key: str, oldest: int, using: str) -> None:

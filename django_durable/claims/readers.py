@@ -54,9 +54,10 @@ _position = attrgetter("rank", "line")
 
 
 class Window(NamedTuple):
-    """A batch of rows in queue order.
+    """The result of one read of a queue: a batch of queued runs, in queue order.
 
-    `ended` means that no row follows. `reached` is where the scan stopped, if it went past the last row.
+    `ended` means that no run follows them. `reached` is the queue position at which the read stopped, if it
+    skipped further runs after the last one in `rows`.
     """
 
     rows: list[Candidate]
@@ -155,10 +156,11 @@ class CursorReader:
         self._cursors_read = 0
 
     def take_first(self, slots: int) -> list[Run] | None:
-        """Claim and return the first runs after the cursor, or None if the planner has to choose the runs.
+        """Claim and return up to `slots` runs in queue order, starting at the remembered read position.
 
-        The statement reads runs of only one priority, so a queue with several needs a plan. With
-        `rank_by_rank`, it takes the highest priority instead, and leaves the rest to later claims.
+        Return None if the planner has to choose the runs instead, as when the queue has runs of several
+        priorities. With `rank_by_rank`, such a queue needs no planner: this claims runs of the highest
+        priority, and leaves the rest to later claims.
         """
         if not self.cursors:
             return []
@@ -171,9 +173,9 @@ class CursorReader:
         return runs or None
 
     def prefetch(self, slots: int) -> None:
-        """Add the query for the rows after the first cursors to the claim's next round trip.
+        """Request the first batch of queued runs along with the claim's next queries, to save a round trip.
 
-        Do nothing for a fair queue with few groups, which is read group by group instead.
+        Do nothing for a fair queue with few groups of runs, which is read group by group instead.
         """
         if not self._compares_all_groups:
             most, size = _size_window(window_size(slots), 0)
@@ -227,9 +229,10 @@ class CursorReader:
             self.cursors.advance(cursor, seen, gone)
 
     def _build_filter(self, planner: Planner) -> Callable[[str], bool]:
-        """Return a function that says whether the planner excludes all rows of a group.
+        """Return a function that, given a group's name, says whether to skip all of its queued runs.
 
-        It always returns False if the queue has no separate cursors for its groups.
+        They are skipped if the planner has ruled out the group, its limit key or its partition. Nothing is
+        skipped unless a read position (cursor) is kept for each group.
         """
         if not self.cursors.by_group:
             return lambda group: False
@@ -266,18 +269,20 @@ Reader = FrontReader | CursorReader
 
 
 def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list[str]:
-    """Return the limit keys whose rows to skip when reading from these cursors.
+    """Return the limit keys whose runs a query must filter out when it reads from these cursors.
 
-    The list is empty unless one of their groups is a partition, since no other group mixes limit keys.
+    Each cursor reads one group of runs. Only a partition's group can contain several limit keys, so the list
+    is empty unless a cursor reads a partition.
     """
     has_partition = any(get_group_partition(cursor.group) is not None for cursor in cursors)
     return planner.exclusions.keys if has_partition else []
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return the size of a claim's next read, as (number of cursors, rows to read from the earliest cursor).
+    """Return (how many cursors to read from, how many runs to read from the first) for a claim's next query.
 
-    `window` is the number of rows that the planner asks for, and `windows` the number of reads so far.
+    A cursor is a remembered position in the queue. `window` is the number of runs that the planner asks for,
+    and `windows` is the number of batches that the claim has already read.
     """
     slots = (window >> windows) // FIRST_WINDOW  # the inverse of window_size()
     # A plan takes few rows per group, so the number of cursors grows faster than the number of rows.

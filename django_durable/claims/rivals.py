@@ -46,7 +46,10 @@ class Allowance:
 
 
 class Charge(NamedTuple):
-    """How long a key's capacity was reserved for these runs of other queues."""
+    """The seconds for which a limit key's capacity was left free for runs of other queues (`rivals`).
+
+    If those runs still haven't started, the time is deducted from their queue's `Allowance`.
+    """
 
     rivals: list[Rival]
     seconds: float
@@ -76,7 +79,10 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Reset the state for a new claim, and note how long the last one left capacity to other queues."""
+        """Forget the competing runs of other queues that the previous claim found, before a new claim.
+
+        If it left a limit key's capacity free for them, note for how long, because that time is limited.
+        """
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
         seconds = min(now - self._claimed_at, PATIENCE / 5)

@@ -89,9 +89,10 @@ class ClaimNumbers:
         self._is_usable = False  # whether the sequence always increases, and this role may read pg_locks
 
     def forget_if_unreliable(self) -> None:
-        """Forget where counts of runs in flight can start, if the connection is new or inside atomic().
+        """Discard the lower bounds that speed up counting runs in progress, if they may be wrong.
 
-        A rollback of the atomic() block could put a finished run back in flight.
+        They may be wrong on a new connection, and inside atomic(), where a rollback could put a finished run
+        back in progress.
         """
         connection = get_driver_connection(self.using)
         if connections[self.using].in_atomic_block or connection is not self._connection:
@@ -146,9 +147,10 @@ class OldestInFlight:
         self._in_progress: AbstractSet[str] = frozenset()
 
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
-        """Record the sequence's `last` number, and the transactions that drew numbers and are still open.
+        """Record how far the sequence that numbers claimed runs has advanced, so that counts can skip more.
 
-        Once those have ended, no new run can appear with a number up to `last`.
+        `last` is the last number that it gave out. `in_progress` has the open transactions that have used the
+        sequence. Once those have ended, no newly claimed run can appear with a number up to `last`.
         """
         if self._in_progress.isdisjoint(in_progress):
             self._over = self.last
@@ -163,14 +165,15 @@ class OldestInFlight:
 
     @property
     def buckets(self) -> Collection[str]:
-        """The queues and limit keys for which a lowest claim number has been recorded."""
+        """The queues and limit keys for which counts of runs in progress have a remembered starting point."""
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
-        """Record the claim number from which to next count the runs in flight of this queue or limit key.
+        """Remember where the next count of runs in progress can start for this queue or limit key.
 
-        `first` is the lowest claim number that a count found, if any. That count must have started at
-        `get(bucket)`, and after the last poll.
+        Runs are numbered as they are claimed. `first` is the lowest number that the latest count found, or
+        None if it found no run. That count must have started at `get(bucket)`, and after the last
+        `record_poll()`.
         """
         if bucket not in self._oldest and len(self._oldest) >= MAX_BUCKETS:
             self._oldest.clear()
@@ -198,7 +201,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
 
 
 def _likely_first(keys: list[str]) -> list[str]:
-    """Return at most MAX_LIMITS of the keys, preferring those that sort first."""
+    """Return these limit keys, or only the first MAX_LIMITS in sorted order if there are more."""
     return keys if len(keys) <= MAX_LIMITS else sorted(keys)[:MAX_LIMITS]
 
 
@@ -268,9 +271,9 @@ class UsageCounter:
 
     @property
     def has_rates(self) -> bool:
-        """Whether the queue, its partitions or a limit key seen so far may have a rate limit.
+        """Whether a rate limit may apply to the queue, its partitions or a limit key that this claim has met.
 
-        A key that was marked as full without reading its limit is assumed to have one.
+        If the claim knows only that a key has no capacity left, but not why, it assumes a rate limit.
         """
         of_keys = any(key.counts_starts or key is FULL_KEY for key in self.usage.keys.values())
         return of_keys or bool(self.limits.rate_limit or self.limits.partition_rate_limit)
@@ -322,9 +325,10 @@ class UsageCounter:
         }
 
     def recount_keys(self, wanted: Mapping[str, int], elsewhere: AbstractSet[str]) -> bool:
-        """Count the keys again under their locks, and return whether the `wanted` runs still fit.
+        """Count the usage of locked limit keys again, and return whether the planned runs may still start.
 
-        The keys in `elsewhere` are locked by other claims, and are treated as full.
+        `wanted` maps each limit key to its number of planned runs. The keys in `elsewhere` are locked by
+        other claims, and are treated as having no capacity.
         """
         keys = self.usage.keys
         before = {key: keys.pop(key) for key in wanted}
@@ -390,7 +394,10 @@ class UsageCounter:
         return key in self.usage.keys and self.usage.keys[key].free <= 0
 
     def _learn_full_keys(self) -> bool:
-        """Fetch all full limit keys, at most once per claim; return whether it found any."""
+        """Fetch all limit keys that have no capacity left, and return whether any were found.
+
+        Later calls during the same claim fetch nothing and return False.
+        """
         if self._knows_full_keys:
             return False
         self._knows_full_keys = True
@@ -450,9 +457,10 @@ class UsageCounter:
         }
 
     def _learn_full_partitions(self) -> bool:
-        """Fetch the list of all full partitions once the claim has met many. Return whether it was fetched.
+        """Fetch all partitions that are at their concurrency limit, so that the claim can skip their runs.
 
-        This happens at most once per claim, and not at all if every partition is already counted.
+        Return whether they were fetched. That happens at most once per claim, after it has come across many
+        such partitions, and not at all if every partition is already counted.
         """
         if self._knows_full_partitions or self._by_partition is not None or not self.limits.counts_in_flight:
             return False

@@ -137,7 +137,11 @@ def _name(call: PlainCall, workflow: str) -> list[tuple[str, Any]]:
 
 
 def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict[str, Any]:
-    """Redact the arguments whose names are known, as if they had all been passed by keyword."""
+    """Pass a call's arguments to the project's redaction function by name; return {name: redacted value}.
+
+    This lets a function that hides keyword arguments also hide those that were passed by position. Positional
+    arguments are left out if the workflow's parameters are unknown.
+    """
     args = call.args if isinstance(call.args, list) and list_parameters(workflow) is not None else []
     named = dict(_name(PlainCall(args, call.kwargs if isinstance(call.kwargs, dict) else {}), workflow))
     # A function may index the positional arguments, or it may reject a call that passes them twice.
@@ -160,7 +164,11 @@ def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict
 
 
 def _choose(original: Any, first: Any, second: Any) -> Any:
-    """Combine two redactions of a value, so that neither reveals what the other hides."""
+    """Return what to display for an argument, given its `original` value and two redacted versions of it.
+
+    Use the version that differs from the original, if any. If they differ from it in different ways, return
+    HIDDEN, so that neither reveals what the other hides.
+    """
     if first == original:
         return second
     return first if second in (original, first) else HIDDEN

@@ -51,7 +51,7 @@ def unrecovered_runs(using: str) -> list[Violation]:
 
 
 def parameters() -> dict[str, Any]:
-    """Return the SQL parameters of the checks."""
+    """Return the parameters of the SQL queries that look for runs which violate an invariant."""
     return {
         "most": MAX_NAMED,
         "patience": settings().lease * LEASES_TO_RECOVER,

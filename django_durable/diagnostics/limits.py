@@ -41,7 +41,10 @@ class Scope(NamedTuple):
 
 
 class FullLimits:
-    """Finds the full limits of one queue, its partitions and the limit keys of its runs."""
+    """Explains which concurrency or rate limits have been reached and keep runs of one queue from starting.
+
+    It checks the limits of the queue, of its partitions and of the runs' limit keys.
+    """
 
     def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
         """Count the usage of every limit that applies to these runs, as an idle worker's claim would."""
@@ -68,7 +71,10 @@ class FullLimits:
             yield from self._once("key", key, lambda: self._explain_key(key, run.clock))
 
     def _once(self, kind: str, name: str | None, find: Callable[[], Iterator[Reason]]) -> list[Reason]:
-        """Return the reasons why one limit keeps runs waiting. `find` computes them, once per limit."""
+        """Return the cached reasons why a queue, partition or limit key has no capacity for more runs.
+
+        The first call for each `kind` and `name` gets them from `find()`.
+        """
         if (kind, name) not in self._reasons:
             self._reasons[kind, name] = list(find())
         return self._reasons[kind, name]

@@ -232,9 +232,10 @@ def check_edited(edited: Any, stored: Any) -> None:
 
 
 def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
-    """Yield (type tag, protected data) for each serialized value in the JSON that is not of a plain type.
+    """Yield (type tag, fixed part) for each serialized object in this JSON that an edit may not introduce.
 
-    The protected data is what an edit must not change, such as a dataclass's import path.
+    Those are the objects whose tag is not in PLAIN_TAGS. The fixed part is what a user who edits a run's
+    arguments must not change, such as a dataclass's import path.
     """
     waiting = [value]
     while waiting:

@@ -106,7 +106,10 @@ class Reason:
         return _("No action needed.")
 
     def with_cause(self, run: str, because: tuple[Reason, ...]) -> Reason:
-        """Return a copy that lists the awaited `run` first, with the reasons why that run waits."""
+        """Return a copy of this reason that also says why `run`, one of the awaited runs, is itself waiting.
+
+        The copy has that run's id first in `runs`, and that run's own reasons in `because`.
+        """
         return replace(self, runs=(run, *(other for other in self.runs if other != run)), because=because)
 
     def __str__(self) -> str:
@@ -171,7 +174,10 @@ def describe_crashes(claims: int, last_event: object) -> str:
 
 
 class AbleWorkers:
-    """A snapshot of the registered workers, and of which ones hold a valid lease."""
+    """Finds the live workers that could execute a run, or explains why there are none.
+
+    The registered workers are read once, when the instance is created.
+    """
 
     def __init__(self, using: str) -> None:
         self.using = using

@@ -128,7 +128,10 @@ def queues_at_work(
 
 
 class FailureGroup(NamedTuple):
-    """The failures of one workflow with one cause. `last` and `ago` are the latest one's id and age."""
+    """The failed runs of one workflow that have the same error.
+
+    `times` is their number, `last` is the id of the latest one, and `ago` is how long ago it failed.
+    """
 
     workflow: str
     error: str | None

@@ -62,9 +62,10 @@ EXPLAINING_FIELDS = (
 
 
 def _is_deferred_for_code(run: Any) -> bool:
-    """Return whether the run was delayed because a worker's code for it was missing or didn't fit.
+    """Return whether a worker delayed the run because its workflow's code was missing or incompatible.
 
-    Such a run has kept its queue position, and has an error that doesn't come from a failed attempt.
+    Such a run is recognized by having kept its queue position, and by an error that doesn't come from a
+    failed attempt.
     """
     if run.seq is None or not run.error:
         return False
@@ -112,7 +113,10 @@ def why_delayed(run: Any) -> Reason:
 
 
 def is_held(run: Any) -> bool:
-    """Return whether the run is delayed until earlier runs with its key stop, not until a set time."""
+    """Return whether the run is waiting for its turn among runs that must execute one at a time.
+
+    Such a run is stored as delayed, with the marker HELD_UNTIL in place of a real time.
+    """
     return run.delay_until is not None and aware(run.delay_until) == HELD_UNTIL
 
 
@@ -176,7 +180,10 @@ def why_suspended(run: Any, using: str) -> Reason:
 
 
 def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
-    """Return the reason `sleep`, adding the progress of in_batches() if the run is between batches."""
+    """Return `sleep`, the explanation of a sleeping run, with the progress of its in_batches() loop added.
+
+    Return it unchanged unless the run is pausing between two batches.
+    """
     records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=CURSOR)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
     if (record := records.exclude(Exists(outcome)).first()) is None:
@@ -217,7 +224,10 @@ def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
 
 
 def _explain_event(rest: str, run: Any, using: str) -> Reason:
-    """Explain a wait for an event. `rest` has the publisher's id and the key, which may contain spaces."""
+    """Return the `Reason` for a run that is waiting for another run to publish an event.
+
+    `rest` is "<id of the publishing run> <event key>". Both parts may contain spaces.
+    """
     words = rest.split(" ")
     ids = [" ".join(words[:count]) for count in range(1, min(len(words), MAX_SPACES))]
     found = WorkflowStatus.objects.using(using).filter(pk__in=ids).values_list("pk", flat=True).first()
@@ -419,7 +429,10 @@ class WhyWaiting:
         return found if of_workers is None else [*found, of_workers]
 
     def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
-        """Yield how many runs are ahead of this one, or that the next claim would take it."""
+        """Yield a `Reason` that says how many runs are queued ahead of this one, or that it starts next.
+
+        With `is_held`, something else blocks the run, so it is never reported as starting next.
+        """
         paused = list_paused_names(self.pauses)
         if not is_held and run.pk in _next_to_start(run.queue, paused, self.using):
             yield self._next(run)
@@ -447,7 +460,10 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _add_cause(self, wait: Reason) -> Reason:
-        """Return `wait`, adding why the first of the awaited runs that is itself waiting can't continue."""
+        """Extend `wait`, a reason that says a run waits for other runs, with why one of those is waiting.
+
+        The oldest awaited run that is itself waiting is used. Return `wait` unchanged if there is none.
+        """
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
         others = _readable(WorkflowStatus.objects.using(self.using).filter(pk__in=wait.runs))

@@ -41,9 +41,10 @@ class ScheduleTimes(NamedTuple):
     now: datetime
 
     def is_ahead(self) -> bool:
-        """Return whether `next_at` is too far in the future, as it is after the clock was set back.
+        """Return whether the schedule's next due time is too late, as after the clock was set back.
 
-        That is so if waiting for it would skip an occurrence that is more than SMALL_CORRECTION from now.
+        That is so if waiting until `next_at` would skip an occurrence that is more than SMALL_CORRECTION from
+        now.
         """
         try:
             times = build_times(self.cron, self.interval, self.zone, self.origin)

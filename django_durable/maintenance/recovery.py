@@ -49,7 +49,10 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(slots=True)
 class Recovered:
-    """The result of one recovery pass. Executors whose runs are locked are `left` for the next pass."""
+    """The lost workers that one recovery pass handled, and the runs that it requeued or quarantined.
+
+    `left` has the ids of the workers that must wait for the next pass, because their runs were locked.
+    """
 
     executors: list[UUID] = field(default_factory=list)
     left: set[UUID] = field(default_factory=set)
@@ -197,7 +200,11 @@ class Recovery:
         return len(rows) >= self.batch
 
     def _expired_orphans(self, found: list[UUID]) -> list[UUID]:
-        """Return those of the `found` executor ids that have owned runs without a row for a lease period."""
+        """Return the ids of unregistered workers that should now be treated as lost.
+
+        `found` has the ids of the workers that own runs but have no `Executor` row. Each counts as lost once
+        it has been seen in that state for a whole lease period.
+        """
         now = self.clock()
         self._orphans = {orphan: self._orphans.get(orphan, now) for orphan in found}
         return [orphan for orphan, since in self._orphans.items() if now - since >= self.lease]

@@ -80,7 +80,11 @@ class Pruner:
         self._reported: set[str] = set()  # foreign keys
 
     def list_rules(self) -> list[Rule]:
-        """Return a rule for each status with a retention period, and each `keep` option that runs have."""
+        """Return the retention rules that say which finished runs to delete.
+
+        There is one for each status that has a retention period, and one for each distinct period that stored
+        runs were given with the option `keep`.
+        """
         periods = statements.fetch("select_keep_periods", {}, self.using) if self.applies_keep else []
         rules = [Rule(status, age) for status, age in self.ages.items()]
         return rules + [
@@ -109,8 +113,8 @@ class Pruner:
     def _begin_pass(self, rule: Rule) -> datetime | None:
         """Return the completion time from which to search for runs to delete, or None if there are none.
 
-        A pass has to skip the older runs that are kept. If there are many, it continues where the last one
-        ended, and only an occasional full pass checks whether they can be deleted by now.
+        Some old runs can't be deleted yet, and each search would have to read past them. If there are many,
+        the search starts where the previous one ended, and only occasionally starts over to check them again.
         """
         params = {"status": rule.status, "age": rule.age, "resume_at": self._cutoffs.get(rule), "many": BATCH}
         ((start, cutoff),) = statements.fetch("select_pruning_range", params, self.using)
@@ -118,9 +122,9 @@ class Pruner:
         return start.replace(tzinfo=UTC) if start else None
 
     def _prune(self, rule: Rule, after: datetime) -> tuple[int, datetime | None]:
-        """Delete one batch of runs; return their number and, if more may be left, the time to continue at.
+        """Delete a batch of the runs that are too old under `rule`, searching from completion time `after`.
 
-        The next batch starts at that time, so it skips the older runs that are kept.
+        Return (number deleted, `after` for the next batch). The latter is None if no runs are left to check.
         """
         params = {"status": rule.status, "age": rule.age, "after": after, "batch": self.batch}
         statement = "lock_runs_past_keep" if rule.is_keep else "lock_old_runs"

@@ -54,7 +54,7 @@ def cancel_overdue(
 def _cancel(
     verb: str, statement: str, reason: str, using: str, batch: int, lookback: float | None
 ) -> dict[str, str]:
-    """Cancel one batch of runs, and return their workflow names by id."""
+    """Cancel up to `batch` overdue runs with the named SQL statement. Return {run id: workflow name}."""
     params = {"batch": batch, "lookback": lookback, "error": describe(WorkflowCancelled("", reason))}
 
     def cancel(refused: list[str]) -> dict[str, str]:

@@ -22,7 +22,10 @@ class OldestTurns:
         self.server: int | None = None  # The positions are void on another, which may have lost commits.
 
     def read(self) -> dict[str, int]:
-        """Map each key to the lowest `Turn.position` that its runs may have, so that queries start there."""
+        """Return the lowest possible place in line (`Turn.position`) for each key of ordered runs.
+
+        `pass_turns()` searches for a key's next run from there, which skips the dead rows of earlier runs.
+        """
         numbers = self._numbers
         numbers.forget_if_unreliable()
         if poll := numbers.build_poll():

@@ -9,9 +9,10 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 
 
 def move_follow_ups(using: str) -> int:
-    """Reassign a batch of undo and failure-handler runs whose app version has lost or regained its workers.
+    """Change the app version of a batch of runs that undo steps or call failure handlers; return how many.
 
-    Return how many were changed.
+    Such a run belongs on the version of the run that caused it. It is moved off that version when no worker
+    has it, so that it isn't stuck, and moved back when a worker has it again.
     """
     moved = statements.change("update_follow_up_versions", {"undo": UNDO_WORKFLOW, "batch": BATCH}, using)
     if moved:

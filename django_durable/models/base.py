@@ -47,11 +47,10 @@ M = TypeVar("M", bound=Settable)
 
 
 class PinnedQuerySet(models.QuerySet[M]):
-    """A queryset that notifies the workers of updates and deletes, and obeys a pinned `DatabaseScope`.
+    """A queryset that notifies the workers when it updates or deletes rows.
 
-    Inside such a scope, it uses the scope's database instead of asking the routers.
-
-    Django's forms use it for their uniqueness checks.
+    If an enclosing `DatabaseScope` has pinned a database, queries go there instead of where the routers say.
+    That includes the uniqueness checks of Django's forms.
     """
 
     @property
@@ -81,7 +80,10 @@ class SettableQuerySet(PinnedQuerySet[M]):
 
     @property
     def here(self) -> Self:
-        """This queryset on the package's current database, unless `using()` chose another."""
+        """This queryset, bound to the database that django_durable is currently using.
+
+        A database that the caller chose with `using()` is kept.
+        """
         return self if compat.get_explicit_database(self) else self.using(routing.current())
 
     def upsert(self, key: str, given: Mapping[str, Any]) -> M:

@@ -50,9 +50,10 @@ class ClaimManager(models.Manager[Any]):
         return self.claim(params["queue"], params).take_planned(params["ids"])
 
     def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
-        """Claim again the runs that the database assigns to this executor but that are not in `known`.
+        """Claim again the runs that the database assigns to this worker, but that it doesn't know it has.
 
-        Return them, with new claim tokens.
+        `known` has the runs that the worker does know about. Return the others, each with a new token that
+        identifies its claim.
         """
         ids = text_array(run.id for run in known)
         tokens = uuid_array(run.token for run in known)
@@ -61,10 +62,11 @@ class ClaimManager(models.Manager[Any]):
 
 
 class Claim:
-    """The statements of one claim: windows that read a queue, and SKIP LOCKED updates that take its runs.
+    """Sends the SQL with which a worker reads queued runs and takes them, using SKIP LOCKED.
 
-    To save round trips, the `add` methods only add a statement to the next one. They return an empty list,
-    which receives the statement's rows when it is sent. All other methods send at once.
+    An instance makes one claim from one queue. To save round trips, the `add` methods only buffer a
+    statement. They return an empty list, which receives the statement's rows when it is sent. All other
+    methods send at once.
     """
 
     def __init__(self, queue: str, worker: Mapping[str, Any], batch: Sequence[Statement], using: str) -> None:
@@ -84,7 +86,10 @@ class Claim:
         return results
 
     def send(self) -> None:
-        """Send the added statements. Outside atomic(), they are one transaction."""
+        """Send the buffered SQL statements, and fill the result lists that the `add` methods returned.
+
+        Outside atomic(), the statements run as one transaction.
+        """
         unsent, self._unsent = self._unsent, []
         if unsent:
             answers = statements.fetch_all([statement for statement, _ in unsent], self.using)
@@ -163,10 +168,11 @@ class Claim:
         return [Candidate(*row) for row in rows], reached
 
     def list_groups(self, after: str | None, count: int, full: Sequence[str]) -> Rows:
-        """List up to `count` groups that have queued runs, in order of name, starting after the name `after`.
+        """List up to `count` groups (partitions or limit keys) with queued runs, by name, after `after`.
 
-        Each row has a group, the queue position of its earliest run, and the number of groups visited so far.
-        The groups in `full` are left out, unless one is number `count`, which shows where to continue.
+        Each row has a group's name, the queue position of its earliest run, and the number of groups visited
+        so far. The groups in `full` have no capacity and are left out. The `count`th group is always
+        returned, so that the caller knows where to continue.
         """
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 

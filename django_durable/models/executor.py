@@ -77,7 +77,10 @@ class Executor(models.Model):
 
     @property
     def stuck_runs(self) -> list[tuple[str, float]]:
-        """The runs whose code should have stopped but was running at the last heartbeat, and for how long."""
+        """(run id, seconds) for each run whose code was still executing although it should have stopped.
+
+        The worker reported these runs in its last heartbeat.
+        """
         return [(run_id, seconds) for run_id, seconds in (self.steps or {}).get(STUCK_RUNS, ())]
 
     @property

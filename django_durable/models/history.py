@@ -46,7 +46,10 @@ class StepOutput(models.Model):
 
 
 class Undo(models.Model):
-    """How to undo one call of a step: call the step `name` with `input`. Later calls have a higher `id`."""
+    """A stored instruction for reversing a step call, such as refunding a charge.
+
+    To undo the call, the step `name` is called with the arguments in `input`. Later calls have a higher `id`.
+    """
 
     id = models.BigAutoField(primary_key=True)
     workflow = models.ForeignKey(

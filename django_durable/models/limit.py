@@ -178,9 +178,10 @@ def _wake_waiters(keys: Collection[str], using: str) -> None:
 
 
 def _is_key_of_task(key: str) -> bool:
-    """Return whether this is the limit key of an adapter's task, such as a Celery task.
+    """Return whether this limit key stands for a task of another library, such as Celery.
 
-    A hold on such a key pauses the task, so workers must be told to reread their queues and pauses.
+    Pausing such a key with `hold()` pauses the task, so workers must be told to reread their queues and
+    pauses.
     """
     return any(key.startswith(adapter.limit_key_prefix) for adapter in adapters)
 
@@ -302,7 +303,10 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
     delete.queryset_only = True  # type: ignore[attr-defined]
 
     def _read_keys_to_change(self) -> tuple[list[str], str]:
-        """Return the keys of these limits and the database that a write goes to, which is never a replica."""
+        """Return (limit keys in this queryset, database alias), in preparation for an update or delete.
+
+        The keys are read from the database that will be written to, never from a replica.
+        """
         using = compat.get_explicit_database(self) or routing.pinned() or router.db_for_write(self.model)
         return list(self.using(using).values_list("pk", flat=True)), using
 
@@ -366,7 +370,11 @@ def _check_keys(keys: Iterable[str]) -> list[str]:
 
 
 class Limit(Settable):
-    """The limit of one key or, if it is a pattern, of each matching key that has no row of its own."""
+    """The concurrency limit and rate limit shared by all runs with one limit key.
+
+    If `pattern` is set, a key such as "user:*" gives these limits separately to each matching key that has no
+    `Limit` of its own.
+    """
 
     key = KeyField(_("key"), primary_key=True, validators=[validate_key])
     max_running = models.IntegerField(
@@ -486,7 +494,10 @@ class LimitHold(models.Model):
 
 
 class RateWaiter(models.Model):
-    """A call of a step that waits for its limit key. The waiters of a key start in the order of their ids."""
+    """A step call that is waiting to start, because its limit key is at its rate limit or paused.
+
+    The calls that wait for one key start in the order of their ids.
+    """
 
     id = models.BigAutoField(primary_key=True)
     key = models.TextField()

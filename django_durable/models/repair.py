@@ -61,9 +61,10 @@ def list_worker_databases(using: str) -> list[str]:
 
 
 def find_lagging_sequences(using: str, most: int | None = None) -> dict[str, int]:
-    """Map each sequence whose value is below a number already in use to the highest number in use.
+    """Find the PostgreSQL sequences that are behind the numbers stored in rows, as after a restore.
 
-    This reads all unfinished runs that are not queued. With `most`, it reads only a sample of the latest.
+    Return {sequence name: highest number in use}. This reads all unfinished runs that are not queued. With
+    `most`, it reads only a sample of the latest.
     """
     # Read the rows first. Otherwise a number that is drawn in between would look like a lag.
     highest = _read_highest_numbers(using, most)
@@ -102,7 +103,10 @@ def _has_runs(using: str) -> bool:
 
 
 def _replace_foreign_xids(using: str) -> bool:
-    """Replace the `enqueued_xid` of runs that were copied from another server. Return whether any were."""
+    """Replace transaction ids (`enqueued_xid`) that runs brought with them from another database server.
+
+    Otherwise every poll could mistake those runs for newly queued ones. Return whether any run was changed.
+    """
     found = False
     while True:
         with transaction(using):  # On a read-only replica, the error must not abort the caller's transaction.

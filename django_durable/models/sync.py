@@ -163,7 +163,10 @@ def _on_run_saved(raw: bool, using: str, **_: Any) -> None:
 
 
 class _AdoptOnCommit(partial[None]):
-    """A commit callback with its own type, so that it is registered only once per transaction."""
+    """The on_commit() callback that calls `adopt_loaded_runs()` after a fixture has loaded runs.
+
+    It has its own class so that it can be recognized, and registered only once per transaction.
+    """
 
 
 def adopt_loaded_runs(using: str) -> None:

@@ -26,10 +26,10 @@ R = TypeVar("R")
 
 
 def skipping_refused_runs(act: Callable[[list[str]], R], using: str) -> R:
-    """Call `act(ids_to_skip)` in its own transaction and return the result.
+    """Call `act(ids_to_skip)`, which changes the status of runs, in a transaction. Return its result.
 
-    If a receiver rejects a run's transition, repeat the call without that run. Raise Refused after too many
-    rejections.
+    If a receiver of the `transition` signal rejects one run's change, roll back and call `act` again with
+    that run's id added to the list. Raise Refused after too many rejections.
     """
     refused: list[str] = []
     while True:

@@ -168,17 +168,18 @@ class ReadProgress:
             self.unread[group] = max(self.unread[group], rows[-1].position)
 
     def leave_out(self, names: Exclusions) -> None:
-        """Skip the rows of these limit keys, partitions and groups from the cursor on.
+        """Make the claim's next reads of the queue skip the runs of these limit keys, partitions and groups.
 
-        One that is already being skipped keeps the position at which its skipping began.
+        Remember the queue position at which each was first skipped, in case its runs are needed after all.
         """
         for left_out, new in zip(self.left_out.by_kind, names.by_kind, strict=True):
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, full: FullAtStart) -> None:
-        """Skip the limit keys and partitions that a new count has found to have no capacity.
+        """Make the next reads of the queue skip the runs of the limit keys and partitions in `full`.
 
-        One that has regained capacity is still skipped until its rows could change the plan.
+        Call this after counting the usage of limits again. A key or partition that is no longer full stays
+        skipped until its runs could change which runs are claimed.
         """
         self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
@@ -224,10 +225,11 @@ class ReadProgress:
             left_out[name] = full.pop(name)
 
     def _pull_back_windows(self, kind: int, position: Position) -> None:
-        """Move the cursor back to `position`, to read rows that are no longer excluded.
+        """Go back to `position` in the queue, to read runs that the claim skipped but now needs.
 
-        `kind` says what had excluded them: 0 for a limit key, 1 for a partition, 2 for a group. Exclusions of
-        the other kinds move back too, because they may cover the same rows. Two of one kind never do.
+        `kind` says why they were skipped: 0 for their limit key, 1 for their partition, 2 for their group.
+        The same runs may still be skipped for one of the other two reasons, so the positions recorded for
+        those move back too.
         """
         self.cursor = min(self.cursor, position)
         for out in (self.left_out.by_kind, self.full.by_kind):
@@ -256,7 +258,10 @@ def _pull_back(positions: dict[Any, Position], to: Position) -> None:
 
 
 class Contender(NamedTuple):
-    """A group whose next unread row could still change the plan. The likeliest group sorts first."""
+    """A group of queued runs that is worth reading further, because its next run might be claimed.
+
+    Contenders sort by priority (`rank`), then fairness score (`load`), then place in the queue (`line`).
+    """
 
     rank: int
     load: int
@@ -265,9 +270,10 @@ class Contender(NamedTuple):
 
 
 class BusyGroups(NamedTuple):
-    """The groups in descending order of their fairness score (see `Ranking.load`).
+    """The groups of runs in a fair queue, busiest first, for finding those too busy to get a turn.
 
-    `negated` has the negated scores, because bisect needs ascending order.
+    `negated` has each group's fairness score (see `Ranking.load`), negated because bisect needs ascending
+    order.
     """
 
     negated: list[int]
@@ -314,7 +320,10 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
 
 
 def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
-    """Return the skipped limit keys, partitions and groups whose rows could change the plan after all."""
+    """Return the limit keys, partitions and groups in `left_out` that the claim must stop skipping.
+
+    Their unread runs could go before the runs that `ranking` has chosen, or fill a slot that it left free.
+    """
     return Exclusions(
         [key for key, position in left_out.keys.items() if key_may_win(ranking, key, position)],
         [

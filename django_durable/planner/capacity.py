@@ -130,9 +130,10 @@ class CapacityLeft:
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Return how many runs had been picked when capacity ran out for this partition and limit key.
+        """Return how many runs the claim had chosen when no further run with this partition and key fit.
 
-        That is when the partition, the key, the queue or the slots became full. Return NEVER if none has.
+        That is when the partition, the limit key, the queue or the worker's slots became full. Return NEVER
+        if such a run still fits.
         """
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first

@@ -42,7 +42,10 @@ MIN_ROWS = 2
 
 
 class Arrival(NamedTuple):
-    """The position of the first run that a poll or a full scan found for one queue, group and priority."""
+    """The queue position of a newly discovered run, which tells claims where to start reading.
+
+    A poll or a scan of the whole queue reports only the earliest run of each queue, group and priority.
+    """
 
     queue: str
     group: str
@@ -135,9 +138,10 @@ class QueueCursors:
         return cursors, END
 
     def advance(self, cursor: GroupCursor, seen: Sequence[Candidate], taken: frozenset[str]) -> None:
-        """Advance a cursor past the rows that a committed claim took.
+        """Move a remembered read position (`cursor`) past claimed runs, so that later claims skip them.
 
-        `seen` has the rows that the claim read from this cursor, and `taken` the ids that it claimed.
+        `seen` has the runs that a committed claim read from that position, and `taken` the ids of those it
+        claimed. The cursor stops before the first run that wasn't claimed.
         """
         ranks = self._cursors.get(cursor.group)
         if ranks is None or ranks.get(cursor.rank) != cursor.line:

@@ -99,9 +99,10 @@ class QueueLimits(NamedTuple):
 
     @property
     def opening(self) -> tuple[object, ...]:
-        """The settings that decide which locks and counts a claim needs in its first round trip.
+        """The queue's settings that decide what a claim must lock and count before it chooses runs.
 
-        The claim repeats that round trip if they turn out to differ from what it expected.
+        A claim sends its first queries using cached settings. It then compares this tuple for the cached and
+        the actual settings, and repeats those queries if they differ.
         """
         return self.has_fleet_budget, self.fair, self.counts_in_flight, self.rate_period
 
@@ -114,7 +115,10 @@ _of_partition = attrgetter(*(f"partition_{name}" for name in ScopeLimits._fields
 
 
 class KeyCapacity(NamedTuple):
-    """The remaining capacity of a limit key, and whether its starts count toward a rate limit."""
+    """How many more runs with a limit key may start (`free`).
+
+    `counts_starts` is true if the key has a rate limit, so that each start must be recorded.
+    """
 
     free: int
     counts_starts: bool
@@ -256,11 +260,11 @@ class Rate(NamedTuple):
 
 
 def schedule_starts(costs: Sequence[int], rate: Rate, expiries: Sequence[float], first: float) -> list[float]:
-    """Return the earliest time at which each call may start under a rate limit.
+    """Return the earliest time at which each waiting step call may start under a rate limit.
 
-    The calls start in the order of `costs`, and not before the time `first`. No cost may exceed the rate's
-    limit. `expiries` are the ascending times at which earlier starts leave the sliding window, for those
-    starts that the calls must wait for.
+    `costs` says how many starts each call counts as, in the order in which the calls start. No cost may
+    exceed the rate's limit, and no call starts before the time `first`. `expiries` has the ascending times at
+    which earlier starts stop counting toward the rate, for just those starts that the calls must wait for.
     """
     # For each start that the rate allows, the time at which it becomes available.
     available_now = min(sum(costs), rate.limit) - len(expiries)

@@ -240,9 +240,9 @@ class Ranking:
         return load
 
     def pick_at(self, load: int, position: Position) -> int:
-        """Return how many of the picked rows would go before an unread row.
+        """Return how many of the chosen runs would start before a queued run that hasn't been read yet.
 
-        That row is at `position` in the queue, and `load` is the fairness score of its group.
+        That run is at `position` in the queue, and `load` is its group's fairness score (lowest goes first).
         """
         return bisect_right(self.picks, (position[0], load, position[1]))
 

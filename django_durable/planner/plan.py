@@ -130,7 +130,7 @@ class Planner:
         self._ranking = None
 
     def taken(self, ids: Iterable[str]) -> None:
-        """Record that this claim has locked the rows."""
+        """Record that this claim has locked the runs with these ids, so that `to_lock` omits them."""
         self._taken.update(ids)
 
     def held(self, ids: Iterable[str]) -> None:
@@ -166,9 +166,9 @@ class Planner:
 
     @property
     def cursor(self) -> Position:
-        """The position after which the next window starts.
+        """The queue position after which the caller should read the next batch of queued runs.
 
-        It moves back when rows that were excluded turn out to be needed.
+        It moves back when runs that were skipped turn out to be needed.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -222,9 +222,10 @@ class Planner:
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
-        """Return whether the rows just read still continue from the planner's position in the queue.
+        """Return whether the runs that the caller just read answer the planner's current read request.
 
-        They don't if, since they were requested, the planner has gone back to read rows that it had skipped.
+        The request is out of date if the planner has since gone back in the queue for runs that it had
+        skipped.
         """
         return self._requested_in_pass == self._reading.passes
 
@@ -282,9 +283,10 @@ class Planner:
         return self._loaded
 
     def _depth(self, found: Contender, groups: int) -> int:
-        """Return how many rows to read next from the group `found`, one of `groups` competing groups.
+        """Return how many queued runs to read next from the group `found`.
 
-        This is twice an equal share of the slots, but no more rows than could still be picked.
+        `groups` is the number of groups that compete for the worker's free slots. Each is read for twice its
+        equal share of the slots, but for no more runs than could still be claimed from it.
         """
         slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))  # rounded up
