@@ -88,7 +88,10 @@ def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any
 
 
 def _read_clock() -> datetime:
-    """Return the time, plus the seconds that a test has skipped with `shift()` during the current run."""
+    """Return the current time for `now()`.
+
+    If a test has moved the current run forward in time with `shift()`, add the seconds that it skipped.
+    """
     context = enclosing_workflow()
     shifted = 0 if context is None else json.loads(context.run.headers).get(SHIFTED_HEADER, 0)
     return timezone.now() + timedelta(seconds=shifted)
@@ -300,9 +303,10 @@ def deprecate_patch(name: str) -> None:
 
 @contextmanager
 def keyed(key: str) -> Iterator[None]:
-    """Match the block's durable calls to the history by `key`, whichever task makes them.
+    """Give the durable calls in a `with` block a key, by which a replay finds their recorded results.
 
-    Calls that share a key are matched by their order. Inside a step or outside a workflow, this does nothing.
+    Use this when a replay may make a call from a different asyncio task than before. Calls that share a key
+    are matched by their order. Inside a step or outside a workflow, this does nothing.
     """
     context, checked = current(), check_identifier("key", key)
     with nullcontext() if context is None else calls_under(context.numbering, checked):

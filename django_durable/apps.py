@@ -29,10 +29,12 @@ def _check_modules(**_: Any) -> list[CheckMessage]:
 
 
 def _prepare_database(*, using: str, **arguments: Any) -> None:
-    """Repair a restored database, and write the declared queues and schedules, after `migrate` or `flush`.
+    """Bring a database up to date with the code after Django's `migrate` or `flush` command.
 
-    A database that the DURABLE setting doesn't name may be a replica. It is skipped after `flush`, which
-    passes no `plan`, and its read-only errors are ignored after `migrate`.
+    This repairs the database if it was restored from a backup, and stores the declared queues and schedules.
+
+    A database that the DURABLE setting doesn't name may be a read-only replica, so its read-only errors are
+    ignored after `migrate`. After `flush`, whose signal has no `plan` argument, it is skipped.
     """
     from django_durable.database import routing
     from django_durable.database.errors import ErrorKind, classify_error

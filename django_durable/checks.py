@@ -72,7 +72,11 @@ def check_database(**_: Any) -> list[CheckMessage]:
 
 
 def _is_switched_off() -> bool:
-    """Return whether the package is installed only for the Celery adapter, which is off or in eager mode."""
+    """Return whether the project stores no runs, and so doesn't need PostgreSQL.
+
+    That is the case if the Celery adapter is installed but off or in eager mode, and the project has neither
+    workflows nor one of this package's task backends.
+    """
     return not (
         getattr(apps.app_configs.get("durable_celery"), "needs_postgresql", True)
         or any(path.startswith("django_durable.") for path in _list_task_backends())

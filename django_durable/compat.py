@@ -84,15 +84,19 @@ def get_module_name(frame: FrameType) -> str:
 
 
 def get_callback_context(frame: FrameType) -> Context | None:
-    """Return the context of an event loop's callback, if this is the frame in which the loop calls it."""
+    """Return the `contextvars.Context` in which asyncio is running a callback.
+
+    Return None unless `frame` is the event loop's own frame that calls the callback.
+    """
     handle = frame.f_locals.get("self") if frame.f_code is asyncio.Handle._run.__code__ else None
     return getattr(handle, "_context", None)
 
 
 def get_coroutine_name(work: Any) -> str:
-    """Return the name of the function that a task runs, skipping coroutines that wrap another.
+    """Return the function name of the coroutine `work` or, if it wraps other coroutines, of the innermost.
 
-    Stored step keys contain this name, so it must be the same in every version of Python.
+    The name is stored to identify the steps of an asyncio task, so it must be the same in every version of
+    Python.
     """
     for _ in range(MAX_DEPTH):
         frame = getattr(work, "cr_frame", None)
@@ -118,9 +122,10 @@ def is_called_by_wait_for() -> bool:
 
 
 def find_taskless_wait_fors() -> dict[FrameType, Any]:
-    """Return the calls of `asyncio.wait_for()` around the caller that would have started a task in 3.11.
+    """Return {frame: awaited object} for the `asyncio.wait_for()` calls on the stack, outermost first.
 
-    Each frame is mapped to the coroutine that it awaits. The outermost comes first.
+    Only calls with a timeout count. Python 3.11 starts an asyncio task for such a call, but later versions
+    don't, so only the stack reveals it there. On Python 3.11, return an empty dict.
     """
     if sys.version_info < (3, 12):
         return {}
@@ -192,7 +197,10 @@ def get_parent_executor() -> Executor | None:
 
 @contextmanager
 def replace_parent_executor(executor: Executor) -> Iterator[None]:
-    """Send thread-sensitive calls to `executor` during the block, instead of to the parent thread."""
+    """Run thread-sensitive `sync_to_async` calls on `executor` during the block.
+
+    asgiref would otherwise run them on the thread that is waiting in `async_to_sync`.
+    """
     parent, token = get_parent_executor(), set_sync_executor(executor)
     AsyncToSync.executors.current = None  # sync_to_async would prefer it to the executor of the context.
     try:
@@ -204,7 +212,10 @@ def replace_parent_executor(executor: Executor) -> Iterator[None]:
 
 @contextmanager
 def awaiting_on(loop: asyncio.AbstractEventLoop) -> Iterator[None]:
-    """Make `async_to_sync` use a loop that runs on another thread during the block, instead of a new one."""
+    """Make `async_to_sync` run coroutines on `loop` during the block, instead of creating an event loop.
+
+    `loop` must be running on another thread.
+    """
     state = SyncToAsync.threadlocal
     state.main_event_loop, state.main_event_loop_pid = loop, os.getpid()
     try:
@@ -275,7 +286,10 @@ def needs_rollback(connection: BaseDatabaseWrapper) -> bool:
 
 
 def atomic_as_test_case(using: str) -> transaction.Atomic:
-    """Return an atomic block that allows `atomic(durable=True)` inside it, as those of a TestCase do."""
+    """Return a `transaction.atomic()` block that Django treats like the one that wraps a TestCase.
+
+    Unlike an ordinary block, it may contain `atomic(durable=True)`.
+    """
     block = transaction.atomic(using)
     block._from_testcase = True  # type: ignore[attr-defined]
     return block
@@ -345,7 +359,7 @@ def get_explicit_database(queryset: Any) -> str | None:
 
 
 class QueryFeatures(NamedTuple):
-    """What a queryset does besides filtering."""
+    """Flags that describe a queryset's query, such as whether it is sliced, reversed or locks rows."""
 
     is_sliced: bool
     is_reversed: bool
@@ -383,7 +397,10 @@ def get_stream(output: Any) -> Any:
 
 
 def watch_code(directories: Iterable[str]) -> Callable[[], dict[Path, float]]:
-    """Return a function that gets the modification times of loaded modules and of these directories' code."""
+    """Return a function that maps source files to their modification times, to detect code changes.
+
+    It covers all imported modules, and the Python files in `directories`.
+    """
     reloader = StatReloader()
     for directory in directories:
         reloader.watch_dir(directory, "**/*.py")

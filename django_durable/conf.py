@@ -151,7 +151,10 @@ def settings() -> Settings:
 
 
 def _parse_retention(given: Mapping[Any, object]) -> dict[str, Any]:
-    """Return the periods in seconds, by status. A key can be a name such as "failed" or a value of Status."""
+    """Convert DURABLE["RETENTION"] to {status: seconds for which finished runs are kept}.
+
+    A key of the setting can be a name such as "failed" or a value of Status.
+    """
     periods = {}
     for name, period in given.items():
         status = FINAL_STATUSES_BY_NAME.get(str(name).lower(), name)

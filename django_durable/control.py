@@ -202,7 +202,7 @@ def unpause_workflows(names: str | Iterable[str]) -> int:
 
 
 def set_latest_version(name: str) -> None:
-    """Choose the app version whose workers execute the runs that have no version.
+    """Mark an app version as the latest. Its workers execute the runs that aren't tied to any version.
 
     Raise AppVersion.DoesNotExist if the version is not registered.
     """
@@ -247,7 +247,7 @@ def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
 
 
 def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
-    """Call `read` with the database alias.
+    """Return `read(database alias)` on behalf of the read-only `control` function that `call` names.
 
     Raise InsideWorkflow in a workflow body, because a replay could read different data.
     """

@@ -261,7 +261,7 @@ class Enqueuer(Generic[P, R]):
 
 
 class Debounced(Generic[P, R]):
-    """The result of `debounce()`. Its `enqueue()` postpones the key's run and replaces its arguments."""
+    """The object that `debounce()` returns. It merges repeated `enqueue()` calls into one delayed run."""
 
     def __init__(self, enqueuer: Enqueuer[P, R], *rule: Any) -> None:
         self.enqueuer = enqueuer
@@ -272,7 +272,7 @@ class Debounced(Generic[P, R]):
     @overload
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle[R]: ...
     def enqueue(self, /, *args: P.args, **kwargs: P.kwargs) -> Handle:
-        """Postpone the key's delayed run, or create it, and return its handle.
+        """Enqueue a delayed run, or postpone the one that already has this debounce key. Return its handle.
 
         The run takes the arguments, options and context of this call.
         """

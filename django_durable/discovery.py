@@ -35,7 +35,10 @@ _required: list[str] = []  # the postponed modules that use this package
 
 
 def import_early() -> None:
-    """Import the modules that can be imported while Django is starting, and postpone the others."""
+    """Import the apps' `workflows` modules, and `tasks` modules that use this package, as Django starts.
+
+    Other `tasks` modules, and modules that fail to import, are left for `import_postponed()`.
+    """
     for name in _find_modules():
         is_required = _uses_package(name)
         if is_required or name.endswith(".workflows"):

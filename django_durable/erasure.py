@@ -140,7 +140,11 @@ def _is_complete(report: Progress) -> bool:
 
 
 def _list_pending(kept: dict[str, str]) -> list[str]:
-    """Return the ids in `kept` that still have to be erased, leaving out shared and other people's runs."""
+    """Return the ids of the runs that the erasure has kept so far but must still delete.
+
+    `kept` maps run ids to the reason why each was kept. Runs that are shared with other people or belong to
+    them are left out.
+    """
     return [run for run, reason in kept.items() if reason not in (Kept.SHARED, Kept.READER, Kept.HOLDER)]
 
 
@@ -158,9 +162,10 @@ def _cancel(keys: Sequence[str], ids: Collection[str], caller: str | None, using
 def _delete_unless_held(
     row: models.Model, keys: Sequence[str], ids: Collection[str], caller: str | None
 ) -> dict[str, str]:
-    """Delete the row unless an undo, or a run outside this erasure, needs it.
+    """Delete the person's row, unless a run still needs it or a row to which the delete would cascade.
 
-    Return the blockers as {run id: reason}.
+    Return the runs that prevent the delete, as {run id: reason}. For example, a run may belong to someone
+    else, or need the row to undo one of its steps.
     """
     database = router.db_for_write(row._meta.model, instance=row)
     rows = list(compat.iter_cascade(row, database))

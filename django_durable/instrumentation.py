@@ -92,7 +92,7 @@ def use_sentry_scope(scope: Any) -> Iterator[None]:
 
 
 def capture_trace() -> dict[str, str]:
-    """Return the current span and baggage as headers for `continue_trace()`."""
+    """Return the current OpenTelemetry context as headers, for `continue_trace()` in another process."""
     carrier: dict[str, str] = {}
     if "opentelemetry.trace" in sys.modules:
         from opentelemetry.propagate import inject
@@ -102,7 +102,7 @@ def capture_trace() -> dict[str, str]:
 
 
 def continue_trace(carrier: dict[str, str]) -> None:
-    """Make a span of another process the parent of the spans that follow in this context."""
+    """Continue another process's OpenTelemetry trace, given the headers from its `capture_trace()`."""
     if carrier:
         from opentelemetry import context, propagate
 

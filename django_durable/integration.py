@@ -112,6 +112,9 @@ __all__ = [
 
 
 def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run from a step. The caller must have checked that this worker still owns the step's run."""
+    """Enqueue a run of `job` directly, without checking that this worker still owns the current run.
+
+    This is for code inside a step that has already made that check.
+    """
     name = job.declaration.name
     enqueue_one(name, job.options, encoded(name, ((), kwargs)))

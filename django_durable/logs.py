@@ -160,7 +160,10 @@ def _is_own(record: logging.LogRecord) -> bool:
 
 
 def _get_own_text(error: BaseException) -> str:
-    """Return the parts of a traceback that come from the error itself and not from source code."""
+    """Return an error's type name, message and notes as one string, to check for control characters.
+
+    For a SyntaxError, also include the file name and the invalid line.
+    """
     where = (error.filename, error.text, error.msg) if isinstance(error, SyntaxError) else ()
     notes = getattr(error, "__notes__", None)
     parts = (*where, *(notes if isinstance(notes, list | tuple) else ()))
@@ -169,7 +172,7 @@ def _get_own_text(error: BaseException) -> str:
 
 
 def log(span: Span) -> None:
-    """Log a span, if its level is enabled."""
+    """Write the log record for a finished operation, such as a step or a run, if its log level is enabled."""
     logger = _get_logger(span.name)
     describe = LINES.get(span.name)
     if describe is None and not logger.isEnabledFor(logging.DEBUG):

@@ -166,7 +166,10 @@ class Limits(NamedTuple):
     def clean(
         cls, owner: str, isolated: Isolation, timeout: Any, soft_timeout: Any, max_memory: Any
     ) -> Limits:
-        """Convert the options of `owner`, which is named in messages. Raise InvalidOption for bad ones."""
+        """Validate a step's or task's time and memory options, and return them as `Limits`.
+
+        Raise InvalidOption for a bad value. `owner` names the step or task in that error's message.
+        """
         hard = _seconds(f"the timeout of {owner}", timeout)
         soft = _seconds(f"the soft_timeout of {owner}", soft_timeout)
         for name, value in (("soft_timeout", soft), ("max_memory", max_memory)):
@@ -339,7 +342,11 @@ def check_handler(on_failure: object) -> WorkflowDeclaration | None:
 
 
 def check_about(about: object, function: Callable[..., Any], owner: str) -> tuple[str, ...]:
-    """Return the parameters that a decorator's `about` names, or raise InvalidOption."""
+    """Validate a decorator's `about` option, and return it as a tuple of parameter names.
+
+    These parameters hold the model instances to which a run is linked. Raise InvalidOption if `function`
+    lacks one of them.
+    """
     names = () if about is None else tuple(about) if isinstance(about, list | tuple) else (about,)
     for name in names:
         if not isinstance(name, str) or name not in get_signature(function).parameters:
@@ -400,17 +407,18 @@ class WorkflowDeclaration:
         return None
 
     def find_templates(self, options: Options) -> dict[str, str]:
-        """Return {option name: template} for the decorator's key templates, such as "account:{account_id}".
+        """Return the decorator's options that contain placeholders, as {option name: template}.
 
-        Those that `options` overrides are left out.
+        An example is `limit_key="account:{account_id}"`. Options that `options` overrides are left out.
         """
         own = ((name, getattr(self.options, name)) for name in KEYS)
         return {name: key for name, key in own if is_template(key) and getattr(options, name) == key}
 
     def warn_about_literal_keys(self, options: Mapping[str, Any]) -> None:
-        """Log a warning for a key of `using()` that looks like a template.
+        """Log a warning if an option of `using()`, such as `limit_key`, has a placeholder like "{user_id}".
 
-        Such a key is never filled in, because it may be built from data that contains braces.
+        Placeholders are filled in only in the decorator's options, because a value that is passed to
+        `using()` may be built from data that contains braces.
         """
         for name in KEYS:
             key = options.get(name)
@@ -419,7 +427,11 @@ class WorkflowDeclaration:
                 logger.warning(LITERAL_KEY, name, key, self.name)
 
     def fill_options(self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Options:
-        """Return the options of one call, with the key templates and `about` filled from its arguments."""
+        """Return the options for one run, completed from the arguments of the call.
+
+        This fills in placeholders such as `limit_key="account:{account_id}"`, and links the run to the model
+        instances in the parameters that the decorator's `about` option names.
+        """
         if not self.depends_on_arguments(options):
             return options
         arguments = self.arguments(args, kwargs)
@@ -475,7 +487,10 @@ class Registry:
         self._find: Callable[[str], WorkflowDeclaration | None] = lambda name: None
 
     def register_finder(self, find: Callable[[str], WorkflowDeclaration | None]) -> None:
-        """Use `find` to look up unknown names. Tasks are found this way, by importing their dotted path."""
+        """Set the function that looks up a name which isn't registered yet.
+
+        `find` returns a declaration or None. For example, it imports a django.tasks task by its dotted path.
+        """
         self._find = find
 
     def add(self, declaration: WorkflowDeclaration) -> None:

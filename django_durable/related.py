@@ -1,4 +1,4 @@
-"""`Runs`, which gives a model the runs that are about its rows.
+"""`Runs`, a model attribute for querying the runs that are linked to an instance by the `about` option.
 
 A project's models import this module before the package's own models exist, so it loads those late.
 """
@@ -37,9 +37,10 @@ _cancelling: WeakSet[type[models.Model]] = WeakSet()
 
 
 class Runs:
-    """A model attribute that holds the runs which are about a row. It needs no column and no migration.
+    """A model attribute for querying the runs that are linked to an instance by the `about` option.
 
-    With `on_delete="cancel"`, deleting rows cancels their unfinished runs in the same transaction.
+    It needs no column and no migration. With `on_delete="cancel"`, deleting rows cancels their unfinished
+    runs in the same transaction.
     """
 
     model: type[models.Model]
@@ -89,7 +90,10 @@ class Runs:
         return RowRuns(runs.model, runs.query, runs.db).order_by("-created_at", "-id")
 
     def exists(self, **filters: Any) -> IsNull:
-        """Return a condition for the rows that have a run which matches the filters of `list_workflows()`."""
+        """Return an expression for `filter()` that selects the model's rows that have a matching linked run.
+
+        `filters` are the keyword arguments of `control.list_workflows()`.
+        """
         from django_durable.inspection.filters import build_filters, build_queryset
         from django_durable.models.about import HasRowKey
 
@@ -134,9 +138,10 @@ def _collect_key(sender: type[models.Model], instance: models.Model, using: str,
 
 
 def _cancel_runs(using: str, **kwargs: Any) -> None:
-    """On the first post_delete of a deletion, cancel the runs about all of its rows.
+    """Cancel the runs that are linked to deleted model instances. This is a post_delete receiver.
 
-    Their keys have been collected by then, because Django sends every pre_delete first.
+    Its first call handles all the instances of a bulk or cascading delete. They are known by then, because
+    Django sends every pre_delete signal first.
     """
     from django_durable.runs.deleted_rows import cancel_runs_about
 

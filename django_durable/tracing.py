@@ -120,7 +120,10 @@ def _end_enqueue_span(ids: list[str], name: str, queue: str, **_: Any) -> None:
 
 
 def _record_error(span: Span, error: BaseException) -> None:
-    """Record the redacted error on the span. Control flow other than Fail does not count as an error."""
+    """Mark an OpenTelemetry span as failed, and attach the redacted error to it.
+
+    A ControlFlow exception other than Fail, such as Suspended, isn't a failure, so only its name is noted.
+    """
     if isinstance(error, ControlFlow) and not isinstance(error, Fail):
         span.set_attribute("durable.left_by", type(error).__name__)
         return

@@ -416,7 +416,10 @@ class AwaitNeeded(DurableError, RuntimeError):
 
 
 class AsyncBodyNeeded(DurableError, RuntimeError):
-    """A sync body awaited a long wait, or made durable calls from several asyncio tasks."""
+    """A workflow that isn't an `async def` did something that only an async workflow can do.
+
+    It awaited a call that has to suspend the run, or made durable calls from several asyncio tasks.
+    """
 
     def __init__(
         self,
@@ -451,7 +454,11 @@ class UnorderedTask(DurableError, RuntimeError):
 
 
 class UncountedTask(DurableError, RuntimeError):
-    """A durable call was made in a task that the event loop's task factory did not create."""
+    """A durable call was made in an asyncio task that a replay could not identify.
+
+    This happens if the task was created by `asyncio.Task()` or a custom task factory, bypassing the factory
+    with which this package tracks a workflow's tasks.
+    """
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -570,7 +577,10 @@ class UnknownPatch(ControlFlow):
 
 
 class UnknownUndo(ControlFlow):
-    """This code can't execute a stored undo, so the run is left for workers that can."""
+    """A run has to be undone, but an undo step is missing here or no longer accepts its stored arguments.
+
+    The run is left for a worker whose code has a matching step.
+    """
 
     def __init__(self, path: str, reason: str = "") -> None:
         super().__init__(
@@ -587,7 +597,7 @@ class WorkerStopping(ControlFlow):
 
 
 class GivenUp(ControlFlow):
-    """An async body was cancelled while it awaited this call. The call's result is not recorded."""
+    """Aborts a durable call because the asyncio task that awaited it was cancelled. No result is recorded."""
 
 
 class SoftTimeout(ControlFlow):

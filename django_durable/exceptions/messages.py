@@ -71,7 +71,10 @@ def escape_controls_in_json(text: str) -> str:
 
 
 def is_written_call(deduplication_id: str) -> bool:
-    """Return whether this is the id of a task with `unique=True`, which spells out the task's arguments."""
+    """Return whether a deduplication id has the format that is generated for a task with `unique=True`.
+
+    Such an id contains the task's arguments as JSON, so error messages and the admin don't show it.
+    """
     return re.match(r'\["[^"]*", \[', deduplication_id) is not None
 
 
@@ -105,7 +108,10 @@ def did_you_mean(name: str | None, *, as_sentence: bool = False) -> str:
 
 
 def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
-    """Return a hint for an unknown name: the closest match, where to set it, or all known names."""
+    """Return a hint to append to the error message about an unknown option or other name.
+
+    The hint suggests a similar name from `known`, says where the option belongs, or lists all known names.
+    """
     meant = OTHER_NAMES.get(name)
     close = meant if meant in known else closest(name, known)
     if not close and name in ELSEWHERE:

@@ -198,7 +198,7 @@ class ReplayContext(WorkflowContext):
 
 
 class NoWriter(Writer):
-    """A writer that raises instead of writing."""
+    """Replaces the checkpoint writer in a dry run. An attempt to record a new step raises EndOfHistory."""
 
     def submit(self, *receipts: Receipt) -> None:
         write = receipts[0].write
@@ -280,7 +280,10 @@ def _check_run(row: Any, is_known: Callable[[str], bool], using: str) -> Finding
 
 @contextmanager
 def _decoding_as(row: WorkflowStatus) -> Iterator[None]:
-    """Decode payloads in the block as the run would: in its context, and only if their models exist."""
+    """Make the block decode stored values under the same conditions as a worker that executes this run.
+
+    The run's saved context, such as its tenant, is restored, and a reference to an unknown model is an error.
+    """
     token = is_in_run.set(True)
     try:
         with restored(row.headers, row.id):
@@ -367,7 +370,10 @@ def _describe_deploy_error(error: BaseException) -> str:
 
 
 def _check_handler(headers: dict[str, Any], run: Handle) -> str:
-    """Check the failure handler that these headers name, and then the handler of that one."""
+    """Return why the `on_failure` workflow named in a run's headers can't be called, or "" if all is well.
+
+    If that workflow has an `on_failure` handler of its own, check that too.
+    """
     if not (name := headers.get(HANDLER_HEADER, {}).get("name")):
         return ""
     if not workflows.knows(name):
@@ -428,7 +434,10 @@ def _find_skipped_call(context: ReplayContext, instead: str) -> Divergence | Non
 
 
 def _build_run(row: WorkflowStatus) -> Run:
-    """Build a `Run` as a claim would, but without a deadline and with a token that owns nothing."""
+    """Build the in-memory `Run` for a dry run from its database row.
+
+    It has no deadline, and its ownership token is random, so it can't act as the owner of the real run.
+    """
     return Run(
         row.id,
         uuid4(),

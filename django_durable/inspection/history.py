@@ -111,7 +111,10 @@ class Period(NamedTuple):
 
 
 class Record(NamedTuple):
-    """A checkpoint without its payloads. `until` is when its sleep, timer or back-off ends."""
+    """The metadata of one recorded call in a run's history, without its result or error.
+
+    `until` is when the call's sleep, timeout or retry delay ends.
+    """
 
     step: int
     name: str
@@ -152,7 +155,11 @@ class RunCall:
 
     @property
     def last_number(self) -> int:
-        """The last step number that the call takes. A wait reserves the next one for its timer."""
+        """The highest step number that this call occupies in the run's history.
+
+        Some calls take two numbers: `recv()` and `get_event()` use the second for their timeout, and a child
+        run may use it for its result.
+        """
         has_result = self.record is not None and self.record.step == self.number + 1
         return self.number + (has_result or self.name in (RECV, GET_EVENT))
 
@@ -207,7 +214,7 @@ class History:
 
     @cached_property
     def whole(self) -> History:
-        """The whole history, or just its start if it is too long."""
+        """A `History` with all of the run's calls, or only the first ones if there are too many to load."""
         if self.has_start and self.has_end:
             return self
         records = StepOutput.objects.using(self.using).filter(workflow_id=self.run.pk)
@@ -418,7 +425,7 @@ class History:
 
     @cached_property
     def _received(self) -> dict[int, tuple[str, datetime]]:
-        """Map the number of each recv() to the topic of its message and the time when that was sent."""
+        """Map the step number of each `recv()` call to the topic and send time of the message it received."""
         numbers = [record.step for record in self.records if record.name == RECV]
         messages = Message.objects.using(self.using).filter(
             workflow_id=self.run.pk, consumed_step__in=numbers
@@ -556,7 +563,7 @@ def describe_call(name: str) -> tuple[str, str]:
 
 
 def parse_cursor(output: Payload | None) -> Cursor | None:
-    """Return the cursor in the record of an in_batches() call, or None if it can't be read."""
+    """Return how far an `in_batches()` call has got, from its stored output, or None if it is unreadable."""
     state = output.parse() if output else None
     return Cursor(**state) if isinstance(state, dict) and state.keys() == set(Cursor._fields) else None
 
@@ -579,7 +586,10 @@ def parse_percent(reported: str | None) -> int | None:
 
 
 def round_wait(span: timedelta) -> timedelta:
-    """Round the length of a wait. Its timer is recorded a moment late, so three days would be "2 d 23 h"."""
+    """Round the duration of a sleep or timeout for display.
+
+    Its start is recorded slightly late, so three days would otherwise be shown as "2 d 23 h".
+    """
     unit = next((unit for least, unit in ROUNDING if span >= least), None)
     return span if unit is None else round(span / unit) * unit
 
@@ -617,5 +627,5 @@ def _parse_unix_time(text: str | None) -> datetime | None:
 
 
 def _read_entries(column: object) -> list[dict[str, Any]]:
-    """Return the entries of a JSON column. An imported run may have anything there."""
+    """Return the dicts in a JSON column's list, ignoring any malformed data that an imported run may have."""
     return [entry for entry in column if isinstance(entry, dict)] if isinstance(column, list) else []

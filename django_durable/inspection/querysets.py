@@ -9,7 +9,10 @@ from django_durable.workflows.calls.base import RunAddress, change_each
 
 class RowRuns(WorkflowQuerySet):
     def delete(self) -> tuple[int, dict[str, int]]:
-        """Delete the runs that `control.delete()` allows. Django would also delete unfinished ones."""
+        """Delete the finished runs in this queryset, by the rules of `control.delete()`, and skip the others.
+
+        Return the same counts as Django's `QuerySet.delete()`.
+        """
         runs = [RunAddress(each, self.db) for each in self.values_list("pk", flat=True)]
         count = len(change_each(runs, commands.delete))
         return count, {self.model._meta.label: count} if count else {}

@@ -1,4 +1,4 @@
-"""The `@schedule` decorator, its targets, and the occurrence that started a run."""
+"""The `@schedule` decorator, and `occurrence()`, which tells a run the time for which it was scheduled."""
 
 from __future__ import annotations
 
@@ -115,7 +115,11 @@ def schedule(
 
 
 def _check_target(target: Any, call: Call) -> tuple[Schedulable, Source]:
-    """Return what the schedule starts, and its source. Raise TypeError if the arguments do not match."""
+    """Validate the workflow or task that `@schedule` decorates, and the (args, kwargs) in `call`.
+
+    Return the object to enqueue, and the `Source` that gives its name and function. Raise TypeError if the
+    target can't be scheduled or doesn't accept the arguments.
+    """
     if hasattr(target, "as_scheduled"):
         task = target.as_scheduled(*call)
         return task, task

@@ -67,7 +67,10 @@ class DueSchedule(NamedTuple):
 
 
 class Fired(NamedTuple):
-    """The result of evaluating a schedule: its due occurrences, its next time, or a problem."""
+    """What to do with a due schedule: the times to start runs for (`due`), and when it is next due.
+
+    If the schedule is invalid, `problem` holds the error message instead.
+    """
 
     row: DueSchedule
     due: Sequence[datetime]
@@ -86,7 +89,11 @@ class Scheduler:
 
     @property
     def may_fire(self) -> dict[str, list[str]]:
-        """The statement parameters that select the schedules that this worker may fire."""
+        """The SQL parameters that restrict this worker to the schedules for which it may start runs.
+
+        "declared" lists the schedules in its code, "opened" the workflows with `schedulable=True`, and
+        "put_off" the schedules to skip because they await a retry or belong to another database.
+        """
         now = time.monotonic()
         self._retry_at = {name: until for name, until in self._retry_at.items() if until > now}
         skipped = [*self._retry_at, *declared_elsewhere(self.using)]
@@ -143,7 +150,10 @@ class Scheduler:
 
 
 def fire(row: DueSchedule) -> Fired:
-    """Compute which occurrences get a run now, and when the next one is."""
+    """Return the scheduled times for which runs should start now, and when the schedule is next due.
+
+    This doesn't enqueue anything. For an invalid schedule, the result's `problem` holds the error message.
+    """
     try:
         _read_options(row.options)
         times = build_times(row.cron, row.interval, row.zone, row.origin)
@@ -199,7 +209,10 @@ def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[s
 
 
 def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
-    """Return `expires_in` plus the run's remaining jitter delay, or None if it has no expiry or no jitter."""
+    """Return the `expires_in` for a scheduled run, extended so that its random start delay doesn't count.
+
+    Return None if the schedule has no `expires_in` or no `jitter`.
+    """
     if run.starts_at is None:
         return None
     expires_in = check_optional_duration("expires_in", _read_options(row.options).expires_in)

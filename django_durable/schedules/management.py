@@ -101,9 +101,10 @@ def check(row: Schedule) -> None:
 
 
 def is_in_code(row: Schedule) -> bool:
-    """Return whether this process's code declares the schedule.
+    """Return whether this process has the code that it needs to start runs for a stored schedule.
 
-    For a schedule that was created at run time, return whether its workflow has `schedulable=True` here.
+    A schedule that came from `@schedule` must still be declared under the same name. One that was created at
+    run time must name a workflow or task that has `schedulable=True`.
     """
     return row.name in declared if row.code_owned else row.workflow in schedulable_names()
 
@@ -212,9 +213,10 @@ def _set_call(
 
 
 def _update_options(row: Schedule, target: ScheduleTarget) -> dict[str, Any]:
-    """Return the schedule's options for `target`, which has its new arguments.
+    """Return the run options to store for a schedule whose arguments are changing.
 
-    Options that `using()` set are kept, and keys that a task derives from its arguments are recomputed.
+    `target` is its workflow or task, resolved with the new arguments. Options that `using()` set are kept,
+    and those that a task derives from its arguments, such as a deduplication id, are recomputed.
     """
     if not row.options:
         return {}
@@ -272,7 +274,10 @@ def get_schedule(name: str) -> Schedule:
 
 
 def _mark_due(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
-    """Return a `Fired` with which `enqueue_runs()` starts these occurrences at once, without jitter."""
+    """Build the input for `enqueue_runs()` that starts a run at once for each of these scheduled times.
+
+    The schedule's random start delay (`jitter`) is not applied.
+    """
     due = DueSchedule(
         **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}
         | {"options": json.dumps(row.options), "jitter": None, "now": occurrences[-1]}

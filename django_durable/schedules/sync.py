@@ -114,7 +114,10 @@ def sync_after_migrate(
 
 
 def _move_pause(row: Schedule) -> bool:
-    """Pause the schedule in its queue's new database. Return False if that database is not migrated yet."""
+    """Keep a schedule paused after its queue has moved to another database, by pausing its row there.
+
+    Return True, or False without changing anything if that database is not migrated yet.
+    """
     target = routing.for_enqueue(declared[row.name].target.options.queue)
     executor = MigrationExecutor(connections[target])
     if executor.migration_plan(executor.loader.graph.leaf_nodes("durable")):
@@ -160,7 +163,7 @@ def encode_arguments(target: Schedulable, args: Iterable[Any], kwargs: dict[str,
 
 
 def get_changed_queue(target: Schedulable) -> str | None:
-    """Return the queue that `using()` set, or None if it is the workflow's own."""
+    """Return the queue that `using()` chose for a scheduled workflow, or None if it is the declared one."""
     queue = target.options.queue
     return None if queue == target.declaration.options.queue else queue
 

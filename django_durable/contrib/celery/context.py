@@ -35,7 +35,10 @@ class TransactionLost(Exception):
 
 @dataclass
 class Attempt:
-    """One execution of a task: what it has sent so far, and its outcome once that is decided."""
+    """The in-memory state of one attempt of a Celery task.
+
+    It holds the messages that wait to be enqueued, such as a retry, and the attempt's outcome once known.
+    """
 
     task: Any
     message: Message
@@ -59,7 +62,10 @@ class Attempt:
         return not self.began_in_transaction and _transaction_on.get() is None and has_atomic_block()
 
     def begin_concluding(self) -> None:
-        """Note that the task's code has ended, and discard its unusable transactions to store the outcome."""
+        """Note that the task's function has ended, and prepare to store its outcome.
+
+        Unusable transactions that the task left behind are discarded, because they would prevent that write.
+        """
         self.is_concluding = True
         integration.call_package_code(integration.discard_unusable_transactions)
 
@@ -79,9 +85,10 @@ def executing(attempt: Attempt) -> Iterator[Attempt]:
 
 
 def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> AttemptRecord:
-    """Return the record of an attempt that ends in a retry, with `message` as the next attempt's message.
+    """Return the dict that is stored as the step's result when an attempt of a Celery task ends in a retry.
 
-    The retry is due after `delay` seconds or, without a delay, at the message's `eta` or at once.
+    `message` is the Celery message of the next attempt. The retry is due after `delay` seconds or, without a
+    delay, at the message's `eta` or at once.
     """
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)
@@ -150,10 +157,10 @@ def _keep_trying(action: Callable[[], R]) -> R:
 
 @contextmanager
 def result_transaction(using: str) -> Iterator[None]:
-    """Open or join the adapter's own transaction. Task states that are stored in the block commit with it.
+    """Run the block in a transaction that also covers its writes to Celery's result backend.
 
-    In contrast, they bypass a transaction that the task has opened. Raise TransactionLost if the block fails
-    with a closed connection.
+    Those writes normally commit at once, even if the task's code has opened a transaction. Nested blocks
+    share one transaction. Raise TransactionLost if the block fails with a closed connection.
     """
     if _transaction_on.get() == using:
         yield

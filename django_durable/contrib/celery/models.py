@@ -37,7 +37,11 @@ def expires_after(seconds: float | None) -> Any:
 
 
 class Result(models.Model):
-    """The state of a task, a saved group, or a note that a task is revoked or its failure unreported."""
+    """A key-value row of Celery's result backend. It usually holds a task's state or a saved GroupResult.
+
+    The adapter also stores two kinds of markers here: one for a revoked task id, and one for a failed run
+    whose failure has yet to be reported to Celery.
+    """
 
     key = models.TextField(primary_key=True)
     value = models.BinaryField()

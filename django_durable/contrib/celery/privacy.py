@@ -146,7 +146,7 @@ def _parse_result(text: Any) -> Any:
 
 
 def _name_signatures(value: Any) -> Any:
-    """Replace the signatures among the arguments with the names of their tasks."""
+    """Return a task's arguments for display, with each Celery signature in them shown as "task_name(…)"."""
     match value:
         case {"task": str(name), "args": _, "kwargs": _, "options": _}:
             return f"{name}(…)"

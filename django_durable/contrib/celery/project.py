@@ -26,7 +26,10 @@ def set_up_django() -> None:
 
 
 def get_app() -> Any:
-    """Return the app that sends tasks to PostgreSQL. The current app is preferred, and is the fallback."""
+    """Return the Celery app that is configured to use this adapter.
+
+    If several are, prefer Celery's current app. If none is, return the current app anyway.
+    """
     current = _state.get_current_app()
     if current in _adapter_apps or uses_adapter(current):
         _adapter_apps.add(current)

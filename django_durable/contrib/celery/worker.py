@@ -47,7 +47,10 @@ def load_app(app: Any) -> None:
 
 @cache
 def _create_bootsteps(app: Any) -> list[Any]:
-    """Create the supported bootsteps. The cache keeps them alive, because signals refer to them weakly."""
+    """Instantiate those of the Celery app's worker bootsteps that the adapter supports.
+
+    The result is cached to prevent garbage collection, because signals hold only weak references to them.
+    """
     return [step(None) for name, step in get_bootsteps(app).items() if name in support.BOOTSTEPS]
 
 

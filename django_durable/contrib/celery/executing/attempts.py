@@ -54,7 +54,11 @@ _tracing: list[None] = []  # one item for each task that is running in this proc
 
 @step(name=STEP_NAME)
 def make_attempt(message: Message, idempotency_key: str = "") -> AttemptRecord:
-    """Execute the task. Return its state, with the result or with the message of the next attempt."""
+    """Execute one attempt of a Celery task. This is the function of the attempt's step.
+
+    Return a dict with the task's Celery state, and either its result or the message for its retry. If the
+    task fails, raise its error.
+    """
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if redelivery.is_forbidden(attempt.task):
             _fail(attempt, build_request(attempt), WorkerLostError(NOT_REPEATED))
@@ -103,7 +107,7 @@ def _read_node_name(executor: UUID, using: str) -> str:
 
 
 def _walk_options(value: Any) -> Iterator[Any]:
-    """Yield the options of each task in these signatures."""
+    """Yield the `options` dict of each Celery signature in `value`, also inside chains, groups and chords."""
     if isinstance(value, list | tuple):
         for each in value:
             yield from _walk_options(each)
@@ -183,10 +187,10 @@ def _fail(attempt: Attempt, request: dict[str, Any], error: Exception) -> NoRetu
 
 
 def handle_error(error: BaseException, message: Message, idempotency_key: str) -> AttemptRecord | None:
-    """Decide, in the worker, whether to repeat an attempt that raised an error without recording an outcome.
+    """Handle an error that Celery never saw, such as the death of the process that executed the task.
 
-    Return a retry record if so. Otherwise, note that Celery has yet to be told of the failure, and return
-    None.
+    If the task should run again, return a dict that describes the retry, to be stored as the step's result.
+    Otherwise, store a marker so that the failure is reported to Celery later, and return None.
     """
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if (loss := translate_loss(error)) is not None:
@@ -199,7 +203,10 @@ def handle_error(error: BaseException, message: Message, idempotency_key: str) -
 
 
 def translate_loss(error: BaseException) -> Exception | None:
-    """Return Celery's exception if the error says that an attempt's process has died or was killed."""
+    """Convert an attempt's StepTimeout or StepProcessDied to Celery's TimeLimitExceeded or WorkerLostError.
+
+    Return None for any other error.
+    """
     if not (isinstance(error, StepTimeout | StepProcessDied) and error.step == STEP_NAME):
         return None
     loss: Exception

@@ -26,7 +26,7 @@ def get_time_limits(
 
 
 def get_limit_key(task: Any) -> str | None:
-    """Return the limit key of the task's attempts, if it has a rate limit."""
+    """Return the limit key that enforces a Celery task's `rate_limit`, or None if no rate limit applies."""
     is_limited = rate(task.rate_limit) and not get_app().conf.worker_disable_rate_limits
     return f"{KEY_PREFIX}{task.name}" if is_limited else None
 

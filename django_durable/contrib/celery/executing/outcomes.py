@@ -129,7 +129,10 @@ def note_unreported(attempt: Attempt) -> None:
 
 
 def find_unreported(run_id: str) -> str | None:
-    """Return the key of the run's attempt whose failure Celery has not been told about, if there is one."""
+    """Return the idempotency key of the run's failed attempt if Celery has yet to handle that failure.
+
+    Return None otherwise. Celery handles a failure by storing it in the result backend and sending errbacks.
+    """
     return next((value.decode() for value in Result.read([UNREPORTED + run_id]).values()), None)
 
 

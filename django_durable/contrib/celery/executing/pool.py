@@ -35,7 +35,11 @@ def read_prefork() -> integration.Prefork | None:
 
 
 def _read_count(app: Any, name: str) -> int | None:
-    """Return a setting, which may be a string from the environment. As in Celery, 0 means no value."""
+    """Return a Celery setting as a positive integer, or None if it is unset or 0.
+
+    Numeric strings are accepted, as they may come from the environment. Raise ImproperlyConfigured for an
+    invalid value.
+    """
     value = app.conf[name] or 0
     with suppress(TypeError, ValueError):
         if int(value) >= 0:

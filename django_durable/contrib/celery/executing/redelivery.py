@@ -22,7 +22,11 @@ def refuses_repeats(task: Any) -> bool:
 
 
 def is_forbidden(task: Any) -> bool:
-    """Return whether the current attempt has begun before, and the task's options forbid repeating it."""
+    """Return whether the Celery task must fail instead of being executed again after an interruption.
+
+    That is the case if this attempt had already started, for example on a worker that crashed, and the task's
+    options forbid redelivery.
+    """
     return refuses_repeats(task) and keep_trying(integration.has_begun)
 
 

@@ -55,7 +55,10 @@ def _send_once(on_replace: Hook) -> Hook:
 
 
 def _enqueue(messages: list[Message], sender: str) -> None:
-    """Enqueue the messages of a replacement, unless the attempt that `sender` names has already done so."""
+    """Enqueue the tasks that `Task.replace()` sent, unless the same attempt has enqueued them before.
+
+    `sender` is the attempt's idempotency key, which stays the same if it is repeated after a crash.
+    """
     if not messages:
         return
     alias = runs.get_database(messages[0].queue)

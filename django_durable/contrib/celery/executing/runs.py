@@ -90,10 +90,10 @@ def _enqueue_for_caller(message: Message) -> None:
 
 
 def enqueue(message: Message, sender: str | None, insert: Callable[..., object] = Enqueuer.enqueue) -> str:
-    """Enqueue a run, and return its id. `sender` is the key of the attempt that sends the message.
+    """Enqueue a run for a Celery message, and return the run's id. That is the task's id, unless taken.
 
-    The run gets the task's id if that is free. An attempt that is repeated after a crash finds the run that
-    it has already enqueued.
+    If another task sends the message, `sender` is the idempotency key of that task's attempt. It keeps an
+    attempt that is repeated after a crash from enqueuing the run twice.
     """
     sent_by = {} if sender is None else {"sent_by": sender}
     attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.get_header("shadow")) else {})
@@ -150,7 +150,10 @@ def get_database(queue: str) -> str:
 
 @cache
 def declare(name: str) -> Workflow[..., Any]:
-    """Declare the workflow of a task. Its successful runs are kept for as long as its results."""
+    """Register and return the workflow that executes the Celery task with this name.
+
+    Celery's `result_expires` setting decides how long its successful runs are kept.
+    """
     expires = maybe_timedelta(get_app().conf.result_expires)
     keep = max(expires, timedelta(minutes=1)) if expires else None
     return workflow(name=name, on_failure=report_ending, keep=keep)(run_task)
@@ -183,7 +186,7 @@ def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
 
 @step(name="move")
 def _move(message: Message, idempotency_key: str = "") -> str:
-    """Enqueue a retry that names another queue as a new run. Return "retried as <run id>"."""
+    """Enqueue a new run for a Celery task that retries on a different queue. Return "retried as <run id>"."""
     return f"retried as {enqueue(message, idempotency_key)}"
 
 
@@ -242,15 +245,16 @@ def _report_ending(run: Handle, idempotency_key: str = "") -> None:
 
 @workflow(name="celery.report_ending", priority=HIGHEST_PRIORITY, keep=KEEP_OWN_RUNS)
 def report_ending(run: Handle) -> None:
-    """Tell Celery that a task's run has ended without an attempt reporting it.
+    """Update Celery's state for a task whose run has failed or was cancelled without Celery knowing.
 
-    This is every task's failure handler. It covers cases such as a cancellation, a time limit or a crash.
+    This is the `on_failure` handler of every Celery task's workflow. It covers cases such as a time limit or
+    a crash.
     """
     _report_ending(run)
 
 
 def _has_outcome(run: Handle) -> bool:
-    """Return whether the run's last attempt has succeeded or failed, and has not asked for another."""
+    """Return whether the Celery task's last recorded attempt ended in success or failure, not in a retry."""
     made = [each for each in run.steps() if each.name == attempts.STEP_NAME]
     return bool(made) and (made[-1].failed or "next" not in made[-1].value())
 

@@ -51,9 +51,9 @@ _unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwri
 
 
 def _commit_at_once(write: Callable[[], object]) -> None:
-    """Call `write`, on another connection if the task has opened a transaction.
+    """Call `write`, a write to the result backend, outside any transaction that the current task has opened.
 
-    Otherwise, nobody would see the task's progress until that transaction commits.
+    This uses another connection if necessary, so that others see the task's new state immediately.
     """
     attempt = current_attempt.get()
     if attempt is not None and attempt.has_opened_transaction:
@@ -106,7 +106,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
             _commit_at_once(lambda: Result.write([key], ensure_bytes(value), self.expires))
 
     def build_success(self, request: Any, value: Any) -> dict[str, Any] | None:
-        """Return the row that Celery would store for this result, or None if it would keep an earlier one."""
+        """Build the result backend's row for a successful task as a dict, without saving it.
+
+        Return None if Celery would not overwrite the state that is already stored.
+        """
         token = _unwritten.set(row := {"key": self.get_key_for_task(request.id)})
         try:
             self.store_result(request.id, value, states.SUCCESS, request=request)
@@ -165,9 +168,11 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
     def _check_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
-        """Refuse a wait that can't succeed, or that could keep a transaction open forever.
+        """Check that the caller can safely wait for these tasks' results from inside a transaction.
 
-        Return whether the snapshot of the caller's transaction would hide the results.
+        Raise TimeoutInTransaction if a task is unfinished, and either there is no timeout or the caller has
+        yet to commit its enqueue. Return whether the transaction's isolation level would hide new results.
+        Outside a transaction, return False.
         """
         if not has_atomic_block():
             return False
@@ -223,7 +228,11 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
                 get_rows(Chord).filter(id=request.group).update(is_sent=is_sent, expires_at=expires_at)
 
     def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
-        """Send the body of a complete chord, or fail it. Return whether it was sent."""
+        """Enqueue a chord's callback with the results of its header tasks, and return True.
+
+        If a header task has failed or the callback can't be sent, mark the callback as failed and return
+        False.
+        """
         members = get_rows(ChordMember).filter(chord=chord_id)
         try:
             with allow_join_result(), transaction.atomic(members.db):

@@ -55,7 +55,10 @@ def _has_transaction(using: str) -> bool:
 
 
 class ResultWait:
-    """One call of `get()`. In a worker, other runs may use the caller's slot until the `with` block ends."""
+    """A context manager for one wait for a Celery result, as in `AsyncResult.get()`.
+
+    It tracks the timeout. If the caller is a task, other runs may use its worker slot until the block ends.
+    """
 
     def __init__(self, timeout: float | None, on_interval: Callable[[], object] | None) -> None:
         self._began = time.monotonic()

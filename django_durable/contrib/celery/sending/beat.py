@@ -52,7 +52,10 @@ def list_entries(app: Any) -> dict[str, dict[str, Any]]:
 
 
 def get_times(entry: dict[str, Any]) -> dict[str, Any] | None:
-    """Return the arguments of `@schedule` for an entry, or None unless it has an interval or a crontab."""
+    """Convert the timing of a `beat_schedule` entry to keyword arguments for `@schedule`.
+
+    Return None if the entry uses neither an interval nor a crontab.
+    """
     when = schedules.maybe_schedule(entry["schedule"])
     if type(when) is schedules.schedule:
         return {"every": when.run_every}
@@ -79,7 +82,10 @@ def _has_both_days(when: Any) -> bool:
 
 
 def declare_schedules(app: Any) -> None:
-    """Declare the supported entries. The system checks report the others."""
+    """Declare a schedule for each interval or crontab entry in the Celery app's `beat_schedule`.
+
+    Other kinds of entries are skipped here, and reported by the system checks.
+    """
     for name, entry in list_entries(app).items():
         if (times := get_times(entry)) is None:
             continue
@@ -110,7 +116,11 @@ def _shorten(name: str) -> str:
 
 
 class _Sender(Scheduler):  # type: ignore[misc]
-    """Sends an entry through `apply_entry()`, which Sentry's cron monitors and other tools instrument."""
+    """A Celery beat scheduler that only sends the task of one `beat_schedule` entry.
+
+    It goes through beat's `apply_entry()`, because tools such as Sentry's cron monitors hook into that
+    method.
+    """
 
     def send(self, entry: ScheduleEntry) -> Any:
         self.outcome: Future[Any] = Future()
@@ -118,7 +128,10 @@ class _Sender(Scheduler):  # type: ignore[misc]
         return self.outcome.result(timeout=0)
 
     def apply_async(self, *args: Any, **kwargs: Any) -> None:
-        """Keep the result or the error, both of which `apply_entry()` would only log."""
+        """Send the task, and save its AsyncResult or the error in `self.outcome` for `send()`.
+
+        Celery's `apply_entry()`, which calls this method, would only log them.
+        """
         try:
             self.outcome.set_result(super().apply_async(*args, **kwargs))
         except SchedulingError as error:  # The engine needs the original error to recognize an outage.
@@ -160,5 +173,5 @@ def _is_crontab_due(entry: ScheduleEntry) -> bool:
 
 @workflow(name="celery.beat", keep=runs.KEEP_OWN_RUNS)
 def send_entry(name: str) -> str | None:
-    """Send the task of an entry, and return its id."""
+    """Send the task of the named `beat_schedule` entry. Return the task's id, or None if it was skipped."""
     return _send_entry(name)

@@ -164,7 +164,10 @@ def _list_active(node: Node, safe: bool = False, **_: Any) -> list[dict[str, Any
 
 
 def _list_reserved(node: Node, **_: Any) -> list[dict[str, Any]]:
-    """List the tasks that wait for a rate limit. Those claimed ahead of a free slot count as active."""
+    """Answer Celery's `inspect reserved` command with the tasks that are waiting for a rate limit.
+
+    Tasks that a worker has prefetched are listed by `inspect active` instead.
+    """
     tasks = _read_tasks(node.build_filter("reserved"))
     return [_describe(node, run, message) for run, message in tasks]
 
@@ -181,7 +184,10 @@ def _list_scheduled(node: Node, **_: Any) -> list[dict[str, Any]]:
 
 
 def _query_tasks(node: Node, ids: Any, **_: Any) -> dict[str, tuple[str, dict[str, Any]]]:
-    """Describe those of the tasks that `active`, `reserved` or `scheduled` would list for the node."""
+    """Answer Celery's `inspect query_task` command with {task id: (state, details)} for these ids.
+
+    Only tasks that are active, reserved or scheduled on the node are included.
+    """
     task_ids = [str(each) for each in maybe_list(ids) or ()]
     is_wanted = Q(pk__in=task_ids)
     for task_id in task_ids:  # A run has another id if that of its task was taken.
