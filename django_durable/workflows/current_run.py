@@ -49,7 +49,10 @@ def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
 
 
 def release_if_locked_out(error: BaseException) -> None:
-    """After a database error, leave the current run to another worker if this one can no longer log in."""
+    """Leave the current run to another worker if the database now refuses this worker's login.
+
+    `error` is the database error that the run's code has raised.
+    """
     if (context := enclosing_workflow()) is not None:
         check_login(error, context.using)
 

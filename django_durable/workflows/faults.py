@@ -1,7 +1,7 @@
-"""Decides whose fault an error is. Workflows, tasks, steps and batches all ask `blame()`.
+"""Classifies errors by cause: the run's code, the infrastructure, a transaction conflict or a deploy.
 
-An error is judged by its cause, however the code has wrapped it. Other modules only report facts, such as a
-lost connection, and act on the verdict.
+The cause decides whether an error counts as a failed attempt. Workflows, tasks, steps and batches all get it
+from `blame()`, which also inspects the exceptions that an error wraps.
 """
 
 from __future__ import annotations
@@ -88,7 +88,10 @@ def blame(
 
 
 def report_outage(error: BaseException, cause: BaseException) -> None:
-    """Mark the error of an isolated call as caused by an outage that its process has detected."""
+    """Mark `error` as caused by the outage `cause`, so that `blame()` doesn't blame the run's code.
+
+    This is for errors from a separate task process, whose outages the worker can't observe itself.
+    """
     vars(error)[REPORTED_OUTAGE] = cause
 
 
@@ -122,10 +125,10 @@ def _comes_from_deploy(error: BaseException, run: Run) -> bool:
 
 
 def find_mismatch(error: BaseException, run: Run, fit: Fit, *, is_from_history: bool) -> Exception | None:
-    """Return a deploy error to raise instead of `error` if the code seems to have changed, or None.
+    """Return an exception to raise instead of `error` if the code seems to have changed since the run began.
 
     That is the case if a replay fails at a point that an earlier execution has passed, or if the class of a
-    recorded error no longer exists.
+    recorded error no longer exists. Otherwise return None.
     """
     if not isinstance(error, Exception) or is_row_missing(error):
         return None
@@ -146,10 +149,11 @@ def is_row_missing(error: BaseException) -> bool:
 
 
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
-    """Return whether to defer a run until the next deploy, rather than fail it, when the code doesn't fit it.
+    """Return whether a run that is incompatible with the deployed code should be deferred instead of failing.
 
-    The answer is normally True. It is False if steps or arguments don't match, since the workflow may just
-    not be deterministic, or if `may_fail` is set. It is always True if a failure could start an undo.
+    Normally it should, because another deploy can fix it. It fails if `may_fail` is set, or if its steps or
+    arguments don't match, since the workflow may just not be deterministic. Even then, it is deferred if
+    failing could undo its steps or those of an ancestor.
     """
     if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
         return _has_undos(run.id, using)
@@ -157,10 +161,10 @@ def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail
 
 
 def check_awaited_error(error: BaseException | None, awaited: str, run: Run, using: str) -> None:
-    """Raise an awaited run's error without recording it, if a deploy caused it and this run has undos.
+    """Keep `run` from undoing its steps just because a bad deploy has failed the run that it awaits.
 
-    Recording the error could fail this run and start its undo. The run is deferred instead, and gets the
-    result once the awaited run has been retried.
+    If `error`, the awaited run's error, comes from incompatible code and there are steps to undo, raise it
+    before it is recorded. `run` is then deferred, and gets the result once the awaited run has been retried.
     """
     if error is not None and is_deploy_error(error, run) and _has_undos(run.id, using):
         error.add_note(RETRY_AWAITED.format(awaited))

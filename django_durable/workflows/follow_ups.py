@@ -47,7 +47,11 @@ def is_outdated(context: WorkflowContext, declaration: WorkflowDeclaration) -> b
 
 
 def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-    """Add the failure handler and the current serializer to a run that was enqueued without them."""
+    """Store the workflow's `on_failure` handler with a run that was enqueued without it.
+
+    If the run is itself an undo or a failure handler, and predates the project's custom serializer, encode
+    its arguments again with that serializer.
+    """
     if _lacks_handler(context, declaration):
         add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
     if _has_old_serializer(context):
@@ -59,7 +63,10 @@ def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration)
 
 
 def _lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -> bool:
-    """Return whether the run was enqueued without its handler, for example by SQL or by older code."""
+    """Return whether the workflow declares an `on_failure` handler that isn't stored with this run.
+
+    That happens if the run was enqueued by SQL or by older code.
+    """
     return declaration.on_failure is not None and HANDLER_HEADER not in json.loads(context.run.headers)
 
 
@@ -69,7 +76,10 @@ def _has_old_serializer(context: WorkflowContext) -> bool:
 
 
 def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclaration, call: Call) -> Change:
-    """Build the write that stores how to undo a call. Raise an error if the undo can't take its arguments."""
+    """Build the database write that stores the undo function and arguments for one call of a step.
+
+    Raise an error if the undo function can't take those arguments.
+    """
     key = idempotency_key(context.run, number, step.name)
     params = {
         "step": number,
@@ -118,9 +128,10 @@ def build_owner_mark(context: WorkflowContext) -> str:
 
 
 def check_not_copied(context: WorkflowContext, recorded: StoredCheckpoint) -> None:
-    """Fail the run if this checkpoint was copied from another run, which may undo its step.
+    """Fail the run if the checkpoint of this undoable step was copied from another run.
 
-    Imports and the forks of older releases make such copies.
+    The other run may undo the step, so this one can't rely on its effect. Such copies come from importing a
+    run, or from `fork()` in older releases.
     """
     if recorded.fingerprints not in (None, build_owner_mark(context)) and not context.is_dry_run:
         context.broken_by = Fail(COPIED.format(step=recorded.step, name=recorded.name))

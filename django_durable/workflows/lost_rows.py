@@ -1,8 +1,10 @@
-"""Remembers which of the rows in a run's arguments were already deleted when it started.
+"""Remembers which model instances in a run's arguments were already deleted when the run started.
 
-A run can read the primary key of a row that has been deleted since, or it could never be replayed. If the row
-was gone from the start, even that raises ReferenceLost, in every replay. The header lists such rows by their
-position, because the arguments may be encrypted. Most runs have none, and write nothing.
+Any use of such an argument raises ReferenceLost, in every replay. If a row is deleted later, its primary key
+stays readable, so that the run can still be replayed.
+
+The missing rows, if any, are listed in the run's headers. They are identified by their position among the
+model arguments, because the arguments may be encrypted.
 """
 
 from __future__ import annotations

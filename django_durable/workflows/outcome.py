@@ -237,7 +237,10 @@ class Deferrals:
         self._forget_at = 0.0
 
     def skipped_names(self, now: float) -> tuple[str, ...]:
-        """Return the names of the workflows that claims should skip. The list is cleared periodically."""
+        """Return the names of workflows that this worker has stopped claiming because it lacks their code.
+
+        The list is cleared every LONGEST_DEFERRAL seconds.
+        """
         if now >= self._forget_at:
             with self._lock:
                 self._unknown.clear()

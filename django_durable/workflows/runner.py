@@ -167,7 +167,7 @@ class Execution:
 
 
 class Runner:
-    """Executes claimed runs; every write goes through `writer`."""
+    """Executes the runs that a worker has claimed. `writer` stores their checkpoints and outcomes."""
 
     def __init__(
         self, writer: Writer, using: str, await_on_loop: AwaitOnLoop | None = None, *, in_worker: bool = False
@@ -233,7 +233,8 @@ class Runner:
     def _begin(self, execution: Execution) -> Parked | Deferred | None:
         """Record the execution's start time, and return None if the run may execute.
 
-        Return `Deferred` if this worker is still executing it, or `Parked` if it has crashed too often.
+        Otherwise return the run's outcome: `Deferred` if an earlier execution of it is still running in this
+        worker, or `Parked` (quarantined) if it has crashed too often.
         """
         execution.started_at = time.monotonic()
         run = execution.run

@@ -51,9 +51,10 @@ class RunAddress(NamedTuple):
 
 
 def find(ids: Sequence[str]) -> dict[str, str]:
-    """Map the ids of existing runs to their databases.
+    """Return {run id: database alias} for those of the runs that exist.
 
-    Return an empty dict if only the current database is relevant, as it is in a workflow function.
+    Return an empty dict without searching if only the current database can be used, as in a project with one
+    database or inside a workflow function.
     """
     if not routing.has_several() or routing.pinned() or current() is not None:
         return {}
@@ -75,7 +76,7 @@ def find_database(workflow_id: str, known: str | None = None) -> str:
 def by_database(runs: Sequence[RunAddress]) -> dict[str, list[str]]:
     """Return the runs' ids, grouped by database alias.
 
-    Without runs, return an empty group for the current one.
+    If `runs` is empty, map the current database's alias to an empty list.
     """
     groups: dict[str, list[str]] = {}
     for run, using in zip(runs, find_databases(runs), strict=True):
@@ -275,9 +276,10 @@ def depth(using: str) -> int:
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """Call `act`, which performs a command such as `retry`, and return its result converted by `becomes`.
+    """Perform a command on runs, such as retry or resume, and return `becomes(act())`.
 
-    Inside a workflow function, the command is recorded as a step, and happens exactly once.
+    `verb` is the command's name. Inside a workflow function, the command is recorded as a step, so it happens
+    exactly once.
     """
     if is_plain_call():
         return becomes(act())

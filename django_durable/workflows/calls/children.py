@@ -112,7 +112,7 @@ def enqueue_from_body(
     headers: Mapping[str, Any] = NO_HEADERS,
     **kept: Any,
 ) -> EnqueueResult:
-    """Enqueue a run for the workflow function's call with this step number.
+    """Insert the run that a workflow function enqueues at step `number`.
 
     The run is a child, except with on_duplicate="follow". Such a run is shared by many callers, so it must
     not be cancelled along with one of them.
@@ -220,7 +220,10 @@ class Debounce:
 
 
 def enqueue_debounced(debounce: Debounce, name: str, options: Options, call: Call) -> Operation:
-    """Postpone the key's pending run, or enqueue one. Inside a workflow function this is a recorded step."""
+    """Postpone the pending run that has this debounce key, or enqueue a new run if there is none.
+
+    Inside a workflow function, this is a recorded step.
+    """
     if options.deduplication_id is not None or options.delay is not None or options.run_at is not None:
         raise InvalidOption("debounce() sets delay and deduplication_id itself, so do not pass them")
     if options.takes_turns:

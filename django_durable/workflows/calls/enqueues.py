@@ -3,10 +3,10 @@
 A workflow's enqueue is identified by its step number. Different arguments in a replay only cause a warning,
 because the difference may be no more than a timestamp.
 
-A Django task reads tables freely, so a retry may well enqueue different jobs. Its enqueues are therefore
-identified by their arguments. The checkpoint at each step number is updated to what the latest attempt
-enqueued there, and remembers the runs that it replaces. A task that resumes after a wait is not being
-retried, so it replays its enqueues as a workflow does.
+Unlike a workflow, a Django task may query the database outside steps, so a retry may see other data and
+enqueue different runs. Its enqueues are therefore identified by their arguments. The checkpoint at each step
+number is updated to what the latest attempt enqueued there, and remembers the runs that it replaces. A task
+that resumes after a wait is not being retried, so it replays its enqueues as a workflow does.
 """
 
 from __future__ import annotations
@@ -86,10 +86,11 @@ class Enqueue(NamedTuple):
             return None
 
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
-        """Return a hash of the workflow's name, any chosen run id, and the JSON arguments in `texts`.
+        """Return a hash by which a replay or a retry can recognize this enqueue.
 
-        If `recorded` has the hash only in an older form, such as under a previous SECRET_KEY, return that
-        form.
+        It covers the workflow's name, any chosen run id, and the JSON arguments in `texts`. `recorded` holds
+        the hashes of earlier executions. If it has this one only in an older form, such as under a previous
+        SECRET_KEY, return that form.
         """
         chosen_id = None if self.options is None else self.options.id
         fingerprints = with_copies(iter_fingerprints(self.name, chosen_id, *texts))
@@ -171,8 +172,9 @@ def _start_children(
 ) -> Any:
     """Insert the child runs and the enqueue's checkpoint. Return the run's id, or all ids for enqueue_many().
 
-    They join the writer's shared batch if possible, but get a separate transaction if their ids may be taken.
-    An insert waits for any open transaction that has inserted the same id, which a batch must never do.
+    If possible, they are committed in one batch with the writes of other runs. Children whose ids may already
+    exist get their own transaction: an insert waits for any open transaction that has inserted the same id,
+    which would hold up the whole batch.
     """
     options = enqueue.options
     calls = enqueue.calls
@@ -317,9 +319,9 @@ class TaskState:
             return number_repeats(fingerprints, self._seen)
 
     def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Return whether this enqueue must be replayed even if its arguments have changed.
+        """Return whether a task must reuse the enqueue recorded in `row`, even with different arguments.
 
-        That is the case if the task was suspended after it, or has recorded the result of its run.
+        It must if it was suspended after that enqueue, or has recorded the result of the enqueued run.
         """
         if row.fingerprints is None and self._seems_woken:
             return True
@@ -337,11 +339,11 @@ class TaskState:
 
     @cached_property
     def _seems_woken(self) -> bool:
-        """Whether the task seems to be resuming from a wait. Older releases didn't record that.
+        """Whether the task seems to be resuming after a wait, rather than being retried.
 
-        The run's counters reveal retries after errors and crashes, but not after a deploy, a Snooze or a
-        manual retry. There must therefore also be a trace of a wait: its checkpoint, a message, or an awaited
-        child.
+        Older releases didn't record this, so it has to be inferred. The run must have no failed attempt or
+        crash. That doesn't rule out a deploy, a Snooze or a manual retry, so there must also be evidence of a
+        wait: its checkpoint, a message, or an awaited child.
         """
         if self._run.attempt or self._run.claims > 1:
             return False
@@ -354,7 +356,7 @@ class TaskState:
 
     @cached_property
     def _ids(self) -> dict[int, list[str]]:
-        """The run ids that each step returned. The list is empty for a step that raised."""
+        """Maps the step number of each recorded enqueue to its runs' ids, or to [] if it raised an error."""
         return {
             step: [] if row.error is not None else [row.child] if row.child else replayed(row)
             for step, row in self._rows.items()

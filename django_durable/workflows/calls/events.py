@@ -1,4 +1,4 @@
-"""Events and progress, which a run publishes about itself."""
+"""Implements events, the named values that a run publishes for others to read, and progress reports."""
 
 from __future__ import annotations
 
@@ -157,7 +157,10 @@ def read_events(run_id: str, using: str) -> dict[str, Any]:
 
 
 def progress(done: float | str) -> Operation:
-    """Publish the progress as an event. Do nothing outside a run or in a dry run."""
+    """Publish the current run's progress, a number or a text, as one of its events.
+
+    Do nothing outside a run or in a dry run.
+    """
     return at_once(lambda: _report(done))
 
 
@@ -176,10 +179,10 @@ def _report(done: float | str) -> None:
 
 
 def is_cancelled() -> bool:
-    """Return whether the run should stop.
+    """Return whether the current run should stop, as when it is cancelled or has passed its deadline.
 
-    A worker polls on behalf of its runs. Without a worker, this function polls the database itself, unless it
-    is called on an event loop.
+    In a worker, this needs no query, because the worker watches for cancellations. Elsewhere, this function
+    queries the database, unless it is called on an event loop.
     """
     context = enclosing_workflow()
     if context is None or context.is_dry_run:

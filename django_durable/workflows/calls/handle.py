@@ -300,7 +300,11 @@ mark_alters_data(Handle, "result", "cancel", "resume", "retry", "rewind", "fork"
 
 
 def decode_arguments(text: str, serialization: str, follows: str | None, using: str) -> Call:
-    """Decode a run's arguments. A failure handler or an undo gets the handle of the original run."""
+    """Decode a run's stored arguments, and return (args, kwargs).
+
+    For an undo or a failure handler, `follows` is the id of the original run. If no arguments are stored, a
+    handle of that run becomes the only argument.
+    """
     args, kwargs = serializer.decode_call(text, serialization)
     if follows is not None and not args and not kwargs:
         args = (Handle(follows, using),)

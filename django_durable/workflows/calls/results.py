@@ -130,7 +130,10 @@ def poll_results(
 def poll_statuses(
     context: WorkflowContext, ids: Sequence[str], suspension: Wait | None = None
 ) -> dict[str, RunResult]:
-    """Read the statuses of runs as part of the writer's next batch. Large payloads are left out."""
+    """Return {run id: RunResult} for the awaited runs, without loading large outputs or errors.
+
+    The query is sent together with the next batch of writes.
+    """
     poll = build_poll(context, "select_results", _build_params(ids, BYTES_IN_BATCH))
     rows = context.commit(poll, suspension)
     return {row[0]: RunResult(*row) for row in rows}
@@ -161,10 +164,10 @@ def remember_reading(context: WorkflowContext, found: dict[str, RunResult]) -> N
 
 
 def _take_remembered(context: WorkflowContext, workflow_id: str) -> RunResult | None:
-    """Remove and return a run's cached result, or None if there is none.
+    """Remove and return the result that an earlier poll cached for this run, or None if there is none.
 
-    If the workflow function is collecting several results in a row, also load the payloads of the other small
-    ones.
+    Load its output or error if necessary. If the workflow function is collecting several results in a row,
+    load the other small cached results too, to save queries.
     """
     ended = context.awaited.ended
     if workflow_id not in ended:
@@ -204,9 +207,10 @@ def check_not_own_run(context: WorkflowContext | None, ids: Sequence[str], call:
 def find_runs_behind(
     context: WorkflowContext | None, ids: Sequence[str]
 ) -> dict[str, exceptions.InvalidOption]:
-    """Return {run id: error} for those of `ids` that can't start until the calling run has ended.
+    """Return {run id: error to raise} for those of `ids` that can't start until the calling run has ended.
 
-    They are queued behind it under the same key, so waiting for them would be a deadlock.
+    Such a run is waiting for its turn after the calling run, as with `ordered=True` or on_duplicate="follow".
+    Waiting for its result would be a deadlock.
     """
     if context is None:
         return {}
@@ -379,7 +383,10 @@ def _poll_for_branches(context: WorkflowContext, calls: Sequence[ResultCall]) ->
 
 
 def _record_answers(context: WorkflowContext, answers: dict[ResultCall, RunResult | Raised]) -> None:
-    """Record the result of each call that hasn't been cancelled, and resolve the call's future."""
+    """Record the results of awaited runs, and hand each to the `result()` call that is waiting for it.
+
+    Skip the calls that have been cancelled.
+    """
     checkpoints = {}
     for call, answer in answers.items():
         is_wanted = call.value.set_running_or_notify_cancel()

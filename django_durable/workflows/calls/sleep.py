@@ -37,11 +37,13 @@ before_polls: list[Callable[[], None]] = []
 def wait_for(
     context: WorkflowContext | None, poll: Poll | None, until: float | None, expected: Wait | None = None
 ) -> Operation:
-    """Poll until there is a value and return it, or return TIMED_OUT. Without `poll`, just wait.
+    """Call `poll` until it has a value and return that, or return TIMED_OUT at the time `until`.
 
-    In a workflow function, `until` is a Unix time on the database's clock, and `expected` is what the run
-    will wait for, if that is known before the poll. Outside a workflow function, there is no context, and the
-    clock is the monotonic one.
+    `poll` returns a `Wait` or a `Pause` while it has no value. Without `poll`, just sleep. `expected` says
+    what should wake the run if it is suspended, where that is known before polling.
+
+    In a workflow function, `until` is a Unix time on the database's clock. Elsewhere, `context` is None and
+    `until` is a `time.monotonic()` value.
     """
     for attempt in count(1):
         if context is None:

@@ -186,7 +186,10 @@ class ForkServer:
 
 @contextmanager
 def blocking_stop_signals() -> Iterator[None]:
-    """Block the stop signals within the block, so that new processes start with them blocked."""
+    """Defer stop signals such as SIGTERM until the `with` statement ends.
+
+    Processes that are started inside it begin with those signals blocked.
+    """
     mask = signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
     try:
         yield
@@ -195,7 +198,10 @@ def blocking_stop_signals() -> Iterator[None]:
 
 
 def _stop(requests: socket.socket, try_to_reap: Callable[[], bool]) -> None:
-    """Let a fork server exit, and reap it. One that is still loading the project exits later by itself."""
+    """Tell a fork server to exit by closing its request socket, and wait up to a second for it.
+
+    A server that is still loading the project exits later by itself.
+    """
     requests.close()
     deadline = time.monotonic() + 1
     with suppress(ChildProcessError):  # The project's code has reaped it.

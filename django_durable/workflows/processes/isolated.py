@@ -80,7 +80,10 @@ async def acall_isolated(step: StepDeclaration, args: tuple[Any, ...], kwargs: d
 
 
 def _runs_in_place(step: StepDeclaration) -> bool:
-    """Return whether to skip isolation in a test, whose rows and mocks another process wouldn't see."""
+    """Return whether a test should call this isolated step in the current process.
+
+    A separate process wouldn't see the test's uncommitted rows or its mocks.
+    """
     return is_eager.get() or (step.isolated == REUSE and is_draining.get())
 
 

@@ -116,7 +116,10 @@ OUT_OF_MEMORY = ChannelMessage(Kind.RESULT, pickle.dumps(IsolatedResult(is_out_o
 
 @fork_signals.enabled()
 def main(channel: socket.socket, logs: socket.socket) -> None:
-    """Execute calls on the main thread until the worker closes the channel, or the process must retire."""
+    """Run a task process: execute the steps and tasks that the worker sends over `channel`.
+
+    Shut down when the worker closes the channel, or when this process must not be reused.
+    """
     _is_task_process.set()
     skip_breakpoints()
     if numpy_random := sys.modules.get("numpy.random"):

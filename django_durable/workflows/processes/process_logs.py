@@ -41,7 +41,10 @@ def get_levels() -> LogLevels:
 
 
 def adopt_levels(levels: LogLevels, previous: LogLevels) -> None:
-    """Apply the worker's log levels, except where this process has set its own since the last call."""
+    """Copy the worker's log levels to this task process, keeping any that the task's code has changed.
+
+    A level counts as changed if it differs from `previous`, the levels that were copied last time.
+    """
     for name, level in levels.loggers.items():
         each = logging.getLogger(name)
         if each.level != level and each.level == previous.loggers.get(name, logging.NOTSET):
@@ -84,7 +87,10 @@ def _get_diversion(handler: logging.Handler) -> Diversion | None:
 
 
 def _prepare_for_formatter(handler: logging.Handler, record: logging.LogRecord) -> logging.LogRecord:
-    """Return the record as the handler passes it to its formatter."""
+    """Return the log record to format for this handler.
+
+    For `AdminEmailHandler`, which adds the traceback itself, that is a copy without the exception.
+    """
     if isinstance(handler, AdminEmailHandler):  # It writes the traceback itself.
         record = copy(record)
         record.exc_info = None
@@ -193,7 +199,10 @@ def apply_filters(handler: logging.Handler, record: logging.LogRecord) -> loggin
 
 
 class ForwardingHandler(logging.Handler):
-    """Sends each record to the handlers that only the worker has, such as that of `assertLogs()`."""
+    """Forwards a task process's log records to the log handlers that exist only in the worker.
+
+    An example is the handler that `assertLogs()` installs.
+    """
 
     def __init__(self, sender: LogSender, owner: logging.Logger) -> None:
         super().__init__()

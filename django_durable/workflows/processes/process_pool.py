@@ -1,7 +1,7 @@
 """The task processes of a worker, which execute isolated steps and tasks one call at a time.
 
-Processes start on demand, and the one that was used last goes first. A process that has been asked to die
-never returns to the pool, so a late kill can't hit the next call.
+Processes start on demand, and the most recently used idle one gets the next call. A process that is being
+killed never returns to the pool, so a delayed signal can't kill another call.
 """
 
 from __future__ import annotations
@@ -128,7 +128,10 @@ class TaskProcess:
         return take_message(buffer)
 
     def report_failover(self, using: str, instant: float) -> None:
-        """Make the process cut the connections that it opened before `instant`. Any thread may call this."""
+        """After a database failover, tell the task process to drop the connections opened before `instant`.
+
+        Any thread may call this.
+        """
         if self.pid is not None and not self.has_exited:
             with suppress(OSError):  # It has just exited.
                 self._logs.sendall(ChannelMessage(Kind.FAILOVER, pickle.dumps((using, instant))).encode())

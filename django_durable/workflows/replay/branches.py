@@ -75,15 +75,18 @@ class Branches:
             self.tasks[task].has_called = True
 
     def get_callers(self) -> set[asyncio.Task[Any]]:
-        """Return the unfinished tasks that have made or awaited a durable call."""
+        """Return the unfinished asyncio tasks that have made or awaited a durable call, such as a step."""
         return {task for task, scope in self.tasks.items() if scope.has_called and not task.done()}
 
     def get_unfinished(self) -> dict[asyncio.Task[Any], TaskScope]:
-        """Return the workflow function's own task, and the unfinished ones that it has started."""
+        """Return the workflow's unfinished asyncio tasks, including the one that runs its function."""
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
 
     def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
-        """Return the branches whose asyncio task awaits one of `functions`, outside any durable call."""
+        """Return the `Branch` objects of the asyncio tasks that are waiting in one of `functions`.
+
+        `functions` holds qualified names. Waits inside a durable call, such as a step, don't count.
+        """
         return {
             branch
             for task, scope in self.get_unfinished().items()
@@ -187,7 +190,10 @@ class SyncBodyTasks:
 
     @contextmanager
     def calling(self) -> Iterator[None]:
-        """Track a call of the current task. Raise AsyncBodyNeeded if it races with another task's call."""
+        """Mark the current asyncio task as making a durable call during the block.
+
+        Raise AsyncBodyNeeded if a replay might order this call and another task's call differently.
+        """
         task = asyncio.current_task()
         if task is None:
             yield
@@ -284,7 +290,10 @@ class ResultOrder:
                 self._schedule_delivery()
 
     def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
-        """Queue an asyncio task for its result now, so that tasks which wake sooner can't overtake it."""
+        """Reserve an asyncio task's position in the order in which the workflow receives its calls' results.
+
+        Tasks whose results come later then can't overtake it, even if the event loop resumes them first.
+        """
         self._reserved[task] = next(self._arrivals)
         self._schedule_delivery()
 

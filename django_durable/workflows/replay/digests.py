@@ -1,11 +1,9 @@
 """Hashes the arguments of a step, so that a replay notices if they have changed.
 
-A digest consists of two short keyed hashes. The second covers the arguments. The first covers what must be
-equal for a comparison to mean anything:
-
-* The key, which is derived from SECRET_KEY.
-* The run's id. A fork has another one, and a workflow may pass its id to a step.
-* The number of opaque values. For example, an instance is opaque until a step saves it, which a replay skips.
+A digest consists of two short keyed hashes. The second covers the arguments. Two digests are compared only if
+their first hashes are equal, which prevents false alarms. The first hash covers the hashing key (derived from
+SECRET_KEY), the run's id (which may be an argument, and differs in a fork), and the number of values that
+can't be compared, such as unsaved model instances.
 """
 
 from __future__ import annotations
@@ -41,7 +39,10 @@ class OutlinedCall(NamedTuple):
         return cls([*map(build_outline, args)], {name: build_outline(each) for name, each in kwargs.items()})
 
     def hash(self, run_id: str, number: int, secret: str | bytes) -> str:
-        """Return the digest. It includes the step number, so that it doesn't reveal which calls are equal."""
+        """Return the hash of these arguments that is stored with the step's checkpoint.
+
+        The step number is hashed too, so that stored hashes don't reveal which calls had equal arguments.
+        """
         parts = list(chain.from_iterable(self.args))
         for name in sorted(self.kwargs):
             parts += [f"{name}=", *self.kwargs[name]]

@@ -1,10 +1,9 @@
-"""Decides whether a replay still fits its history.
+"""Detects that a replayed workflow function no longer makes the calls that its run has recorded.
 
-It doesn't if the workflow function makes another call than the one that is recorded in its place, or if it
-leaves recorded calls behind. In a workflow function with tasks, the second kind shows only as an absence: a
-renamed task finds no records, and looks like new work. An unrecorded call therefore waits until the replay
-has repeated all recorded ones. None of those can depend on its result, so a replay that gets no further
-without it doesn't fit.
+The function may make a different call than the recorded one, or skip recorded calls. With asyncio tasks,
+skipping is hard to see: a renamed task finds no checkpoints, so its calls look new. A new call therefore
+waits until all recorded calls have been replayed. None of them can depend on its result, so if the replay
+stalls meanwhile, the code doesn't match the history.
 
 Calls under `keyed()` may come in any order, so they neither wait nor are waited for.
 """
@@ -43,7 +42,10 @@ logger = logging.getLogger("django_durable.bodies")
 
 
 class ReplayState(Protocol):
-    """What `Fit` needs to know about an execution. It changes only `broken_by`, to end the execution."""
+    """The attributes of `WorkflowContext` that `Fit` uses to compare a replay with the run's history.
+
+    `Fit` only reads them, except for `broken_by`, where it stores the error that ends the execution.
+    """
 
     is_dry_run: ClassVar[bool]
     run: Run
@@ -62,7 +64,10 @@ class ReplayState(Protocol):
 
 
 class Fit:
-    """Compares one execution with its history. A mismatch ends the execution through `context.broken_by`."""
+    """Checks that a replayed workflow function makes the calls that are recorded in its run's history.
+
+    On a mismatch, it stores an error in `context.broken_by`, which ends the execution.
+    """
 
     def __init__(self, context: ReplayState) -> None:
         self._context: ReplayState = proxy(context)  # A cycle would keep the history in memory.
@@ -81,7 +86,10 @@ class Fit:
         raise context.broken_by
 
     async def catch_up(self, number: StepNumber) -> None:
-        """Hold an unrecorded call back until all recorded calls have been repeated. Raise if they aren't."""
+        """Make a new call of an async workflow wait until all the run's recorded calls have been replayed.
+
+        Raise CallLeftBehind if the replay has skipped one of them.
+        """
         branch = get_branch_name(number.key)
         if is_keyed(branch) or (self._has_caught_up and not self._lock.locked()):
             return

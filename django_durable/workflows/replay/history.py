@@ -44,7 +44,7 @@ def _build_checkpoints(rows: Rows, workflow_id: str, using: str) -> dict[int, St
 
 
 class CachedHistory(NamedTuple):
-    """The checkpoints of a run up to the step `mark`."""
+    """A cache entry with a run's checkpoints up to step number `mark`, and a checksum to detect changes."""
 
     checkpoints: dict[int, StoredCheckpoint]
     mark: int = START

@@ -101,7 +101,10 @@ class OldNumbers:
 
 
 class NumbersInOrder:
-    """Gives a recorded call its recorded number, and any other call the next unused number."""
+    """Assigns step numbers in the order in which a workflow makes its calls.
+
+    A replayed call keeps its recorded number, and a new call gets the next unused one.
+    """
 
     def __init__(self, history: Mapping[int, StoredCheckpoint]) -> None:
         self._history = history
@@ -149,7 +152,10 @@ class NumbersInOrder:
 
 
 class RecordedBranches:
-    """An index of the history, for looking up the next recorded call or task of a branch."""
+    """An index of which asyncio tasks made the calls in a run's history, and in what order.
+
+    A replay uses it to look up which task the workflow function, or one of its tasks, should start next.
+    """
 
     def __init__(self, history: Mapping[int, StoredCheckpoint], started: Mapping[str, Branch]) -> None:
         self._started = started
@@ -168,7 +174,10 @@ class RecordedBranches:
                 name = parent
 
     def find_next_task(self, branch: Branch) -> str | None:
-        """Return the name of the earliest recorded task that the branch hasn't started yet."""
+        """Return the name of the next asyncio task that `branch` should start in this replay, or None.
+
+        That is its earliest task in the run's history that hasn't been started again yet.
+        """
         tasks = self._tasks[branch.name]
         while tasks and tasks[0] in self._started:
             tasks.popleft()
@@ -182,14 +191,20 @@ class RecordedBranches:
         return self._first.get(name, LAST) <= min(numbers)
 
     def has_task(self, name: str, kind: str) -> bool:
-        """Return whether the branch has a recorded task of the function `kind` that hasn't started yet."""
+        """Return whether the branch `name` has yet to replay an asyncio task that runs the function `kind`.
+
+        Such a task has calls in the run's history, but hasn't been started in this execution.
+        """
         return any(
             task.startswith(f"{name}/{kind}.") and task not in self._started for task in self._tasks[name]
         )
 
 
 class Numbering:
-    """Hands out step numbers. A replay gets the same ones, even if its branches run in another order."""
+    """Assigns step numbers to a run's durable calls.
+
+    In a replay, each call gets its original number, even if asyncio tasks run in a different order.
+    """
 
     def __init__(self, workflow_id: str, history: Mapping[int, StoredCheckpoint] | None = None) -> None:
         self.workflow_id = workflow_id
@@ -225,7 +240,7 @@ class Numbering:
 
     @property
     def has_task_ahead(self) -> bool:
-        """Whether the history has calls of a task that the calling code hasn't started yet."""
+        """Whether the calling code has yet to start an asyncio task whose calls are in the run's history."""
         return self._recorded.find_next_task(self._find_calling_branch(self._scope)) is not None
 
     @cached_property
@@ -314,7 +329,10 @@ class Numbering:
         return self.branches[name]
 
     def find_nearest(self, name: str) -> Branch | None:
-        """Return the branch with this name, or else the innermost started one that it descends from."""
+        """Return the `Branch` (the call sequence of an asyncio task or `keyed()` block) with this name.
+
+        If this execution hasn't started it, return its nearest ancestor that has started, or None.
+        """
         while name not in self.branches and "/" in name:
             name = name.rpartition("/")[0]
         return self.branches.get(name)
@@ -374,7 +392,10 @@ class Numbering:
 
 
 class WaitFor(NamedTuple):
-    """A call of `asyncio.wait_for()` in the branch `parent` that started a task for the function `kind`."""
+    """Describes an `asyncio.wait_for()` that runs its coroutine in a new task, as Python 3.11 does.
+
+    `caller` and `parent` are the scope and branch of the calling code. `kind` names the coroutine's function.
+    """
 
     caller: TaskScope
     parent: Branch
@@ -404,7 +425,10 @@ class TaskScope:
         return {self.branch, *self.wait_fors.values()}
 
     def belongs_to_another_task(self) -> bool:
-        """Return whether the caller is an untracked task that inherited this scope from another task."""
+        """Return whether an asyncio task other than the current one owns this scope.
+
+        If the scope has no owner yet, the current task becomes its owner.
+        """
         task = current_task()
         self.task = self.task or task
         self.has_called = True
@@ -423,7 +447,11 @@ scope_here: ContextVar[TaskScope | None] = ContextVar("durable_task_scope", defa
 
 @contextmanager
 def calls_under(numbering: Numbering, key: str) -> Iterator[None]:
-    """Identify the durable calls in the block, and in the tasks that it starts, by `key`."""
+    """Implement `keyed(key)`: number the block's durable calls in a separate sequence named by `key`.
+
+    A replay then finds their checkpoints even if the blocks run in another order. This includes the calls of
+    asyncio tasks that the block starts.
+    """
     outer = scope_here.get()
     if outer is not None:
         outer.has_called = True

@@ -27,13 +27,16 @@ UNCHANGING = frozenset({type(None), bool, int, float, str})
 
 
 class Pause(NamedTuple):
-    """A short wait during which the run keeps its slot."""
+    """A request to sleep briefly during a durable call, without suspending the run or freeing its slot."""
 
     seconds: float
 
 
 class NonBlocking(NamedTuple):
-    """A call that sends no query before its first yield, so that part can run on the event loop."""
+    """Marks a durable call's generator as safe to start on the event loop instead of a thread.
+
+    The generator must send no query before its first yield.
+    """
 
     operation: Operation
 
@@ -72,7 +75,10 @@ DurableCall = Operation | NonBlocking | OnLoop | FromRecord
 
 
 class Raised(NamedTuple):
-    """An error as the result of a call. `steps` are the step numbers under which it is recorded."""
+    """Wraps the error of a failed durable call, so that it can be returned like a value and raised later.
+
+    `steps` are the step numbers under which the error is recorded.
+    """
 
     error: BaseException
     steps: tuple[int, ...] = ()
@@ -85,13 +91,16 @@ def converted(operation: Operation, becomes: Callable[[Any], Any]) -> Operation:
 
 
 def at_once(result: Any) -> Operation:
-    """Return an operation that never waits. `result` is its value, or a function that computes it."""
+    """Wrap `result` in an `Operation` (the generator of a durable call) that returns it without waiting.
+
+    If `result` is callable, the generator calls it and returns its value.
+    """
     return result() if callable(result) else result
     yield
 
 
 class EndOfHistory(ControlFlow):
-    """A dry run reached a call that is not recorded."""
+    """Raised when a dry run, which only replays a run's history, reaches a call that isn't recorded."""
 
     def __init__(self, number: int, name: str) -> None:
         super().__init__(f"call {number}, {name}")
@@ -114,7 +123,10 @@ def decoded(recorded: Checkpoint | StoredCheckpoint) -> Any:
 
 
 def as_replayed(value: Any, output: str, tag: str) -> Any:
-    """Return the value as a replay would decode it from `output`: a copy that no other code can change."""
+    """Return a copy of `value` decoded from its serialized form `output`, as a replay would see it.
+
+    A simple immutable value is returned as it is.
+    """
     return value if type(value) in UNCHANGING else serializer.decode(output, tag)
 
 

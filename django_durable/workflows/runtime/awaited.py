@@ -33,15 +33,19 @@ class AwaitedRuns:
         self.children.append(child)
 
     def list_from(self, run_id: str, count: int) -> list[str]:
-        """Return up to `count` ids: this run's, followed by those of the children started after it."""
+        """Return `run_id` and the ids of the child runs started after it, up to `count` ids in all.
+
+        If `run_id` isn't a child of this workflow, the list holds only that id.
+        """
         position = self._positions.get(run_id)
         return [run_id] if position is None else self.children[position : position + count]
 
     def get_step_to_retry(self, step: int, history: Container[int]) -> int:
-        """Return which checkpoint a retry must delete for the failed or cancelled call at `step`.
+        """Return the step number that a retry must delete to repeat the failed or cancelled call at `step`.
 
-        That is normally `step`. If the call has started a child and recorded its result, it is the result's
-        number: deleting the start would execute a second child, and still replay the result of the first.
+        That is normally `step` itself. A call of a child workflow has two checkpoints, for its start and its
+        result. If the result is recorded, return that number: deleting the start would execute a second
+        child, and still replay the result of the first.
         """
         result = self.result_steps.get(step, step)
         return result if result in self.recorded or result in history else step

@@ -84,7 +84,7 @@ class StepContext(NamedTuple):
 
     @property
     def is_task(self) -> bool:
-        """Whether this is an isolated task, which runs like a step but is not recorded as one."""
+        """Whether this context belongs to a task in a separate process, rather than to a real step."""
         return self.workflow_id is not None and self.number is None
 
     def remaining(self) -> float | None:
@@ -168,9 +168,10 @@ def step_number() -> int | None:
 
 
 def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
-    """Throttle a workflow function that keeps making calls after its execution has ended.
+    """Throttle a workflow function that catches the error that ended its execution and keeps making calls.
 
-    At REFUSALS rejected calls, log an error. From then on, delay each call.
+    `refusals` counts its rejected calls. When that reaches REFUSALS, log an error and begin to delay each
+    one.
     """
     if refusals == REFUSALS:
         logger.error(STILL_RUNNING, run.name, run.id, reason)
@@ -322,10 +323,10 @@ class WorkflowContext:
 
     @property
     def suspends_early(self) -> bool:
-        """Whether a waiting call may mark the run as suspended before the workflow function has exited.
+        """Whether the run may be stored as suspended as soon as it waits, before its function has exited.
 
-        That is not so if other branches or threads may still be running, if the run is a task, which must
-        record that it waits, or if a signal receiver may reject the suspension.
+        This is False if asyncio tasks or threads may still be running its code, if the run is a Django task,
+        which must first record that it waits, or if a signal receiver may reject the suspension.
         """
         is_task = workflows.get(self.run.name).may_do_without_steps
         return not (self.is_async or self.thread_calls or is_task or self.writer.has_receivers())
@@ -414,9 +415,10 @@ class WorkflowContext:
         return recorded
 
     def on_loop_if_recorded(self, operation: Operation, *numbers: int) -> Operation | NonBlocking:
-        """Mark a call as `NonBlocking` if an async workflow can replay it without a query.
+        """Wrap `operation` in `NonBlocking` if an async workflow can replay it without a query.
 
-        `numbers` defaults to the last number that was taken.
+        It then starts on the event loop instead of a thread. Otherwise, return it unchanged. `numbers` are
+        the call's step numbers, by default the most recently assigned one.
         """
         if not self.is_async:
             return operation
@@ -466,7 +468,11 @@ class WorkflowContext:
 
     @contextmanager
     def joining(self) -> Iterator[Callable[[Write], Any]]:
-        """Yield a function that executes a write in the caller's open transaction, or else commits it."""
+        """Yield a function that executes a database write for this run.
+
+        Inside `atomic()`, the write joins the caller's transaction. Otherwise, the function waits until the
+        write has been committed separately.
+        """
         with self.writer.joining() as join:
             yield lambda write: join(write) if connections[self.using].in_atomic_block else self.commit(write)
 
@@ -478,7 +484,10 @@ class WorkflowContext:
             self.await_commit(receipt)
 
     def await_children(self) -> None:
-        """Wait until this run's new children are committed, and are known to have the expected ids."""
+        """Wait until the child runs that this workflow has just enqueued are committed.
+
+        Until then, their insert may still be rejected because their ids already exist.
+        """
         if self.pending_write is not None and type(self.pending_write.write) is Children:
             self.await_writes()
 

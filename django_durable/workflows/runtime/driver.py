@@ -140,7 +140,10 @@ def _begin_async(
 
 
 def is_plain_call() -> bool:
-    """Return whether the caller is sync code outside any run, where the call can be made directly."""
+    """Return whether a function such as `enqueue()` can skip `perform()` and do its work directly.
+
+    It can if the caller is sync code outside any run, and no `after_calls` test hooks are installed.
+    """
     warn_if_thread_of_body()
     return enclosing_workflow() is None and not (wants_coroutine.get() or after_calls or is_on_loop())
 

@@ -180,7 +180,8 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
     """Return whether a Django task uses durable calls, so that a query outside its steps deserves a warning.
 
-    For a write, any durable call so far counts. For a read, only recorded calls other than enqueues do.
+    If the query writes, return True once this execution has made any durable call. If it only reads, return
+    True if the run's history has a call other than an enqueue.
     """
     if is_write:
         return context.calls > 0
@@ -255,9 +256,10 @@ def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> N
 
 
 def has_long_history(context: WorkflowContext) -> bool:
-    """Return whether the history is long enough to recommend continue_as_new().
+    """Return whether the run's history is long enough to recommend continue_as_new().
 
-    A fan-out is exempt while it only collects results, because its history stops growing with the last one.
+    If the run is only collecting the results of children that it started earlier, their checkpoints don't
+    count, because the history stops growing with the last result.
     """
     length = len(context.history)
     if length <= LONG_HISTORY:

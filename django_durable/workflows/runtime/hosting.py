@@ -140,7 +140,10 @@ def _release_companion() -> None:
 
 
 def show_left_loop() -> None:
-    """Restore the loop that earlier code has left in this thread, before calling the project's code."""
+    """Register the event loop that `hide_left_loop()` hid as this thread's running loop again.
+
+    Libraries such as Playwright leave a loop running, and need it when the project's code next calls them.
+    """
     if _here.hidden_loop is not None and compat.get_running_loop() is None:
         compat.set_running_loop(_here.hidden_loop)
         _here.hidden_loop = None

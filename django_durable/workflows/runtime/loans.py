@@ -1,7 +1,8 @@
-"""Lends a run's slot to other runs while its code waits for a task, which may need that slot to start.
+"""Frees a run's worker slot while its code waits for a task, which may need that slot to start.
 
-The thread frees its slot as it does while waiting for a lock (`database.locks`). Here it does so even if it
-has to keep a connection or a process, because the wait might otherwise never end.
+A slot is a worker's capacity for one run. It is freed in the same way as during a wait for a lock
+(`database.locks`), but even if the run keeps a database connection or a process, because the wait might
+otherwise never end.
 """
 
 from __future__ import annotations

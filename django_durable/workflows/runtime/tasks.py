@@ -253,7 +253,10 @@ async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
 
 
 def suspend_soon(context: WorkflowContext, iterations: int = ITERATIONS_TO_REACT) -> None:
-    """Suspend the run if all its active calls are waiting after this many loop iterations."""
+    """Let the event loop run `iterations` times, then suspend the run if all its durable calls are waiting.
+
+    The delay gives the workflow's other asyncio tasks time to make further calls.
+    """
     branches = context.branches
     if iterations:
         asyncio.get_running_loop().call_soon(suspend_soon, context, iterations - 1)

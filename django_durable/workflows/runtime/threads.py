@@ -57,7 +57,10 @@ class TrackedThreads(tenants.TenantThreadPool):
 
 
 def track_temporary_loop() -> None:
-    """Make the run await its `asyncio.to_thread()` calls on a temporary loop, as in `drain()`."""
+    """If the event loop is temporary, as in the test helper `drain()`, track its `asyncio.to_thread()` calls.
+
+    The run's execution then doesn't end until those calls have finished.
+    """
     loop = asyncio.get_running_loop()
     if compat.is_temporary_loop(loop):
         loop.set_default_executor(TrackedThreads())

@@ -1,8 +1,8 @@
 """in_batches(), which calls a step with the rows of a queryset or a selection, one batch at a time.
 
-A call takes two step numbers. The first holds the cursor, which every batch overwrites. The second belongs to
-the step: it holds the final count or the error of a batch, and its negation the failed attempts of the
-current batch. A retry therefore drops the failure and keeps the cursor.
+A call takes two step numbers. The checkpoint at the first holds the cursor, the position reached in the rows,
+which every batch overwrites. The checkpoint at the second, n, holds the final count or the error of a batch.
+The current batch's failed attempts are stored at -n. A retry can thus delete the failure and keep the cursor.
 
 The cursor's row exists even if a failover has lost its latest value, so finding the row doesn't prove that a
 write survived. The writer checks which server committed the write instead (see `runs.ownership`).
@@ -165,7 +165,7 @@ class BatchLoop:
         return record_result(context, self.number, self.bound.step.name, cursor.rows)
 
     def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
-        """Write the cursor together with the run's progress, so that the two always agree."""
+        """Store how far the batches have got (`cursor`), and update the run's reported progress to match."""
         fraction = 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1)
         set_from_step(PROGRESS, fraction)
         params = {
@@ -267,10 +267,10 @@ class BatchCall(RecordedStepCall):
         return value, error
 
     def _save_after_step(self) -> None:
-        """Save the cursor on the connection that the step has used, as part of the attempt.
+        """Record that a batch is done, on the same database connection that its step has used.
 
-        Without `synchronous_commit`, a crash of the server may lose the step's commits. It also breaks this
-        connection, so the batch is repeated.
+        Without `synchronous_commit`, a crash of PostgreSQL may lose the step's commits. Such a crash also
+        breaks this connection, so this write fails and the batch is repeated.
         """
         self.context.check_result_wanted(self.number)
         with self.context.joining() as write, transaction(self.context.using):

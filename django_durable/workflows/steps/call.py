@@ -159,7 +159,7 @@ class RecordedStepCall(StepCall):
         return result
 
     def _store_undo(self) -> None:
-        """Store the undo before the first attempt, so that it exists even if the worker then crashes.
+        """Store how to undo this step before its first attempt, in case the worker crashes during it.
 
         An atomic step stores it in its own transaction instead, because a rollback leaves nothing to undo.
         """

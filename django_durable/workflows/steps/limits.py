@@ -1,6 +1,7 @@
 """Makes each attempt of a step wait for the rate limit of its `limit_key`, which `claims.rates` applies.
 
-The wait leaves no checkpoint. A replay reaches the same call again, and finds its position among the waiters.
+The wait isn't recorded in the run's history. If the run is suspended, its replay reaches the same step again,
+which keeps its position among the steps that are waiting for that limit.
 """
 
 from __future__ import annotations
@@ -108,7 +109,10 @@ def _read_dues(request: StartRequest, using: str) -> dict[str, float]:
 
 
 def wait_in_place(key: str, cost: int, step: str) -> Operation:
-    """Wait, without suspending, until the limit key allows an unrecorded step to start. Return the limit."""
+    """Wait until the rate limit of `key` lets a step start, and return that limit.
+
+    This is for steps that are called outside a workflow or inside another step, so it never suspends a run.
+    """
     request = StartRequest(key, cost, step, uuid4().hex, workflow_id())
     context = enclosing_workflow()
     while True:

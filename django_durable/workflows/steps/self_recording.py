@@ -1,7 +1,7 @@
-"""Calls a step that may write its own checkpoint, instead of leaving that to the writer.
+"""Calls a step that may insert its own checkpoint, instead of having it recorded after it returns.
 
-An attempt of a Celery task is such a step. Its checkpoint must commit together with its result and the next
-tasks, before Celery calls the task's hooks.
+An attempt of a Celery task is such a step. Its checkpoint must commit together with its Celery result and the
+tasks that follow it, before Celery calls the task's hooks.
 """
 
 from __future__ import annotations
@@ -196,10 +196,11 @@ class _SelfRecordingCall(RecordedStepCall):
 
 
 def retry_later(step: str, due: float, error: str) -> None:
-    """Delay the run until the Unix time `due`, and then put it at the back of its queue.
+    """End this execution after a failed attempt, and put the run at the back of its queue at Unix time `due`.
 
-    In a replay, return at once, because the run is due or an operator has started it early. After a crash,
-    the delay may not have been stored, so the rest of it is applied.
+    If the failed attempt was only replayed, return instead, because the retry is due or an operator has
+    started it early. After a crash, however, the delay may never have been stored, so the run is still
+    deferred until `due`.
     """
     context = required("retry_later()")
     run = context.run
