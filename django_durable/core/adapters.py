@@ -41,13 +41,19 @@ class Adapter(Protocol):
         """Return the parameters of a task, or None if this process doesn't have it."""
 
     def unwrap(self, kwargs: Any) -> PlainCall | None:
-        """Return the displayable arguments of the task message in a run's `kwargs`; None if it has none."""
+        """Extract a task's arguments for display from the message (such as Celery's) in a run's `kwargs`.
+
+        Return None if `kwargs` holds no such message.
+        """
 
     def hides_arguments(self, value: Any) -> bool:
-        """Return whether this JSON has a task message whose sender asked to hide its arguments."""
+        """Return whether this stored JSON holds a task call whose real arguments must not be displayed.
+
+        In Celery, the caller asks for that by passing `argsrepr` or `kwargsrepr`.
+        """
 
     def unwrap_output(self, value: Any, workflow: str, step: str | None) -> Any:
-        """Return a task's stored result in the form that is passed to the project's redaction function."""
+        """Decode a task's result from the other library's storage format, for redaction and display."""
 
     def find_dependents(self, run: Any) -> Dependents: ...
 

@@ -18,12 +18,11 @@ def find_main_module() -> list[str] | None:
 
 
 def find_command_line(argv: list[str]) -> list[str] | None:
-    """Return the command line that would run the management command in `argv` again, or None if unknown.
+    """Return this process's original command line, for restarting the management command in `argv`.
 
-    It is the one with which this process was started.
-
-    A project's own command may prepare the settings, and remove options or add the command's name. But if a
-    launcher or a test has made up the arguments, its main module must not run again.
+    The two may differ, because a project's own script may remove options or add the command's name. Return
+    None if the command line is unknown or doesn't appear to run that command, as when a test or a launcher
+    has made up `argv`.
     """
     main = find_main_module()
     if main is None:

@@ -228,9 +228,9 @@ _CHECKS = [
 
 @cache
 def list_options(way: Way, storage: Storage | None = None) -> tuple[str, ...]:
-    """Return the names of the options that this way of creating a run supports.
+    """Return the names of the options that apply when a run is created in this `way`, such as by a schedule.
 
-    With `storage`, return only the options that are stored in that manner.
+    If `storage` is given, return only the options that are stored there, for example in a column of the run.
     """
     return tuple(
         name for name, each in DECLARATIONS.items() if way in each.ways and storage in (None, each.storage)

@@ -13,10 +13,11 @@ SIGNALS = [*STOP_SIGNALS, signal.SIGQUIT] if hasattr(signal, "SIGQUIT") else STO
 
 
 class ForkSignals:
-    """Gives default signal handlers to processes forked while a worker or an isolated call runs.
+    """Resets the OS signal handlers in any child process that is forked from a worker or an isolated call.
 
-    Their handlers and a web server's don't end the process, so a child that inherited them would survive
-    `Pool.terminate()`. Signals are blocked during the fork, since one may arrive before the child is ready.
+    The handlers that the child would inherit, from this package or a web server, don't exit the process, so
+    the child would survive multiprocessing's `Pool.terminate()`. Signals are blocked during the fork, since
+    one may arrive before the handlers are reset.
     """
 
     def __init__(self) -> None:

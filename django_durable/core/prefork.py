@@ -14,7 +14,7 @@ class Recycling(NamedTuple):
 
 
 class Prefork(NamedTuple):
-    """The project's settings for tasks that run in reused processes."""
+    """The settings for running another library's tasks in reused processes, like Celery's prefork pool."""
 
     # Says whether a workflow name belongs to such a task. These have no checkpoints, so a worker that is
     # stopping waits for them, unless it was given a shutdown timeout.

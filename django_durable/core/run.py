@@ -112,8 +112,8 @@ class Wait(NamedTuple):
     def topic(self) -> str | None:
         """A string that names what the run waits for, such as "run <id>"; None for a sleep.
 
-        A wait for several things has "children" if they are all child runs, and otherwise "any" (see
-        `topics`).
+        If the run waits for several things, the string is "children" if they are all child runs. Otherwise it
+        is "any", and `topics` lists them.
         """
         if self.is_sleep:
             return None
@@ -125,10 +125,11 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """Strings that name each thing that the run waits for if `topic` is "any"; otherwise an empty list.
+        """The names, such as "run <id>", of the things that the run waits for, if there are several.
 
-        Messages and children wake the run by its id, so they need no entry. Up to MAX_LISTED message topics
-        are included anyway, to show users what the run is waiting for.
+        The list is empty unless `topic` is "any". Messages and child runs wake the run by its id, so they
+        need no entry. Up to MAX_LISTED message topics are included anyway, to show users what the run is
+        waiting for.
         """
         if self.topic != "any":
             return []
@@ -145,7 +146,7 @@ class Wait(NamedTuple):
 
     @classmethod
     def joined(cls, waits: Sequence[Wait]) -> Wait:
-        """Combine the waits of concurrent branches into one that ends when the first of them ends."""
+        """Combine the waits of a workflow's concurrent calls into one that ends when any of them ends."""
         timers = [(wait.until, wait.purpose) for wait in waits if wait.until is not None]
         until, purpose = min(timers, default=(None, ""))
         return cls(
@@ -185,7 +186,11 @@ class Parked:
 
 @dataclass(frozen=True, slots=True)
 class Deferred:
-    """The run is delayed for a retry, a snooze or missing code. Only a retry counts as a failed attempt."""
+    """The outcome of an execution that puts its run back in the queue, to continue after `seconds`.
+
+    This happens when the run is to be retried, has asked to be postponed (a snooze), or needs code that this
+    worker lacks. Only a retry counts as a failed attempt.
+    """
 
     seconds: float
     failures: int = 0

@@ -100,9 +100,10 @@ SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 
 
 def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
-    """Return the status for a name that a user typed, such as "failed", or None if it is unknown.
+    """Return the status for a name that a user typed, such as "failed", or None if `names` doesn't have it.
 
-    Some names, such as "Timed out", give a derived label instead of a stored status.
+    For a name such as "Timed out", the result is a label that is worked out from a run's data, rather than a
+    value of the `status` column.
     """
     return names.get(re.sub(r"[ _]", "-", name.strip().lower()))
 

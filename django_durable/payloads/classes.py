@@ -168,9 +168,10 @@ def _get_importable_path(kind: type) -> str:
 
 
 def _split_record(data: list[Any]) -> tuple[Any, Any]:
-    """Turn stored [class path, content] into (class, content).
+    """Return (class, content) for the stored [class path, content] of an enum, dataclass or named tuple.
 
-    The content is an enum key or field values.
+    The content is an enum member's name, a flag's number or a dict of fields. Raise LookupError if the class
+    can't be imported.
     """
     path, content = data
     if type(path) is not str or type(content) not in (str, int, dict):

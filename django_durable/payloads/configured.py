@@ -35,7 +35,7 @@ def own() -> Serializer:
 
 
 def covers_errors() -> bool:
-    """Return whether errors are stored through the project's serializer, which is a sign that it encrypts."""
+    """Return whether the configured serializer also encodes errors, which suggests that it encrypts."""
     return bool(getattr(own(), "covers_errors", False))
 
 

@@ -112,10 +112,10 @@ def get_base_paths(kind: type) -> Iterator[str]:
 
 
 def find_error_class(data: dict[str, Any], *, in_body: bool) -> type[BaseException] | None:
-    """Return the class of a recorded error, or None if it cannot be restored here.
+    """Return the exception class that a stored error names, or None if this process can't restore it.
 
-    In a workflow function, a missing class is replaced by one of the same name that extends the recorded
-    bases.
+    `in_body` means that a workflow function may catch the error. In that case, a class that no longer exists
+    is replaced by a new one with the same name and base classes.
     """
     found = _find_exception(data["type"], importing=in_body)
     if found is not None:
@@ -186,9 +186,10 @@ def create_error(kind: type, args: tuple[Any, ...] = ()) -> Any:
 
 @dataclass
 class Parts:
-    """An object split up as by `__reduce_ex__()`: its construction arguments, its state and its members.
+    """The stored data from which an object inside an exception is rebuilt, much as pickle would rebuild it.
 
-    `new` holds the arguments for the class itself if `call` is true, and for `__new__` otherwise.
+    `path` names its class. `new` holds the arguments for calling that class if `call` is true, and for its
+    `__new__()` otherwise. `state`, `items` and `pairs` are its attributes, list items and dict items.
     """
 
     path: str
@@ -253,7 +254,7 @@ def create(parts: Parts, *, is_registered: bool) -> Any:
 
 
 def fill(value: Any, parts: Parts) -> None:
-    """Give a newly created object its attributes and members."""
+    """Finish rebuilding an object inside a stored error: set its attributes and its list or dict items."""
     if parts.path in DATA_CLASSES and not isinstance(value, StandIn) and hasattr(value, "__setstate__"):
         value.__setstate__(parts.state)
         return

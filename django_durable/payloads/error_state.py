@@ -249,7 +249,10 @@ class ObjectReader:
         return any(isinstance(each, StandIn) for each in self._objects)
 
     def error(self, written: Data, make: Callable[[], Any]) -> Any:
-        """Rebuild the outermost error. `make` creates the empty instance, and so determines its class."""
+        """Rebuild and return the exception itself from its JSON data, `written`.
+
+        `make()` creates the empty exception to fill in, and so determines its class.
+        """
         error = self._fill_error(make(), written) if "class" in written else self.read(written)
         if not issubclass(type(error), BaseException):
             raise TypeError(f"expected an exception, got {type_name(type(error))}")

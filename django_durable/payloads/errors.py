@@ -224,9 +224,10 @@ def _get_relatives(error: BaseException) -> list[BaseException]:
 
 
 class _Description:
-    """Serializes an error and a limited number of its causes, contexts and group members, each once.
+    """Converts an exception to JSON data, with a limited number of its causes, contexts and group members.
 
-    `level` is the number of StepRetriesExhausted lists that enclose the error.
+    A StepRetriesExhausted error lists the errors of a step's attempts. `level` says how deeply this exception
+    is nested in such lists, where less detail is stored.
     """
 
     def __init__(self, level: int) -> None:
@@ -282,7 +283,10 @@ class _Description:
         return self.serialize(error, depth + 1)
 
     def _serialize_group(self, group: BaseExceptionGroup[Any], depth: int) -> Data:
-        """Serialize an exception group. If a member is omitted, return {} so that it is not rebuilt."""
+        """Return the JSON data of an exception group: its attributes, its message and its sub-exceptions.
+
+        Return {} if a sub-exception had to be left out, so that an incomplete group is never rebuilt.
+        """
         members = [self._serialize_relative(member, depth) for member in group.exceptions]
         if None in members:
             return {}
@@ -434,7 +438,10 @@ def _parse(text: str) -> Data:
 
 
 def _parse_outside(text: str) -> Data:
-    """Parse a stored error like `_parse()`, without decoding what the project's serializer encoded."""
+    """Parse a stored error's outer JSON into a dict that always has a type, a message and a traceback.
+
+    Unlike `_parse()`, this doesn't decode the details that the project's serializer may have encrypted.
+    """
     try:
         data = json.loads(text)
     except (RecursionError, TypeError, ValueError):

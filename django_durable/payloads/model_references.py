@@ -38,7 +38,10 @@ is_in_run: ContextVar[bool] = ContextVar("durable_references_in_run", default=Fa
 
 @dataclass(frozen=True, kw_only=True)
 class Selection:
-    """A reference to `count` rows of a model, whose keys are stored with a run. Pass it to `in_batches()`."""
+    """A set of selected model rows that a workflow can process by passing this object to `in_batches()`.
+
+    The object holds only their number, `count`. Their primary keys are stored separately with the run.
+    """
 
     model: str  # the model's label
     count: int
@@ -138,7 +141,10 @@ class Reference(Lazy):
 
 
 def forget_key(reference: Reference) -> None:
-    """Make reading the reference's primary key raise ReferenceLost if its row is gone, as other fields do."""
+    """Make a lazy model instance raise ReferenceLost when its `pk` is read and its row has been deleted.
+
+    Without this call, an instance in a run still returns its primary key, and only its other fields raise.
+    """
     reference.__dict__["_keeps_key"] = False
 
 
@@ -170,9 +176,10 @@ def get_unfetched(value: Any) -> tuple[str, Any, str] | None:
 
 
 def get_stored(value: Any) -> tuple[str, Any, str] | None:
-    """Return the (model label, primary key, database) that a `Reference` was created with, or None.
+    """Return the stored (model label, primary key, database) of a lazy model instance (`Reference`).
 
-    They are returned only if its row isn't loaded yet, or if `delete()` has cleared its primary key.
+    This identifies a row that isn't loaded yet, or whose primary key `delete()` has cleared. Return None for
+    any other instance or value.
     """
     if type(value) is Reference and (get_unfetched(value) or (value.pk is None and not value._state.adding)):
         return value._reference
@@ -246,7 +253,10 @@ def _create_reference(label: str, key: Any, using: str, keeps_key: bool) -> Refe
 
 
 def _name_key(model: type[models.Model], key: Any) -> dict[str, Any]:
-    """Return {attribute name: value} for a primary key: `pk`, its fields, and inherited ones such as `id`."""
+    """Map each attribute that exposes the model's primary key to its value, as in {"pk": 7, "id": 7}.
+
+    This includes the parts of a composite key, and the key fields of parent models.
+    """
     fields = model._meta.pk_fields
     if len(fields) > 1:
         parts = {field.attname: field.to_python(part) for field, part in zip(fields, key, strict=True)}

@@ -94,7 +94,10 @@ def _outline_in_order(length: int, members: Iterable[Any], budget: int) -> Outli
 
 
 def _outline_unordered(collection: dict[Any, Any] | set[Any] | frozenset[Any], budget: int) -> Outline:
-    """Summarize a set or a dict as strings, regardless of its order. Above `budget`, use only its length."""
+    """Summarize a set or a dict as a list of strings that doesn't depend on the order of its items.
+
+    If it has more than `budget` items, the summary holds only their number.
+    """
     outline = [f"{{{len(collection)}"]
     if len(collection) > budget:
         return outline
@@ -119,10 +122,10 @@ def _outline_instance(instance: Model, budget: int) -> Outline:
 
 
 def _outline_record(record: Any, budget: int) -> Outline:
-    """Summarize a dataclass or a named tuple as strings, using only the fields that have no default.
+    """Summarize a dataclass or named tuple as a list of strings, for comparing arguments during a replay.
 
-    A deploy may add fields with defaults, and a client keeps its caches and counters in them. A record that
-    holds an opaque value, such as a connection, is opaque as a whole.
+    Fields with defaults are ignored, because a deploy may add some, and they often hold caches or counters.
+    If a field can't be summarized, such as a connection, every string becomes the placeholder OPAQUE.
     """
     kind = type(record)
     if is_dataclass(kind):

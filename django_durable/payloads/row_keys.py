@@ -64,7 +64,7 @@ def build_row_keys(rows: Any, name: str = "about") -> tuple[RowKey, ...]:
 
 
 def build_key(model: type[Model], pk: Any, using: str) -> RowKey:
-    """Return the key of a row in the database `using`, which must not be a replica."""
+    """Return the string, such as "shop.order:7", that identifies a row. `using` must not be a replica."""
     return RowKey(_build_prefix(model, using) + _normalize(model, pk))
 
 
@@ -93,10 +93,10 @@ def list_prefixes(model: type[Model], using: str) -> list[str]:
 
 
 def list_keyed_models(model: type[Model]) -> list[type[Model]]:
-    """Return one model for each separate primary key that a row of `model` has.
+    """Return the concrete model, followed by its parent models that have an independent primary key.
 
-    That is normally just the concrete model. With multi-table inheritance, a parent may have a key of its
-    own.
+    With multi-table inheritance, a row may have a different primary key in a parent's table. Of the models
+    that share a primary key, only the first is listed.
     """
     model = model._meta.concrete_model or model
     by_root: dict[type[Model], type[Model]] = {}
@@ -157,9 +157,9 @@ def parse_row_key(key: str) -> tuple[type[Model], str] | None:
 
 
 def check_stored_key(key: str) -> None:
-    """Raise UnknownModel if a stored row key has a model label or database that lookups no longer use.
+    """Raise UnknownModel if a run's `about=` key, such as "shop.order:7", has an obsolete model or database.
 
-    The runs that are stored under that key could then not be found from their row.
+    This happens if the model was renamed, for example. A search for that row's runs would then miss the run.
     """
     if match := KEY.fullmatch(key):
         model = find_model(match["label"])
@@ -192,7 +192,11 @@ def _build_prefix(model: type[Model], using: str) -> str:
 
 
 def _build_keys(row: Any, name: str) -> list[RowKey]:
-    """Return the key of one row, followed by its keys in parent models that have a separate primary key."""
+    """Return the keys, such as "shop.order:7", that identify `row`, a model instance or a key string.
+
+    There is normally one, plus one for each parent model with an independent primary key. `name` is the
+    option to name in the error if `row` is invalid.
+    """
     if type(row) is RowKey:
         return [row]
     if (reference := get_stored(row)) is not None:
@@ -261,7 +265,7 @@ def _get_target(field: Field[Any, Any]) -> Field[Any, Any]:
 
 
 def _get_tenant(model: type[Model], alias: str) -> str:
-    """Return the active schema and a slash, if django-tenants gives each tenant its own table."""
+    """Return the row key prefix "<active schema>/" for a model in django-tenants' TENANT_APPS, or else ""."""
     config = model._meta.app_config
     names = {config.name, f"{type(config).__module__}.{type(config).__name__}"} if config else set()
     if names.isdisjoint(getattr(settings, "TENANT_APPS", ())):

@@ -207,7 +207,7 @@ def convert_to_json(text: str, tag: str) -> str | None:
 
 
 def is_outdated(tag: str) -> bool:
-    """Return whether a payload with this tag dates from before the project configured its serializer."""
+    """Return whether `tag` names the default JSON serializer although the project now uses another one."""
     return tag == NATIVE != own().tag
 
 

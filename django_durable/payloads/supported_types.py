@@ -56,7 +56,10 @@ def _dump_zone(zone: tzinfo | None) -> dict[str, str | int]:
 
 
 def _dump_fixed_zone(zone: timezone) -> dict[str, str | int]:
-    """Return a fixed zone's offset and custom name as a dict, or {} if ISO 8601 preserves the zone."""
+    """Return a `datetime.timezone` as a dict of its UTC offset in microseconds and its custom name, if any.
+
+    Return {} if it has no custom name and its offset is in whole seconds, since an ISO 8601 string suffices.
+    """
     offset = zone.utcoffset(None)
     name, usual = zone.tzname(None), timezone(offset).tzname(None)
     written: dict[str, str | int] = {"offset": offset // timedelta(microseconds=1)}

@@ -138,9 +138,10 @@ def to_tree(value: Any) -> Any:
 
 
 class _Size:
-    """Adds up a minimum size for a value's JSON, and raises PayloadTooLarge once it is far above `limit`.
+    """A running lower estimate of a value's JSON size, which raises PayloadTooLarge far above `limit`.
 
-    A shared string is written once per reference, so encoding such a value could exhaust memory.
+    This rejects a huge value before it is encoded. JSON repeats a string wherever it is referenced, so even a
+    value that is small in memory could exhaust memory when it is encoded.
     """
 
     def __init__(self, where: str = ROOT, limit: int | None = None) -> None:
@@ -154,9 +155,9 @@ class _Size:
             raise PayloadTooLarge(self.where, self.total, self.limit)
 
     def add_members(self, members: list[Any], kinds: set[type]) -> None:
-        """Add the sizes of the members that aren't containers to the total.
+        """Add the estimated JSON size of the simple values in `members`, such as strings, to the total.
 
-        `kinds` are the members' types.
+        Nested lists and dicts are skipped. `kinds` is the set of the types that occur in `members`.
         """
         for kind in kinds & SINGLE:
             same = members if len(kinds) == 1 else [member for member in members if type(member) is kind]

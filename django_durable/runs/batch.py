@@ -113,7 +113,7 @@ class Batch:
 
 
 class CheckpointBatch(Batch):
-    """A faster batch for writes that are all checkpoints, which needs only one statement.
+    """Saves the step results (checkpoints) of many runs with one SQL statement, faster than `MixedBatch`.
 
     That statement also checks that a failover hasn't lost each run's previous checkpoint. If a run has other
     earlier writes to check, the batch has no statements, and a `MixedBatch` must be used.
@@ -132,7 +132,7 @@ class CheckpointBatch(Batch):
 
 
 class MixedBatch(Batch):
-    """A batch that can hold writes of any kind."""
+    """Sends any mix of writes, such as step results, new child runs and outcomes, in one round trip."""
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool) -> None:
         super().__init__(receipts, witnesses)

@@ -1,4 +1,4 @@
-"""Defines checkpoints, and determines which ones to delete when a failed run is retried."""
+"""Defines checkpoints, the stored results of steps, and picks those to delete when a run is retried."""
 
 from __future__ import annotations
 
@@ -14,10 +14,10 @@ from django_durable.database.statements import plain_array, text_array
 
 
 class StepNumber(int):
-    """The position of a durable call among the calls of its run.
+    """The position of a step, or of another recorded call such as `sleep()`, among the calls of its run.
 
-    For a call in an asyncio task or a `keyed()` block, a replay finds the checkpoint by `key`. Elsewhere it
-    uses the number.
+    A replay normally finds the call's stored result by this number. For a call in an asyncio task or a
+    `keyed()` block, it uses the string `key` instead.
     """
 
     key: str | None = None
@@ -116,8 +116,9 @@ def _sparse_array(values: Sequence[str | None]) -> str:
 
 
 class Cursor(NamedTuple):
-    """The progress of an in_batches() call. `total` rows matched at the start, and `rows` are done.
+    """The saved progress of an in_batches() call, from which it continues with the next batch of rows.
 
+    `total` is the number of rows that matched at the start, and `rows` is the number processed so far.
     Primary keys that JSON can't represent, such as UUIDs, are stored as strings.
     """
 
@@ -139,7 +140,10 @@ class Cursor(NamedTuple):
 
 
 class FailureOrigin(NamedTuple):
-    """The checkpoints to delete for a retry: the failed `steps`, and all from the number `then` onward."""
+    """Says which steps made a run fail, so that a retry can delete their results and execute them again.
+
+    `steps` holds the numbers of the failed steps. Every step numbered `then` or higher is repeated too.
+    """
 
     steps: tuple[int, ...]
     then: int
@@ -157,10 +161,10 @@ class FailureOrigin(NamedTuple):
 
 
 class SeenFailure(NamedTuple):
-    """A recorded error that a durable call has passed to the workflow function.
+    """The error of a failed step or other recorded call, noted when the workflow function received it.
 
-    `reach` is the last step number that had been assigned by then. Calls up to `reach` did not depend on this
-    failure, so a retry can keep them.
+    `reach` is the highest step number that had been assigned at that moment. The other calls up to that
+    number did not depend on this error, so a retry of the run can keep their results.
     """
 
     error: BaseException  # kept alive, so that its id() is not reused

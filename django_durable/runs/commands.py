@@ -186,7 +186,10 @@ def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, obje
 def _update(
     verb: str, statement: str, ids: Sequence[str], params: Mapping[str, object], using: str
 ) -> Changes:
-    """Lock the runs, and apply a command that consists of a single statement."""
+    """Apply the command `verb` to the runs that allow it, by locking them and executing one SQL statement.
+
+    Return the ids of the changed runs and of the refused ones.
+    """
 
     def write() -> Changes:
         allowed = lock_allowed(verb, ids, using)
@@ -377,7 +380,10 @@ def reset_failed_steps(
 
 
 def _split(origins: Origins) -> Iterator[Origins]:
-    """Yield `origins` in parts of RUNS_PER_STATEMENT runs, so queries stay fast without table statistics."""
+    """Split a mapping of run ids to failed steps into dicts of at most RUNS_PER_STATEMENT runs each.
+
+    Querying a few runs at a time stays fast even if PostgreSQL has no statistics for the table.
+    """
     left = iter(origins.items())
     while part := dict(islice(left, RUNS_PER_STATEMENT)):
         yield part

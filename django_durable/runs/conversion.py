@@ -57,9 +57,10 @@ def convert_runs(ids: Sequence[str], using: str) -> None:
 
 
 def _hide_hashes(row: Any) -> dict[str, Any]:
-    """Return column updates that remove a row's plain hashes of arguments, or rehash them with SECRET_KEY.
+    """Return the {column: value} updates that protect the argument hashes in a row of a copied run.
 
-    A plain hash would let someone confirm a guess at the encrypted arguments.
+    A hash made without a secret would let someone confirm a guess at the encrypted arguments, so each one is
+    removed or hashed again with SECRET_KEY.
     """
     match row:
         case WorkflowStatus():  # A copy has no deduplication id, so nothing looks it up by its call.

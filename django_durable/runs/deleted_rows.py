@@ -23,7 +23,10 @@ _spare: ContextVar[Spare | None] = ContextVar("durable_spared_runs", default=Non
 
 @contextmanager
 def sparing(spare: Spare) -> Iterator[None]:
-    """Within the block, deleting a row doesn't cancel the runs that `spare` returns."""
+    """Within the block, exempt some runs from being cancelled when their `about=` row is deleted.
+
+    `spare(ids, using)` receives the ids of the runs about to be cancelled, and returns those to leave alone.
+    """
     token = _spare.set(spare)
     try:
         yield
@@ -54,7 +57,11 @@ def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) ->
 def cancel_runs(
     condition: Q, reason: str, using: str, caller: str | None, spare: Spare | None = None
 ) -> None:
-    """Cancel the matching runs, except for undos, failure handlers, and runs in the caller's own tree."""
+    """Cancel the runs that match `condition`, except for undos, failure handlers and their descendants.
+
+    Also skip the runs in the same tree of parents and children as the run with the id `caller`, and those
+    whose ids the function `spare` returns.
+    """
     runs = WorkflowStatus.objects.using(using).filter(condition, status__in=sources("cancel"))
     seen: set[str] = set()
     # A run may start a child until it is cancelled, so look again afterwards.

@@ -143,9 +143,10 @@ def list_runs_in_turn(key: str, using: str) -> list[str]:
 
 
 def build_turn_headers(options: Options) -> dict[str, Any]:
-    """Return the headers that make a run wait for earlier runs with the same key, or an empty dict.
+    """Return the headers that make a run wait for earlier runs with its limit key or deduplication id.
 
-    They apply with `ordered=True`, and with on_duplicate="follow" or "replace".
+    `ordered=True` orders runs by limit key, and on_duplicate="follow" or "replace" by deduplication id.
+    Without these options, return an empty dict.
     """
     if not options.takes_turns:
         return {}
@@ -158,10 +159,10 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
 
 
 def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
-    """Given an existing run's headers, return those that queue a new run under the same ordering key.
+    """Given an existing run's headers, return the headers that put a new run in the same ordered sequence.
 
-    Runs with one key execute one at a time. Return an empty dict if the existing run has no key, or has one
-    only because of a failure handler or an undo.
+    Such a sequence consists of runs that share a limit key or deduplication id and execute one at a time.
+    Return an empty dict if the existing run isn't in one, or is itself an undo or a failure handler.
     """
     key = headers.get(TURN_HEADER, "")
     if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
@@ -174,7 +175,7 @@ def build_turn_key(queue: str, deduplication_id: str) -> str:
 
 
 def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
-    """Filter for the runs whose headers hold a hash of a unique task's call. Annotate it as `call_hash`."""
+    """Narrow a queryset to runs of `unique=True` tasks, and annotate their argument hash as `call_hash`."""
     call_hash = Cast(KeyTextTransform(CALL_HEADER, "headers"), TextField())
     return runs.filter(headers__has_key=CALL_HEADER).annotate(call_hash=call_hash)
 
@@ -266,11 +267,11 @@ class ScheduledRun(NamedTuple):
 def enqueue_child(
     name: str, options: Options, given: str, parent: tuple[str, int], *, restarts: int = 0, **kept: Any
 ) -> EnqueueResult:
-    """Enqueue a child. Its default id is made of the parent's id and the step number.
+    """Enqueue a child run of the workflow `name`, with the serialized arguments `given`.
 
-    If an unrelated run or the child of a dropped call has that id, that run is left alone and the next free
-    id is used. `restarts` is the number of times that the parent has continued as new. `kept` is passed to
-    `enqueue_one`.
+    `parent` is (parent's id, step number), from which the child's default id is built. If another run has
+    that id, for example a child from before a retry, the next free id is used. `restarts` is the number of
+    times that the parent has called continue_as_new(). `kept` holds further arguments for `enqueue_one()`.
     """
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
@@ -371,7 +372,10 @@ def build_children(
     restarts: int,
     is_many: bool,
 ) -> list[dict[str, Any]]:
-    """Build the rows of new children, with default ids, for the writer to insert."""
+    """Return a dict of column values for each child run that a workflow starts, without inserting any.
+
+    Each child's id is built from `parent`, which is (parent's id, step number), plus an index if `is_many`.
+    """
     routing.for_enqueue(options.queue, from_body=True)
     _warn_about_early_expiry(name, options)
     shared = run_params(name, options, parent)
@@ -393,7 +397,10 @@ def build_children(
 def _build_columns(
     name: str, options: Options, calls: Sequence[Call], headers: str
 ) -> dict[str, Sequence[Any]]:
-    """Return the columns that differ between the runs of `enqueue_many`, apart from their ids."""
+    """Return the values that vary between runs enqueued in bulk, as named lists with one item per call.
+
+    These are the serialized arguments, and any limit keys, partition keys and headers that depend on them.
+    """
     known = workflows.get(name) if name in workflows else None
     names = known.parameters if known else ()
     columns: dict[str, Sequence[Any]] = {"inputs": [serializer.encode_call(*call, names) for call in calls]}
@@ -471,7 +478,10 @@ def _belongs_to_adapter(name: str) -> bool:
 
 
 def _choose_subject(params: dict[str, Any]) -> str:
-    """Return the notification for these new runs, which tells workers to check queues, timers or both."""
+    """Return the payload of the PostgreSQL NOTIFY that tells workers about newly enqueued runs.
+
+    It says whether they should look for runs to claim, for new start times and deadlines, or for both.
+    """
     has_time = any(params[name] is not None for name in ("run_at", "expires_at", "expires_in", "deadline"))
     if not has_time and params["delay"] is not None and params["delay"] != _in_seconds(0):
         return TIMERS
@@ -499,7 +509,10 @@ def warn_about_missing_queue(queue: str, existing: Iterable[str] = ()) -> None:
 def run_params(
     name: str, options: Options, parent: Parent, headers: Mapping[str, Any] = NO_HEADERS
 ) -> dict[str, Any]:
-    """Build the parameters that all runs of one enqueue share, including the caller's context."""
+    """Build the SQL parameters that are the same for all runs of one enqueue, such as queue and priority.
+
+    Their headers capture the caller's language, time zone and DURABLE["CONTEXT"] values.
+    """
     if name in workflows and (handler := workflows.get(name).on_failure):
         headers = {**build_handler_headers(handler, options.queue), **headers}
     return {

@@ -39,10 +39,11 @@ _ENCODER = json.JSONEncoder(sort_keys=True)
 
 @dataclass(slots=True)
 class Fingerprints:
-    """The hashes of an enqueue's arguments, as stored in the `fingerprints` column of its checkpoint.
+    """The argument hashes stored with a step that enqueued runs, by which a repeated enqueue is recognized.
 
-    In `keys`, a workflow records one hash for the whole call. A task records one for each run, in the order
-    of the ids in the checkpoint's output. Checkpoints of earlier releases have none.
+    They are kept in the step's `fingerprints` column. If a workflow enqueued the runs, `keys` has one hash
+    for the whole call. If a task did, it has one for each run, in the order of the run ids in the step's
+    output. Steps that earlier releases recorded have none.
     """
 
     keys: list[str] | None = None
@@ -70,7 +71,10 @@ def build_publisher_mark(publisher: str) -> str:
 
 
 def must_hide_arguments() -> bool:
-    """Return whether hashes need a secret, because the project's serializer may encrypt arguments."""
+    """Return whether argument hashes must be made with a secret key, so that they don't reveal the arguments.
+
+    This is so whenever the project has its own serializer, because that may encrypt the arguments.
+    """
     return serializer.own() is not serializer.json_serializer
 
 
@@ -100,9 +104,10 @@ def dump_call(call: Call) -> str:
 
 
 def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator[str]:
-    """Yield a hash of the name, the chosen id and the JSON arguments in `texts`, and then its older forms.
+    """Yield the hashes that identify a call: first the one to store, then those an equal call may have had.
 
-    The same call may have been hashed with another secret, or with another label for one of its models.
+    A hash covers the name, the id that the caller chose, if any, and the JSON arguments in `texts`. An equal
+    call may have been hashed with an older secret key, or before a model in its arguments was renamed.
     """
     if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
@@ -114,17 +119,18 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
 
 
 def add_key(fingerprint: str, secret: Secret = None) -> str:
-    """Return the fingerprint hashed again with `secret`, or by default with SECRET_KEY.
+    """Return a call's argument hash (`fingerprint`), hashed again with `secret` or else with SECRET_KEY.
 
-    This keeps it from revealing the arguments when its run is copied and the copy is encrypted.
+    This is for encrypted copies of a run, where the original hash would let someone guess the arguments.
     """
     return hash_text(fingerprint[:LENGTH], secret or settings.SECRET_KEY)[:LENGTH] + fingerprint[LENGTH:]
 
 
 def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
-    """Yield each fingerprint, followed by the forms that it could have in an encrypted copy of its run.
+    """Yield each argument hash, followed by that hash rehashed with each known secret key.
 
-    Those are the results of `add_key()` for each known secret.
+    Making an encrypted copy of a run, as a fork may, rehashes its argument hashes with `add_key()`. Trying
+    all these forms lets the copy still recognize the calls of the original run.
     """
     for fingerprint in fingerprints:
         yield fingerprint
@@ -132,7 +138,11 @@ def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
-    """Yield the parsed calls, followed by variants that refer to the same model instances differently."""
+    """Parse the JSON arguments in `texts` and yield them as a list, followed by equivalent lists.
+
+    These name the same model instances in other ways, such as by a former model label or a replica's alias,
+    so that a call still matches a hash that was stored in one of those ways.
+    """
     spellings: dict[Spelling, Spelling] = {}
 
     def normalize(value: dict[str, Any]) -> dict[str, Any]:
@@ -161,7 +171,10 @@ def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
 
 
 def _list_spellings(tag: str, label: str, using: str) -> list[Spelling]:
-    """List the equivalent ways to encode a reference to a row, starting with the given one."""
+    """List each (type tag, model label, database alias) under which a model instance may have been stored.
+
+    The given triple comes first. The others cover the model's former labels and the database's replicas.
+    """
     spellings = [(tag, label, using)]
     if (model := find_model(label)) is not None:
         primary = find_primary(model, using)

@@ -133,7 +133,7 @@ def omitting_locale() -> AbstractContextManager[None]:
 
 
 def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, Any]:
-    """Return, as headers, those of a run's options that are stored there rather than in a column."""
+    """Return {name: JSON value} for the given options, such as `keep`, that belong in a run's headers."""
     return {
         name: round(value.total_seconds()) if isinstance(value, timedelta) else value
         for name in list_options(way, Storage.HEADER)
@@ -159,7 +159,10 @@ def build_serializer_headers() -> dict[str, Any]:
 
 
 def merge_headers(*parts: Mapping[str, Any]) -> dict[str, Any]:
-    """Merge the headers of a new run, keeping the highest format version among the parts."""
+    """Merge several dicts of headers into one for a new run. Later values override earlier ones.
+
+    The exception is `min_format`, which keeps older workers from claiming the run: its highest value wins.
+    """
     headers = {key: value for part in parts for key, value in part.items()}
     formats = [part[FORMAT_HEADER] for part in parts if part.get(FORMAT_HEADER)]
     if TENANT_HOOK in headers:
@@ -178,7 +181,10 @@ def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
 
 
 def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...]:
-    """Return the keys of the rows that a run will be linked to once `call` replaces its arguments."""
+    """Return the `about=` keys, such as "shop.order:7", that the run would have with the arguments `call`.
+
+    Keys taken from its old arguments are replaced by those from the new ones. Its other keys are kept.
+    """
     keys = read_row_keys(run.headers)
     if not workflows.knows(run.name):
         return keys
@@ -200,7 +206,10 @@ def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
-    """Build the headers that enqueue the workflow `name` as a run's undo or failure handler."""
+    """Build the headers that tell the database to enqueue the workflow `name` if a run ends unsuccessfully.
+
+    `header` says whether that workflow is the undo or the failure handler. `columns` are values for its run.
+    """
     # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
     empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
     given = {column: value for column, value in columns.items() if value}
@@ -267,9 +276,10 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
 
 
 def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:
-    """Translate the header of a project's former tenant hook into that of the built-in hook.
+    """Return the headers, with the tenant that an old custom context hook stored also under TENANT_HOOK.
 
-    Up to version 0.5.0, projects copied a class named Tenant from the manual.
+    Up to version 0.5.0, projects copied a DURABLE["CONTEXT"] hook named Tenant from the manual. This lets
+    their runs keep the tenant after the project switches to the built-in hook.
     """
     for path, value in headers.items():
         if path.endswith(".Tenant") and isinstance(value, str) and path not in settings().context:

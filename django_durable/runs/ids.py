@@ -70,9 +70,11 @@ TIMES_PER_QUERY = 100
 
 
 def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
-    """Build a child's id, `parent-number[.time][-index]`. A parent id that is too long is hashed.
+    """Build a child run's id from `parent`, which is (parent's id, step number), as in "order-3.2-5".
 
-    `time` is a counter that tells apart repeated uses of a step number, as after a retry.
+    In that example, 3 is the step number. 2 is `time`, which counts the uses of that step number, as after a
+    retry, and is omitted if it is 1. 5 is the optional `index` among the step's children. A parent id that is
+    too long is hashed.
     """
     parent_id, number = parent
     tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
@@ -84,10 +86,10 @@ def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: i
 def find_free_ids(
     parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1
 ) -> list[str]:
-    """Return an unused child id for each index.
+    """Return an unused run id for each child that one step of the parent starts, in the order of `indexes`.
 
-    The ids share a repeat counter (see `build_child_id()`): the lowest, from `time` up, for which all are
-    free.
+    If any of the ids is taken, as after a retry, increase the counter `time`, which is part of each id, until
+    all are free.
     """
     while True:
         ids = [build_child_id(parent, index, time=time) for index in indexes]
@@ -97,7 +99,10 @@ def find_free_ids(
 
 
 def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
-    """Return the lowest repeat counter above `time` that gives the child at index `first` an unused id."""
+    """Return the next value of the counter `time` for which `build_child_id()` gives an unused run id.
+
+    The counter tells apart repeated uses of a step number. Only the child with the index `first` is checked.
+    """
     for start in count(time + 1, TIMES_PER_QUERY):
         ids = {
             build_child_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)

@@ -42,14 +42,17 @@ class Witness(NamedTuple):
 
 
 class Witnesses:
-    """Stores the evidence of each execution's commits for one writer. Any thread may add to it."""
+    """Remembers each executing run's latest commits, to detect whether a database failover loses them.
+
+    Any thread may add to it.
+    """
 
     def __init__(self) -> None:
         self._witnesses: dict[Fence, tuple[Witness, ...]] = {}
         self._lock = threading.Lock()
 
     def find(self, fences: Iterable[Fence]) -> dict[Fence, tuple[Witness, ...]]:
-        """Return the evidence of past commits for each of these executions, omitting those that have none."""
+        """Map each fence (run id and claim token) to its remembered commits, omitting those with none."""
         known = self._witnesses
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
 
@@ -63,7 +66,11 @@ class Witnesses:
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), step))
 
     def add_write(self, fence: Fence, server: int, xid: int) -> None:
-        """Remember a committed write that has no checkpoint, replacing earlier ones on the same server."""
+        """Remember a commit that stored no step result, so that its loss in a failover can be detected.
+
+        `server` is the database server's start time, and `xid` is the transaction id. This entry replaces the
+        execution's earlier ones with the same `server`.
+        """
         with self._lock:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server != server]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), None, server, xid))
@@ -74,7 +81,10 @@ class Witnesses:
 
 
 def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
-    """Return whether the only earlier commit to verify for each of these executions is one checkpoint."""
+    """Return whether each run in `expected` has exactly one remembered commit, which stored a step result.
+
+    If so, checking that this step's row still exists is enough to show that no failover has lost a write.
+    """
     return all(len(witnesses) == 1 and witnesses[0].step is not None for witnesses in expected.values())
 
 

@@ -65,9 +65,10 @@ class StoredPayload(NamedTuple):
 
 
 class PersonalRuns:
-    """A snapshot of the runs in one database that hold a person's data.
+    """The runs in one database that hold a person's data, collected to decide which of them can be erased.
 
-    It has the runs that are linked to `keys` or listed in `ids`, with their children, forks and follow-ups.
+    It includes the runs whose `about=` names a row in `keys`, such as "shop.customer:7", and the runs listed
+    in `ids`, with their children, forks, undos and failure handlers.
     """
 
     def __init__(self, keys: Sequence[str], ids: Collection[str], caller: str | None, using: str) -> None:
@@ -95,7 +96,7 @@ class PersonalRuns:
         self._keep_needed(self.kept)
 
     def _collect(self, found: list[WorkflowStatus]) -> None:
-        """Add these runs to the snapshot, along with their children, forks and follow-ups."""
+        """Add these runs to `self.runs`, along with their children, forks, undos and failure handlers."""
         while new := {run.pk: run for run in found if run.pk not in self.runs}:
             self.runs |= new
             successors = set[str]()
@@ -128,10 +129,10 @@ class PersonalRuns:
         return any(each and each.isdisjoint(self.keys) for each in owners)
 
     def _find_owners(self, key: str) -> set[str]:
-        """Return the row keys of the people who own the row `key`, as a customer owns an order.
+        """Return the keys of the people who own a row, such as {"shop.customer:3"} for "shop.order:7".
 
-        A person is a row of a model that is being erased. Ownership follows cascading and protecting foreign
-        keys.
+        A person is any row of the same model as a row that is being erased. Owners are found by following
+        cascading and protecting foreign keys.
         """
         if _get_label(key) in self._labels:
             return {key}
@@ -143,9 +144,11 @@ class PersonalRuns:
         return self._owners[key]
 
     def _find_users(self) -> set[str]:
-        """Return the ids of other runs that use the person's runs, as by awaiting them, and may continue.
+        """Return the ids of the runs outside this erasure that still need one of the person's runs.
 
-        Also record in `needs` which runs each run depends on, so that the erasure can keep them.
+        A run counts if it refers to one, for example by awaiting its result, and is unfinished or can be
+        retried or resumed. Also record each run's dependencies in `self.needs`, so that the erasure keeps
+        them.
         """
         if not self.runs:
             return set()
@@ -182,7 +185,7 @@ class PersonalRuns:
                     yield from ((waiter, run) for run in self.runs if name.startswith(f"{run} "))
 
     def _iter_mentions(self) -> Iterator[tuple[str, str]]:
-        """Yield (other run id, person's run id) wherever an unfinished run's data contains such an id."""
+        """Yield (run id, mentioned id) where an unfinished run's data names one of the person's runs."""
         # The caller may have the ids only to pass them to erase(), and may be waiting for the erasure.
         unfinished = (
             self.rows.filter(status__in=ACTIVE).exclude(pk__in=[*self.runs, self.caller]).values("pk")
@@ -195,10 +198,11 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the ids of the person's runs that may still load one of these rows by its primary key.
+        """Return the ids of the person's runs that have stored the primary key of a row that is being erased.
 
-        `pks` maps row keys to primary keys. A run counts if it is linked to the row and its stored data
-        contains the primary key. For a run that the erasure cancels, only the data for its undo is searched.
+        Only runs that may still use that primary key, and whose `about=` names the row, count. For a run that
+        the erasure cancels, only the data for its undo is searched. `pks` maps keys such as "shop.order:7" to
+        primary keys.
         """
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
@@ -215,9 +219,10 @@ class PersonalRuns:
         return holders
 
     def _remembers(self, parent: WorkflowStatus, child: WorkflowStatus) -> bool:
-        """Return whether the parent can still refer to the child.
+        """Return whether the parent run may still know the child run's id, and so may ask for its result.
 
-        After continue_as_new(), that requires the child's id to be in one of the parent's payloads.
+        If the parent has called continue_as_new() since it started the child, the id must appear in the
+        parent's stored data, such as its arguments.
         """
         restarted_at = parent.headers.get(RESTARTED_AT_HEADER)
         if restarted_at is None or aware(child.created_at) >= datetime.fromisoformat(restarted_at):
@@ -293,10 +298,10 @@ def _iter_required_rows(row: Any) -> Iterator[Model]:
 
 
 def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
-    """Return the ids of the runs that may still load one of these rows, and the subset whose undo may.
+    """Find the runs that may still load one of the model instances in `keys` from their stored data.
 
-    A run can have an instance in its stored data without `about=`, so this reads the payloads of all
-    unfinished runs.
+    Return two sets of run ids: all such runs, and those that have stored the instance for an undo. A run can
+    store an instance without naming it in `about=`, so this reads the payloads of all unfinished runs.
     """
     runs = WorkflowStatus.objects.using(using)
     unfinished = runs.filter(status__in=[*ACTIVE, PARKED])
@@ -361,7 +366,11 @@ def _may_continue(run: WorkflowStatus) -> bool:
 
 
 def _owes_undo(run: WorkflowStatus) -> bool:
-    """Return whether this is an unsuccessful undo, or a quarantined run with steps left to undo."""
+    """Return whether the undoing of steps is stuck at this run, which an erasure must therefore keep.
+
+    Either the run performs another run's undo and has ended without success, or it is quarantined and has
+    steps left to undo.
+    """
     if run.name == UNDO_WORKFLOW:
         return run.status not in (*ACTIVE, Status.SUCCESS)
     return run.status == PARKED and _has_undo(run)

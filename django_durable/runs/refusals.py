@@ -22,9 +22,9 @@ STARTING_OVER = frozenset({"fork", "again", "rewind"})
 
 
 class RunFacts(NamedTuple):
-    """The facts about a run that decide which commands it allows.
+    """The facts about a run that decide which commands, such as cancel or retry, may be applied to it.
 
-    The last three fields are read only for the commands in STARTING_OVER.
+    The last three fields are loaded only for forking a run, rewinding it or starting it again.
     """
 
     id: str

@@ -38,7 +38,7 @@ class AnyTaskResult(Protocol):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class BaseTaskDeclaration(WorkflowDeclaration, ABC):
-    """The abstract declaration of a Django task, through which the engine sends `task_finished` signal."""
+    """The interface through which workers and commands send the `task_finished` signal for a Django task."""
 
     may_do_without_steps: ClassVar[bool] = True
 

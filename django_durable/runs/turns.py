@@ -93,9 +93,11 @@ def resolve_duplicate(
 
 
 def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> tuple[str | None, str | None]:
-    """Return the (deduplication id, call hash) to store for a call, given their current and older forms.
+    """Choose the (deduplication id, argument hash) to store when a unique task is enqueued.
 
-    Prefer the id and the hash that an unfinished run is using. Otherwise, return the first of each.
+    `ids` and `hashes` each list the current value first, and then those that an equal call may have had under
+    older settings or releases. Prefer a value that an unfinished run in `queue` has, so that the duplicate is
+    detected. Otherwise take the first, or None if the list is empty.
     """
     used: set[str] = set()
     if len(ids) > 1:

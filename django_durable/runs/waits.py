@@ -18,7 +18,7 @@ Topic = tuple[str | None, str]  # the only run that the topic concerns, if any, 
 
 
 def wake_waiters(ended: Sequence[str], using: str, topics: Sequence[Topic] = ()) -> None:
-    """Wake the runs that are waiting for one of the `ended` runs, or for one of the `topics`.
+    """Wake the runs that wait for one of the `ended` run ids, or for a message or event named in `topics`.
 
     Call this in the transaction that has ended those runs.
     """

@@ -61,9 +61,10 @@ class Writer:
                 attempts += 1
 
     def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
-        """Write an execution's outcome after its other writes, and then call `then`.
+        """Store how a run's execution ended, after its other writes, and then call the callback `then`.
 
-        Its argument is True if the outcome was stored, and False if the execution no longer owned its run.
+        The callback receives True if the outcome was stored, and False if the execution no longer owned its
+        run.
         """
         receipt = Receipt(ending)
         if isinstance(ending.outcome, NoLongerOwned):
@@ -84,9 +85,9 @@ class Writer:
         """Do nothing. A worker's writer overrides this to exit a forked child, which has no writer thread."""
 
     def resume(self, fence: Fence) -> None:
-        """Do nothing. A worker's writer overrides this to accept an execution's writes after one has failed.
+        """Accept a run's writes again after one has failed. Call this before replaying its workflow function.
 
-        Call this before the workflow function is called again.
+        Only a worker's writer rejects further writes after a failure, so this base method does nothing.
         """
 
     @contextmanager

@@ -48,7 +48,10 @@ class CommittedBefore(Exception):
 
 
 class Evidence(Enum):
-    """How to verify later that a failover hasn't lost a `Change`. See `runs.ownership`."""
+    """The kind of trace that a write (`Change`) leaves, by which its loss in a database failover is detected.
+
+    See `runs.ownership`.
+    """
 
     CHECKPOINT = auto()  # It records the step in its parameter `step`, if it returns a row.
     SERVER = auto()  # It records nothing, so only the server that committed it is known.
@@ -57,9 +60,10 @@ class Evidence(Enum):
 
 
 class Change(NamedTuple):
-    """A write that runs one statement from sql/batch/. Its result is the rows that the statement returns.
+    """A request to execute one SQL statement from sql/batch/ on behalf of a run, such as sending a message.
 
-    Without a statement, the change only checks that the execution still owns its run.
+    Its result is the rows that the statement returns. With `statement=None`, it only checks that the worker
+    still owns the run.
     """
 
     fence: Fence
@@ -78,13 +82,13 @@ class Change(NamedTuple):
 
 
 class Ending(NamedTuple):
-    """A write that stores how an execution has ended, for example with a result, an error or a suspension.
+    """A request to store how a run's execution ended: for example with a result, an error or a wait.
 
-    A suspension is skipped, and the write's result is False, if the run's wait is already over. With
-    `is_optional`, it is also skipped if it needs a locked row.
+    For a wait, the run is suspended, unless the wait is already over, in which case the write's result is
+    False. With `is_optional`, the run isn't suspended either if that needs a row which is locked.
 
-    `step` is the number of the waiting call. If that call already has a checkpoint, the wait is over: an
-    earlier try has received the message, but the server's response was lost.
+    `step` is the number of the waiting call. If that step already has a stored result, the wait is over: an
+    earlier try received the awaited message, but the database's response was lost.
     """
 
     fence: Fence

@@ -231,9 +231,10 @@ class DurableBackend(BaseBackend):
     def _identify_call(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any]
     ) -> tuple[list[str], list[str]]:
-        """Return the lists of deduplication ids and argument hashes by which `unique` recognizes this call.
+        """Return (deduplication ids, argument hashes) for detecting a duplicate call of a task with `unique`.
 
-        The first of each list is the one to store. The rest are forms that an earlier equal call may have.
+        The first item of each list is the one to store with the new run. The others are what an equal call
+        may have stored under older settings or releases. Both lists are empty if the task isn't unique.
         """
         unique = self._fill_key(task, "unique", args, kwargs)
         if unique is not True:

@@ -281,7 +281,10 @@ def get_chosen_names(task: AnyTask) -> tuple[str, ...]:
 
 
 def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[TaskContext, ...]:
-    """Return (TaskContext,) to put before a direct call's arguments, or () if it has or needs no context."""
+    """Return the extra leading arguments for a direct `task.call()`: a new TaskContext, in a tuple.
+
+    Return () if the task needs no TaskContext to be supplied, or if the caller has passed one.
+    """
     if not (task.takes_context and keeps_types(task)) or "context" in kwargs:
         return ()
     if args and isinstance(args[0], contract.TaskContext):
@@ -319,7 +322,10 @@ def check_values(options: Mapping[str, Any]) -> None:
 
 
 def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits | None:
-    """Return the limits of each attempt if the task is isolated, or else None. May raise InvalidOption."""
+    """Return the time and memory limits for each attempt of a task that runs in a separate process.
+
+    Return None if the task isn't `isolated`. Raise InvalidOption if its limits are invalid.
+    """
     own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
     defaults = dict((backend or task.get_backend()).options)
     isolated = own.get("isolated", defaults.get("isolated")) or False
@@ -333,10 +339,10 @@ def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits 
 
 
 def get_isolation_changes(task: AnyTask) -> dict[str, Any]:
-    """Return the isolation options that `using()` has changed, as JSON values.
+    """Return {option: JSON value} for `isolated` and the time and memory limits, if `using()` changed them.
 
-    Only these are stored with a run. The others come from the worker's code, so that a task that exceeded a
-    limit can be retried after the limit was raised.
+    Only changed values are stored with a run. The others come from the worker's code, so that a task that
+    exceeded a limit can be retried after the limit was raised.
     """
     declared = find_loaded(task.func.__module__, task.func.__qualname__)
     if (

@@ -265,7 +265,7 @@ def _unwrap(task: AnyTask, value: Any) -> Any:
 def _load_result(
     args: tuple[Any, ...], kwargs: dict[str, Any]
 ) -> tuple[WorkflowContext, TaskResult[..., Any]]:
-    """Return the context and the TaskResult of the current run."""
+    """Return the WorkflowContext and Django's TaskResult for the task that is currently executing."""
     context = enclosing_workflow()
     assert context is not None, "a task's body is called by a worker"
     if context.run.attempt:  # Earlier attempts are stored in the run's row.
@@ -337,7 +337,11 @@ class TaskAttempt:
 
     @contextmanager
     def enter_step(self) -> Iterator[None]:
-        """Make an isolated task the current step, so that its durable calls are not recorded."""
+        """Within the block, treat an `isolated` task's code as the inside of a step.
+
+        Calls that a workflow function would record for replay, such as enqueues, are then not recorded. Other
+        tasks are unaffected.
+        """
         if self.limits is None:
             yield
             return

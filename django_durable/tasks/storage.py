@@ -78,9 +78,11 @@ def begin_enqueue(
     ids: list[str],
     hashes: list[str],
 ) -> Operation:
-    """Enqueue a task, as a recorded step in a workflow function and directly anywhere else, even in a task.
+    """Return an `Operation` that enqueues the task and produces its TaskResult.
 
-    `ids` and `hashes` are the deduplication ids and call hashes that an equal call may have.
+    In a workflow function, the enqueue is recorded as a step, so a replay doesn't repeat it. Anywhere else,
+    including in another task, it isn't recorded. `ids` and `hashes` are the deduplication ids and argument
+    hashes by which a duplicate of a unique task is detected.
     """
     context = current()
     if context is None or find_task(context.run.name) is not None:
@@ -111,7 +113,7 @@ def enqueue_directly(
     ids: list[str],
     hashes: list[str],
 ) -> TaskResult[..., Any]:
-    """Enqueue a task without recording a step."""
+    """Enqueue a task and return its TaskResult, without recording the enqueue as a step of a calling run."""
     headers = _build_call_headers(task, call)
     options = _identify(task, options, headers, ids, hashes)
     arguments = (tuple(call.args), call.kwargs)
@@ -129,9 +131,10 @@ def _build_call_headers(task: AnyTask, call: TaskCall) -> dict[str, Any]:
 def _identify(
     task: AnyTask, options: Options, headers: dict[str, Any], ids: list[str], hashes: list[str]
 ) -> Options:
-    """Return the options with the call's deduplication id, and add its argument hash to `headers`.
+    """Return `options` with a unique task's deduplication id set, and add its argument hash to `headers`.
 
-    If an equal call is still unfinished, use its id and hash, so that the insert detects the duplicate.
+    They are chosen from the candidates in `ids` and `hashes`. Those that an unfinished run already has are
+    preferred, so that the insert detects the duplicate.
     """
     deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
     if call_hash is not None:

@@ -61,9 +61,11 @@ def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> 
 
 
 def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> tuple[list[str], list[str]]:
-    """Return two lists that identify a call: hashes made with secret keys, and canonical JSON strings.
+    """Return (hashes, JSON strings) of a task's name and arguments, from which deduplication ids are made.
 
-    The first is empty unless the project has its own serializer and the arguments are plain JSON.
+    There is one hash for each secret key if the project has its own serializer, which may encrypt arguments,
+    and otherwise none. For arguments that aren't plain JSON, the first list is always empty, and each JSON
+    string holds a hash in place of the arguments.
     """
     name = get_run_name(task)
     try:
