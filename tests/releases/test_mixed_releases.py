@@ -59,7 +59,7 @@ def worker(tmp_path):
     def worker(release, *options):
         folder = tmp_path / release
         folder.mkdir(exist_ok=True)
-        environment = environment_with(ROOT if release == TODAY else old_code.extract(folder))
+        environment = environment_with(ROOT if release == TODAY else old_code.extract(folder, release))
         command = [sys.executable, "-m", "django", "run_queues", *options]
         log = folder / "log"
         with (
@@ -144,15 +144,15 @@ def test_a_worker_of_the_previous_release_skips_runs_of_a_newer_format(worker):
     assert {run.result() for run in (woken, *newer)} == {TODAY}
 
 
-def test_a_worker_of_the_previous_release_skips_a_task_that_needs_a_reused_process(worker, settings):
+def test_a_worker_of_release_0_4_skips_a_task_that_needs_a_reused_process(worker, settings):
     settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
     from tests.releases.mixed.tasks import get_release
 
     newer, behind = (
         retrieve(each.enqueue().id) for each in (get_release.using(isolated="reuse"), get_release)
     )
-    with worker(PREVIOUS):
-        assert behind.result(timeout=30) == PREVIOUS
+    with worker("0.4.0"):
+        assert behind.result(timeout=30) == "0.4.0"
     assert newer.record.claims == 0
     shift(3600)
     drain()
