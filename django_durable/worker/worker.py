@@ -234,15 +234,16 @@ class WorkerThreads:
         services += [BackupHeartbeat(self.heartbeat, pause, has_runs=lambda: bool(self.slots.active))]
         yield thread("poller", *services, longest_pause=1.0, needs_connection=True)
         if self.options.maintains:
+            move_follow_ups = MoveFollowUps(using, lease, self._recovered, self._is_registered)
             services = [
                 *([SyncSchedules(using)] if self.options.schedules else []),
                 self.maintenance_timer,
                 self.future_times,
                 RecoverCrashedWorkers(using, lease, self._recovered, lambda: self.heartbeat.executor),
                 # A worker without a version takes the runs of all versions.
-                *([MoveFollowUps(using, lease, self._recovered)] if self.settings.app_version else []),
+                *([move_follow_ups] if self.settings.app_version else []),
                 self.pruning,
-                ReportUnservedQueues(using, is_registered=lambda: self.heartbeat.executor is not None),
+                ReportUnservedQueues(using, self._is_registered),
                 ReportOldWorkers(using),
                 ReportBlockedSteps(self.slots, using),
             ]
@@ -252,6 +253,9 @@ class WorkerThreads:
 
     def _wake_poller(self) -> None:
         self.loop.request_tick()
+
+    def _is_registered(self) -> bool:
+        return self.heartbeat.executor is not None
 
     def _needs_restart(self) -> bool:
         is_locked_out = logins.get_lockout(self.using) is not None

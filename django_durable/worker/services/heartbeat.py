@@ -24,6 +24,7 @@ from django_durable.conf import HEARTBEATS_PER_LEASE
 from django_durable.database.errors import is_unavailable
 from django_durable.database.statements import ClockTimestamp, Seconds
 from django_durable.maintenance.recovery import delete_executor
+from django_durable.maintenance.versions import move_follow_ups
 from django_durable.models import AppVersion, Executor
 from django_durable.models.executor import build_promotion_time
 from django_durable.models.repair import list_worker_databases, repair_database
@@ -238,3 +239,5 @@ class Registration:
                 heartbeat_at=ClockTimestamp(),
                 lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=self.lease)),
             )
+            if self.is_worker and self.app_version is not None:
+                move_follow_ups(self.using)  # Its first claim must find those that prefer its version.

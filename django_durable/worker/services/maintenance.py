@@ -266,12 +266,17 @@ class MoveFollowUps(Service):
 
     name = "versions"
 
-    def __init__(self, using: str, lease: float, on_work: Callable[[], None]) -> None:
+    def __init__(
+        self, using: str, lease: float, on_work: Callable[[], None], is_registered: Callable[[], bool]
+    ) -> None:
         self.using = using
         self.interval = lease / HEARTBEATS_PER_LEASE
         self.on_work = on_work
+        self.is_registered = is_registered
 
     def tick(self) -> float:
+        if not self.is_registered():  # Until then, this worker's version may seem to have no worker.
+            return 1.0
         moved = move_follow_ups(self.using)
         if not moved:
             return vary(self.interval)
