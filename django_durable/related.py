@@ -111,7 +111,7 @@ class Runs:
 class OuterRowKey(models.Func):
     """An SQL expression that builds a key such as "shop.order:7" for the outer query's row.
 
-    The possible prefixes depend on the database that executes the query, and `index` selects one of them.
+    The prefix, here "shop.order:", is item `index` of `list_prefixes()` for the database being queried.
     """
 
     template = "%(expressions)s"

@@ -117,10 +117,9 @@ class CursorSwitch:
         self._needed_for_pause.add(queue)
 
     def build_lag_check(self, queues: Iterable[str]) -> list[Statement]:
-        """Return the query that measures how far vacuum is behind.
+        """Return a list with the query that tells `choose()` how far vacuum is behind.
 
-        `choose()` decides from its result whether to use cursors. Return an empty list unless CURSORS is
-        "auto" and one of the queues may use cursors.
+        The list is empty if the CURSORS setting isn't "auto", or if none of the queues may use cursors.
         """
         is_auto = settings().cursors == "auto" and any(map(self.is_allowed_for, queues))
         return [("select_vacuum_lag", {})] if is_auto else []

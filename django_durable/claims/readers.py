@@ -195,7 +195,7 @@ class CursorReader:
     def _next_rows(self, planner: Planner) -> tuple[Position, dict[GroupCursor, list[Candidate]]]:
         if self._windows == 0 and self._first is not None:
             cursors, reached, rows = self._first
-            return reached, self._sort_rows(cursors, [], rows)
+            return reached, self._fetch_by_cursor(cursors, [], rows)
         sizes = _size_window(planner.window, self._windows)
         cursors, reached = self.cursors.next_cursors(planner.cursor, *sizes, self._build_filter(planner))
         return reached, self._read(cursors, planner)
@@ -243,18 +243,18 @@ class CursorReader:
 
     def _read(self, cursors: Sequence[GroupCursor], planner: Planner) -> dict[GroupCursor, list[Candidate]]:
         keys = _get_excluded_keys(planner, cursors) if self.cursors.by_group else planner.exclusions.keys
-        return self._sort_rows(cursors, keys, self._add_window(cursors, keys))
+        return self._fetch_by_cursor(cursors, keys, self._add_window(cursors, keys))
 
     def _add_window(self, cursors: Sequence[GroupCursor], keys: list[str]) -> Rows:
         return self.claim.add_cursor_window(cursors, keys, by_group=self.cursors.by_group) if cursors else []
 
-    def _sort_rows(
+    def _fetch_by_cursor(
         self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
     ) -> dict[GroupCursor, list[Candidate]]:
-        """Send the pending query that fills the list `window`, and return the runs read from each cursor.
+        """Send the pending query, which fills `window`, and return its runs grouped by cursor.
 
-        Also remember the runs, so that `advance()` can move the cursors past those that get claimed. That
-        isn't done for a cursor if skipping the limit keys in `keys` may have hidden some of its runs.
+        Each cursor's runs are saved for `advance()`, unless the excluded limit keys (`keys`) may have hidden
+        some. Advancing that cursor would skip the hidden runs.
         """
         self.claim.send()
         self._cursors_read += len(cursors)
@@ -279,10 +279,9 @@ def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return (how many cursors to read from, how many runs to read from the first) for a claim's next query.
+    """Return the size of a claim's next read: its number of cursors, and the row limit of the first.
 
-    A cursor is a remembered position in the queue. `window` is the number of runs that the planner asks for,
-    and `windows` is the number of batches that the claim has already read.
+    `window` is the number of runs that the planner wants. `windows` counts the claim's earlier reads.
     """
     slots = (window >> windows) // FIRST_WINDOW  # the inverse of window_size()
     # A plan takes few rows per group, so the number of cursors grows faster than the number of rows.

@@ -234,12 +234,12 @@ class PersonalRuns:
     def _keep(self, ids: Collection[str], reason: Kept) -> None:
         self.kept |= dict.fromkeys((each for each in ids if self.kept.get(each) != Kept.SHARED), reason)
 
-    def _keep_needed(self, users: Collection[str]) -> None:
-        """Exclude from the erasure the runs that the runs in `users` depend on, directly or indirectly."""
-        while users:
-            needed = {each for user in users for each in self.needs[user] if each in self.runs}
-            users = needed - self.kept.keys()
-            self._keep(users, Kept.NEEDED)
+    def _keep_needed(self, run_ids: Collection[str]) -> None:
+        """Protect the direct and indirect dependencies of these runs from the erasure."""
+        while run_ids:
+            needed = {each for run_id in run_ids for each in self.needs[run_id] if each in self.runs}
+            run_ids = needed - self.kept.keys()
+            self._keep(run_ids, Kept.NEEDED)
 
     def erase(self) -> int:
         """Delete the person's runs that aren't in `kept`, and other runs' copies of their results and events.
