@@ -234,7 +234,10 @@ class Model:
     def check_attempt(self, attempt: Attempt) -> None:
         run, token, label, *_ = attempt
         stored = self.state.runs.get(run)
-        if stored is not None and stored.token == token and label in self.state.results(run):
+        is_recorded = stored is not None and stored.token == token and label in self.state.results(run)
+        # A rewind repeats steps, and each of their effects is undone under the same label.
+        undoes_rewound_run = label.startswith("undo ") and "rewind" in self.commanded[label.split()[-1]]
+        if is_recorded and not undoes_rewound_run:
             raise Failure(f"{run} runs step {label} again, although it is recorded")
         self.check_overlap(attempt)
         _raise_any(fault for family in self.families for fault in family.check_attempt(attempt))
@@ -367,7 +370,10 @@ def _raise_any(faults: Iterable[str]) -> None:
 def _unrecorded_effects(before: State, after: State) -> Iterator[str]:
     """An atomic step's row, and the receipt of a message, must commit with their record."""
     for run, label, token in after.ledger - before.ledger:
-        if after.results(run).get(label) != token or label in before.results(run):
+        is_new = label not in before.results(run)
+        if label.startswith("undo "):  # After a rewind, an undo can have several records with one label.
+            is_new = any(owner == run for owner, _ in after.steps.keys() - before.steps.keys())
+        if after.results(run).get(label) != token or not is_new:
             yield f"{label} of {run} took effect without a new record"
     for (run, number), (name, output) in sorted(after.steps.items() - before.steps.items(), key=str):
         topic = serializer.decode(output, "json") if name == "durable.recv" and output else None

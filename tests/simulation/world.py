@@ -99,6 +99,7 @@ class World(logging.Handler):
         self._called_at: dict[tuple[str, str, str], float] = {}  # by run, token and label
         self._expected: set[tuple[str, str]] = set()
         self._promised: list[programs.Program] = []  # whose enqueue was acknowledged
+        self._failovers = 0
         self._inputs: set[str] = set()
         programs.outside = self
 
@@ -305,8 +306,10 @@ class World(logging.Handler):
 
     def enqueue(self, enqueuer, program: programs.Program) -> None:
         self.scheduler.log(f"enqueues {program}")
+        failovers = self._failovers
         enqueuer.enqueue(program)
-        self._promised.append(program)
+        if self._failovers == failovers or self._is_stored(program):  # A failover may have lost the commit.
+            self._promised.append(program)
 
     def _deliver(self, run: str, topic: str, delay: float) -> None:
         """Send a message whenever the run lacks it, as a failover may drop it."""
@@ -492,6 +495,7 @@ class World(logging.Handler):
             self.model.remember_workers()
             self.server.promote(replica)
             self.model.fail_over(memories)
+            self._failovers += 1
             self._promised = [each for each in self._promised if self._is_stored(each)]
 
     def _is_stored(self, program: programs.Program) -> bool:
