@@ -35,7 +35,6 @@ from django_durable.models.pause import (
     extract_pauses,
     list_names,
     list_paused_names,
-    read_pauses,
     select_pauses,
 )
 from django_durable.models.queue import HELD_UNTIL, Turn
@@ -278,8 +277,15 @@ def why_queue_waits(queue: str, using: str) -> tuple[Reason, ...]:
     """
     line = WorkflowStatus.objects.using(using).filter(queue=queue, line__isnull=False)
     line = _readable(line.order_by("rank", "line"))
-    first = line.exclude(name__in=list_paused_names(read_pauses(using))).first() or line.first()
-    return () if first is None else WhyWaiting([first], using).explain(first)
+    first = line.first()
+    if first is None:
+        return ()
+    why = WhyWaiting([first], using)
+    paused = list_paused_names(why.pauses)
+    if first.name in paused:
+        first = line.exclude(name__in=paused).first() or first
+        why = WhyWaiting([first], using)
+    return why.explain(first)
 
 
 def reasons_in_brief(

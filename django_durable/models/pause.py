@@ -8,6 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Mapping
 from datetime import datetime
+from functools import cache
 from typing import Any, NamedTuple
 
 from django.contrib.postgres.expressions import ArraySubquery
@@ -122,9 +123,15 @@ def _filter_by_name(name: str, using: str) -> QuerySet[LimitHold]:
 
 
 def _select_holds() -> QuerySet[LimitHold, Mapping[str, str]]:
+    prefixes = tuple(adapter.limit_key_prefix for adapter in adapters)
+    return _build_queryset(prefixes).all()
+
+
+@cache
+def _build_queryset(task_prefixes: tuple[str, ...]) -> QuerySet[LimitHold, Mapping[str, str]]:
     is_pause = Q(key__startswith=PAUSE_PREFIX)
-    for adapter in adapters:
-        is_pause |= Q(key__startswith=adapter.limit_key_prefix)
+    for prefix in task_prefixes:
+        is_pause |= Q(key__startswith=prefix)
     holds = LimitHold.objects.filter(is_pause, until__gt=Now()).order_by("key")
     return holds.values_list(JSONObject(key="key", until="until", now=Now()), flat=True)
 
