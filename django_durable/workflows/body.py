@@ -58,6 +58,7 @@ class Body:
     def call(self) -> Any:
         """Call the workflow function on this thread and return its result."""
         if self.declaration.is_async:
+            watch_connections()  # Its queries come back to this thread.
             return async_to_sync(self.acall)()
         context = self.context
         run = self.context.run

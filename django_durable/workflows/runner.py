@@ -52,6 +52,7 @@ from django_durable.workflows.follow_ups import bring_up_to_date, is_outdated
 from django_durable.workflows.outcome import Deferrals, conclude
 from django_durable.workflows.replay.history import HistoryCache, read_topics
 from django_durable.workflows.runtime.context import AwaitOnLoop, WorkflowContext
+from django_durable.workflows.runtime.guards import watch_connections
 from django_durable.workflows.runtime.threads import in_thread
 from django_durable.workflows.steps.call import call_step
 
@@ -256,6 +257,7 @@ class Runner:
         declaration = workflows.get(execution.run.name)
         forget_losses(self.using)
         if declaration.is_async:
+            watch_connections()  # Its queries come back to this thread.
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
         context = None
