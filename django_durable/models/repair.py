@@ -53,6 +53,11 @@ def repair_database(using: str) -> None:
         notify_workers(using, ANYTHING)
 
 
+def repair_worker_databases(using: str) -> None:
+    for alias in list_worker_databases(using):
+        repair_database(alias)
+
+
 def list_worker_databases(using: str) -> list[str]:
     """Return `using`, and any other database to which a router sends the models of a `contrib` app."""
     optional = [model for model in _list_models() if model._meta.app_label != WorkflowStatus._meta.app_label]

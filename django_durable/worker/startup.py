@@ -25,7 +25,7 @@ from django_durable.database.prepared import is_behind_pooler
 from django_durable.diagnostics.triggers import require_triggers
 from django_durable.exceptions.messages import first_line
 from django_durable.models import Queue, WorkflowStatus
-from django_durable.models.repair import list_worker_databases, repair_database
+from django_durable.models.repair import repair_worker_databases
 from django_durable.registry import isolated_steps, workflows
 from django_durable.worker.options import WorkerOptions
 from django_durable.worker.pool.event_loop import DATABASE_THREADS
@@ -93,8 +93,7 @@ def prepare_database(using: str) -> None:
     """
     require_triggers(using)
     try:
-        for alias in list_worker_databases(using):
-            repair_database(alias)
+        repair_worker_databases(using)
     except DatabaseError as error:  # such as on a standby that has yet to be promoted
         logger.info(REPAIR_POSTPONED, using, first_line(error), extra={"event": "repair_postponed"})
 

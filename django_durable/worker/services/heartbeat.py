@@ -27,7 +27,7 @@ from django_durable.maintenance.recovery import delete_executor
 from django_durable.maintenance.versions import move_follow_ups
 from django_durable.models import AppVersion, Executor
 from django_durable.models.executor import build_promotion_time
-from django_durable.models.repair import list_worker_databases, repair_database
+from django_durable.models.repair import repair_worker_databases
 from django_durable.signals import executor_lost
 from django_durable.worker.services.base import FailureLog, Service
 
@@ -217,8 +217,7 @@ class Registration:
     def register(self, executor_id: UUID) -> None:
         """Insert the executor's row. A worker also registers its app version if that is new."""
         if self.is_worker:  # The database may have been down at startup, or have been replaced since.
-            for alias in list_worker_databases(self.using):
-                repair_database(alias)
+            repair_worker_databases(self.using)
         with transaction.atomic(using=self.using):
             if self.is_worker and self.app_version is not None:
                 version = AppVersion(
