@@ -66,7 +66,7 @@ def uuid4() -> uuid.UUID:
 
 
 def random() -> float:
-    """Return a random number that is at least 0 and below 1. In a workflow body, a replay gets the same."""
+    """Return a random float in the range [0, 1). In a workflow body, a replay gets the same number."""
     return _record("random", draw_random, float)
 
 
@@ -250,23 +250,23 @@ def in_batches(
     pause: timedelta | float = 0,
     pause_while: Callable[[], object] | None = None,
 ) -> int:
-    """Call a step with one batch of rows at a time, by primary key, and return the number of rows.
+    """Pass a queryset's rows to `step` in batches, in primary key order. Return the number of rows.
 
-    An atomic step commits together with the cursor, so it changes each row exactly once. Any other step may
-    get a row again after a crash. If a batch fails, its error is raised, and a retry continues at that batch.
+    If the step is atomic, its changes commit together with the saved progress, so each row is changed exactly
+    once. Otherwise, the step may receive a row again after a crash. If a batch fails, its error is raised,
+    and a retry continues at that batch. The run waits for `pause` between batches, and for as long as
+    `pause_while()` returns True.
 
-    The run waits for `pause` between batches, and for as long as `pause_while()` returns True.
+    The primary key may be composite. If the queryset has a join that can repeat rows, `distinct()` is
+    applied. Raise InvalidOption for a slice, `values()`, `union()`, `distinct(*fields)`, a window function or
+    `select_for_update()`, and for a step with `isolated` or `undo`. The step may call `values()` on its
+    batch, and `select_for_update()` unless the batch is distinct. The step's return value is ignored.
 
-    The primary key may be composite. A join that repeats rows gets `distinct()`. Raise InvalidOption for a
-    slice, `values()`, `union()`, `distinct(*fields)`, a window function or `select_for_update()`, and for a
-    step with `isolated` or `undo`. The step may call `values()` on its batch, and `select_for_update()`
-    unless the batch is distinct. What it returns is ignored.
+    If the rows are in a different database from the run, the step can't be atomic. That database must have
+    `synchronous_commit` on, or a crash could lose a batch that has been recorded as done.
 
-    If the rows are not in the run's database, the step can't be atomic, and that database needs
-    `synchronous_commit` on, or its crash can lose a batch that counts as done.
-
-    If counting the rows takes more than two seconds, the progress uses an estimate. Every 30 seconds, the run
-    gives its slot back for a second, so that queued runs can start.
+    If counting the rows takes more than two seconds, progress is based on an estimate. Every 30 seconds, the
+    run frees its worker slot for a second, so that queued runs can start.
     """
     from django_durable.workflows.steps import batches
 
@@ -295,7 +295,10 @@ def patch(name: str) -> bool:
 
 
 def deprecate_patch(name: str) -> None:
-    """Stand in for a `patch()` call once no run needs the old code path any more."""
+    """Skip the marker that `patch(name)` recorded at this point, if the current run has one.
+
+    Replace the `patch()` call with this one once no run needs the old code path.
+    """
     from django_durable.workflows.calls import versioning
 
     return perform("deprecate_patch()", lambda: versioning.deprecate_patch(name))
@@ -387,8 +390,9 @@ else:
 def enqueue_by_name(name: str, /, *args: Any, options: Options | None = None, **kwargs: Any) -> Handle:
     """Enqueue a workflow by name, for example one whose code lives in another service.
 
-    The name does not have to be registered in this process. If it is, the decorator's `about` and `keep`
-    apply, but its other options don't. Pass a parameter called `options` positionally.
+    The workflow does not have to be registered in this process. If it is, only the `about` and `keep` options
+    of its decorator apply. If the workflow itself has a parameter named `options`, pass that argument
+    positionally.
     """
     from django_durable.workflows.calls import children
 

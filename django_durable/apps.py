@@ -33,8 +33,8 @@ def _prepare_database(*, using: str, **arguments: Any) -> None:
 
     This repairs the database if it was restored from a backup, and stores the declared queues and schedules.
 
-    A database that the DURABLE setting doesn't name may be a read-only replica, so its read-only errors are
-    ignored after `migrate`. After `flush`, whose signal has no `plan` argument, it is skipped.
+    A database that isn't listed in the DURABLE setting may be a read-only replica. For such a database,
+    ignore read-only errors after `migrate`, and do nothing after `flush` (which sends no `plan` argument).
     """
     from django_durable.database import routing
     from django_durable.database.errors import ErrorKind, classify_error

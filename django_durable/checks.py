@@ -187,7 +187,10 @@ def check_listen_alias(**_: Any) -> list[CheckMessage]:
 
 @register(TAG)
 def check_cachalot(**_: Any) -> list[CheckMessage]:
-    """Warn if django-cachalot caches our tables (W009). It misses triggers and prepared statements."""
+    """Warn if django-cachalot caches this package's tables (W009).
+
+    Its cache would go stale, because it doesn't see the writes of triggers and prepared statements.
+    """
     if (
         not (apps.is_installed("cachalot") and getattr(project, "CACHALOT_ENABLED", True))
         or _is_switched_off()

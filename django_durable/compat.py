@@ -41,7 +41,10 @@ def get_interpreter_flags() -> list[str]:
 
 
 def imitate_parent(description: dict[str, Any]) -> None:
-    """Adopt the parent process's `sys.path`, `sys.argv` and main module, as `multiprocessing` does."""
+    """Set `sys.path`, `sys.argv` and the main module to those of the parent process.
+
+    `description` holds the parent's values, in the format that `multiprocessing` uses to spawn a process.
+    """
     from multiprocessing import spawn
 
     spawn.prepare(description)
@@ -75,7 +78,10 @@ def walk_stack(frame: FrameType | None) -> Iterator[FrameType]:
 
 
 def walk_stack_of_query(frame: FrameType | None) -> Iterator[FrameType]:
-    """Yield the frames that sent a query, starting from `frame` and skipping its execute wrappers."""
+    """Yield the stack frames of the code that is executing a query, innermost first.
+
+    `frame` must be inside a database execute wrapper. The frames of the wrappers themselves are skipped.
+    """
     return dropwhile(lambda each: each.f_code.co_name != "_execute_with_wrappers", walk_stack(frame))
 
 
@@ -134,7 +140,7 @@ def find_taskless_wait_fors() -> dict[FrameType, Any]:
 
 
 def walk_awaits(task: asyncio.Task[Any]) -> Iterator[tuple[Any, FrameType]]:
-    """Yield the coroutine of a suspended task and those that it awaits in turn, each with its frame."""
+    """Yield (coroutine, frame) for each coroutine in a suspended task's chain of awaits, outermost first."""
     coroutine: Any = task.get_coro()
     while (frame := getattr(coroutine, "cr_frame", None)) is not None:
         yield coroutine, frame
@@ -146,8 +152,11 @@ def get_awaited_future(task: asyncio.Task[Any]) -> object:
 
 
 def holds_timer(coroutine: Any, now: float) -> bool:
-    """Return whether a suspended coroutine has a timer, or a `timeout()` block, that is due after `now`."""
-    variables = gc.get_referents(coroutine)  # They include the exits of its with blocks.
+    """Return whether a suspended coroutine holds an asyncio timer that will fire after `now`.
+
+    The timer can be in a local variable, or belong to an open `asyncio.timeout()` block.
+    """
+    variables = gc.get_referents(coroutine)  # These include the __aexit__ methods of open blocks.
     for held in variables + gc.get_referents(*(each for each in variables if type(each) is CellType)):
         owner = held.__self__ if type(held) is MethodType else held
         timer = owner._timeout_handler if type(owner) is asyncio.Timeout else owner  # type: ignore[attr-defined]
@@ -178,7 +187,7 @@ def set_sync_executor(executor: Executor) -> Token[ThreadSensitiveContext]:
 
 
 def get_default_sync_executor() -> Executor:
-    """Return the one thread to which asgiref sends thread-sensitive calls unless it is told otherwise."""
+    """Return the single-thread executor that asgiref uses by default for thread-sensitive calls."""
     return SyncToAsync.single_thread_executor
 
 

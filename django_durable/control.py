@@ -55,7 +55,7 @@ Runs = AnyRun | Iterable[AnyRun]
 def cancel(ids: Runs, *, reason: str = "", cascade: bool = False) -> list[str]:
     """Cancel runs that have not ended. With `cascade`, also cancel the runs that they started.
 
-    If a workflow body includes its own run, the other runs are cancelled first and the body then ends here.
+    If a workflow cancels its own run, the other runs are cancelled first, and this call doesn't return.
     """
     changed: list[str] = calls.cancel(get_addresses(ids), reason=reason, cascade=cascade)
     return changed
@@ -231,9 +231,8 @@ def databases() -> list[str]:
 def use_database(alias: str) -> AbstractContextManager[None]:
     """Return a context manager that restricts listings, lookups and changes to one database.
 
-    Runs that are enqueued inside the block are still routed as usual.
-
-    Handles keep their own database, and the SQL functions use the one that they are called in.
+    Runs that are enqueued inside the block are still routed as usual, and an existing handle still uses its
+    run's database. The package's SQL functions always act on the database in which they are called.
     """
     check_outside_workflow("control.use_database()")
     if alias not in (known := routing.aliases()):
@@ -247,7 +246,7 @@ def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
 
 
 def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
-    """Return `read(database alias)` on behalf of the read-only `control` function that `call` names.
+    """Call `read` with a database alias and return its result. `call` names the public function in errors.
 
     Raise InsideWorkflow in a workflow body, because a replay could read different data.
     """

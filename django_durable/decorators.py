@@ -560,13 +560,13 @@ def workflow(
     values from `now()`, `uuid4()` and `random()`.
 
     `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
-    With `ordered=True`, the runs of a limit key execute one at a time, in the order of their enqueue.
+    With `ordered=True`, the runs of a limit key execute one at a time, in the order they were enqueued.
 
     `on_failure` is another workflow. It is enqueued with a run's handle when that run ends without success.
 
     `keep` is how long a successful run is stored. It replaces DURABLE["RETENTION"] for these runs.
 
-    `about` names one or more parameters that are model instances. The run then belongs to their `Runs()`.
+    `about` names one or more parameters that are model instances. Their `Runs()` then include the run.
     """
     check_option_names("workflow", unknown, WORKFLOW_OPTIONS)
     given = locals()

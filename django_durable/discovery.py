@@ -71,11 +71,11 @@ def import_postponed() -> None:
             _import(name)
         except Exception as error:
             logger.warning(NOT_IMPORTED, name, exc_info=error, extra={"event": "module_not_imported"})
-        _postponed.discard(name)  # Until now, other threads had to wait for this import too.
+        _postponed.discard(name)  # Do this last, so that other threads also wait for the import.
 
 
 def import_required() -> None:
-    """Import the postponed modules that use this package, and raise the error of one that is broken."""
+    """Import the postponed modules that use this package. Import errors are propagated."""
     for name in _required:
         _import_urlconf()
         _import(name)
@@ -90,7 +90,10 @@ def import_all() -> None:
 
 @cache
 def import_available() -> None:
-    """Import all modules for the admin or a command, which must work with broken code. Only log errors."""
+    """Import the postponed modules, and log errors instead of raising them.
+
+    This is for the admin and management commands, which must work even if the project's code is broken.
+    """
     import_postponed()
     code_loaded.send_robust(None)
 
@@ -116,7 +119,10 @@ def _uses_package(name: str) -> bool:
 
 
 def _import_urlconf() -> None:
-    """Import the project's modules in their usual order, which an import cycle may depend on."""
+    """Import the URLconf, so that the project's modules are loaded in the same order as in its web server.
+
+    Modules with circular imports may fail to load in any other order.
+    """
     if urlconf := getattr(settings, "ROOT_URLCONF", None):
         with suppress(Exception):  # Django's own checks report a broken URLconf.
             _import(urlconf)

@@ -42,10 +42,10 @@ class Report(TypedDict):
 
 
 class Progress(Report):
-    """The internal state of an erasure, from which its public `Report` is built.
+    """The internal state of an `erase()` call, from which its public `Report` is built.
 
-    Here `row_deleted` means that `delete()` no longer has to be called on the person's row. After a soft
-    delete the row is still there, which `row_exists` records.
+    Unlike in `Report`, `row_deleted` is also True after a soft delete: it only means that `delete()` needn't
+    be called again. `row_exists` says whether the person's row is still in the database.
     """
 
     row_exists: NotRequired[bool]  # Version 0.5.0 didn't record it.
@@ -54,10 +54,11 @@ class Progress(Report):
 def erase(
     person: models.Model | str, *, runs: AnyRun | Iterable[AnyRun] = (), queue: str | None = None
 ) -> Handle[Report]:
-    """Delete a person's row, cancel the runs about it, and enqueue a cleanup run. Return that run's handle.
+    """Delete a person's row, cancel the runs linked to it with `about=`, and enqueue a cleanup run.
 
-    The cleanup run deletes the person's runs once no other work needs them. For a row that is already gone,
-    pass a key such as "shop.person:7". `runs` adds runs that aren't about the row, such as Celery tasks.
+    Return the handle of the cleanup run, which deletes the person's runs once no other work needs them. If
+    the row is already gone, pass a key such as "shop.person:7". Use `runs` to include runs that aren't linked
+    to the row, such as Celery tasks.
     """
     check_outside_workflow("erase()")
     if not isinstance(person, models.Model | str):
@@ -104,8 +105,8 @@ def _sweep(keys: list[str], caller: str | None, report: Progress) -> tuple[Progr
     report, before = _sweep_once(keys, caller, report)
     if _is_complete(report):
         return report, []
-    # A run that ends during a pass may have held it up, but isn't among the unfinished ones afterwards.
-    # The second pass makes up for that. A run that ends during that one is in `before`, and ends the wait.
+    # A run may block the first pass and then end before it is listed as unfinished, so make a second pass.
+    # If a run ends during the second pass, it is listed in `before`, so the caller's wait returns at once.
     report, after = _sweep_once(keys, caller, report)
     return report, sorted({*before, *after})
 

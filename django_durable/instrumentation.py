@@ -1,7 +1,7 @@
-"""Reports each finished operation, as a span, to logs, metrics and tests.
+"""Reports finished operations, such as runs and claims, to subscribers like logging, metrics and tests.
 
-This module also keeps Sentry and OpenTelemetry informed when the work of a run moves to another thread or
-process. Neither is a dependency, so each is used only if the project has imported it.
+This module also carries the Sentry scope and the OpenTelemetry trace along when a run's work moves to another
+thread or process. Both libraries are optional, and are used only if the project has imported them.
 """
 
 from __future__ import annotations
@@ -41,7 +41,10 @@ def subscribe(handler: Handler) -> Callable[[], None]:
 
 @contextmanager
 def instrument(name: str, **facts: Any) -> Iterator[dict[str, Any]]:
-    """Report the block as one span. The block may add facts to the yielded dict."""
+    """Time the block, and report it to all subscribers as a `Span`.
+
+    Yield the span's `facts` dict, to which the block can add details.
+    """
     span = Span(name, facts)
     started = time.monotonic()
     try:
@@ -72,9 +75,10 @@ def is_expected(error: BaseException | None) -> bool:
 
 
 def get_sentry_scope() -> Any:
-    """Return the scope that collects this context's tags and breadcrumbs, or None without Sentry.
+    """Return Sentry's current isolation scope, which holds tags and breadcrumbs, or None without Sentry.
 
-    Sentry creates the scope on first use. Call this before the body, so that all its steps share one.
+    Sentry creates the scope on first use. Call this before a workflow function starts, so that all its steps
+    share the same scope.
     """
     get_scope = getattr(sys.modules.get("sentry_sdk"), "get_isolation_scope", None)
     return None if get_scope is None else get_scope()
@@ -82,7 +86,7 @@ def get_sentry_scope() -> Any:
 
 @contextmanager
 def use_sentry_scope(scope: Any) -> Iterator[None]:
-    """Add the data of a scope from `get_sentry_scope()` to the events of the block."""
+    """Within the block, attach the tags, breadcrumbs and other data of `scope` to all Sentry events."""
     if scope is None or scope is get_sentry_scope():
         yield
         return

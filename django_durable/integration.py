@@ -112,9 +112,9 @@ __all__ = [
 
 
 def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run of `job` directly, without checking that this worker still owns the current run.
+    """Enqueue a run of the workflow `job`, skipping the check that this worker still owns the calling run.
 
-    This is for code inside a step that has already made that check.
+    Use this only in a step that has already made that check.
     """
     name = job.declaration.name
     enqueue_one(name, job.options, encoded(name, ((), kwargs)))

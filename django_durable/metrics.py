@@ -42,7 +42,10 @@ logger = logging.getLogger("django_durable.metrics")
 
 
 class Fleet(Collector):
-    """Collects metrics from the database at each scrape. They are global, so register it in one process."""
+    """A Prometheus collector that reads the state of queues, limits, workers and schedules from the database.
+
+    Every process would report the same values, so register it in only one.
+    """
 
     def collect(self) -> Iterator[Metric]:
         """Yield the metrics. If there are several databases, each sample has a `database` label."""
@@ -101,7 +104,10 @@ class Fleet(Collector):
 
 
 def _collect_limits(using: str) -> Iterator[Metric]:
-    """Yield the usage of each concurrency limit. Omit queued runs, as counting would scan them all."""
+    """Yield two gauges: the number of running runs for each limit key, and the key's concurrency limit.
+
+    Queued runs aren't reported, because counting them would require a scan of the whole backlog.
+    """
     in_flight = WorkflowStatus.objects.using(using).filter(limit_key__isnull=False, claim_seq__isnull=False)
     runs = dict(in_flight.order_by().values_list("limit_key").annotate(runs=Count("*")))
     running = _gauge("limit_key_running_runs", "Runs that count toward the limit.", "limit_key")

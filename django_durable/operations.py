@@ -1,11 +1,13 @@
-"""Migration operations that start a backfill, and that require it to be finished.
+"""Migration operations that start a backfill and check that it has finished.
 
-Both do nothing if no row needs the backfill, so new installations and test databases need no worker.
-Retention keeps the run of a backfill unless it has succeeded. If the run is missing, it has therefore
-succeeded, was never needed, or was deleted on purpose.
+A backfill is a workflow that updates existing rows. Both operations do nothing if no row needs updating, so
+new installations and test databases need no worker.
 
-Nothing orders a project's migrations after this package's. If its tables aren't current yet, the start is
-postponed: a row in `django_migrations` records it, and the run is enqueued when a `migrate` has finished.
+DURABLE["RETENTION"] deletes a backfill's run only if it has succeeded. A missing run has therefore succeeded,
+was never needed, or was deleted on purpose.
+
+A project's migrations may run before this package's. If the package's tables aren't up to date yet, the
+backfill is noted in `django_migrations`, and its run is enqueued on `post_migrate` once they are.
 """
 
 from __future__ import annotations
@@ -48,15 +50,16 @@ POSTPONED = (
     "durable.backfill"  # the `app` of the rows that record postponed starts. No app can have this label.
 )
 
-_started: WeakKeyDictionary[Any, set[str]] = WeakKeyDictionary()  # by the schema editor of each migration
+_started: WeakKeyDictionary[Any, set[str]] = WeakKeyDictionary()  # backfill names by schema editor
 
 
 class BackfillOperation(Operation):
-    """An operation on the run of `workflow` that fills in the rows of a model of the migration's app.
+    """The base class of `StartBackfill` and `RequireBackfill`.
 
-    `condition` matches the rows that still need the backfill. Without it, any row may need it.
-
-    With it, `RequireBackfill` stops as long as a row matches, whatever has become of the run.
+    A backfill is a run of `workflow` that updates the existing rows of `model_name`, a model in the
+    migration's app. `condition` is a Q object that matches the rows which still need updating. If it is
+    omitted, any row may need updating. If it is given, `RequireBackfill` fails while any row matches,
+    regardless of the run's status.
 
     The workflow's queue must be in the model's database. The run's id is "backfill:" followed by the
     workflow's name. With django-tenants and its context hook, each schema gets a run. The two operations
@@ -83,7 +86,10 @@ class BackfillOperation(Operation):
 
 
 class StartBackfill(BackfillOperation):
-    """Enqueue a workflow without arguments in the migration's transaction. Reversing deletes the run."""
+    """A migration operation that enqueues a workflow, without arguments, in the migration's transaction.
+
+    Reversing the migration cancels and deletes the run.
+    """
 
     def describe(self) -> str:
         return f"Start the backfill {self.workflow}"

@@ -292,9 +292,10 @@ class StepDeclaration:
         return explain_mismatch(self.function, len(args), (*kwargs, *supplied))
 
     def get_undo_parameters(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        """Return which of the parameters `step_result` and `step_idempotency_key` this undo step takes.
+        """Return {name: default} for this undo step's `step_result` and `step_idempotency_key` parameters.
 
-        Each name maps to its default, or to None. Parameters that `args` or `kwargs` fill are left out.
+        A parameter is omitted if the function doesn't have it, or if `args` or `kwargs` already supply it. A
+        parameter without a default maps to None.
         """
         parameters = get_signature(self.function).parameters
         given = {*kwargs, *self.parameters[: len(args)]}
@@ -373,7 +374,10 @@ def _seconds(name: str, given: timedelta | float | None) -> float | None:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class WorkflowDeclaration:
-    """A workflow function and its default options. `origin` distinguishes functions that share a name."""
+    """A workflow function and its default options.
+
+    `origin` is the function's dotted path. It is used to detect two functions with the same workflow name.
+    """
 
     # This is True for tasks, which may make no durable calls and then start over after a crash.
     may_do_without_steps: ClassVar[bool] = False
@@ -441,7 +445,7 @@ class WorkflowDeclaration:
     def fill_options_by_name(
         self, options: Options, args: tuple[Any, ...], kwargs: Mapping[str, Any]
     ) -> Options:
-        """Return `options` plus those of the decorator's options that apply to `enqueue_by_name()`."""
+        """Return `options` with the decorator's `about` and `keep` added, for `enqueue_by_name()`."""
         own = find_row_keys(self.about, self.arguments(args, kwargs)) if self.about else ()
         about = (*own, *build_row_keys(options.about))
         missing = [name for name in list_options(Way.BY_NAME) if getattr(options, name) is None]
@@ -501,7 +505,10 @@ class Registry:
             self._declared[name] = declaration
 
     def add_task_names(self, names: Sequence[str], path: str) -> None:
-        """Make these names refer to the task at a dotted path. The task is registered on first use."""
+        """Map a task's custom name and aliases to its dotted path.
+
+        The task's declaration isn't added to the registry until it is first looked up.
+        """
         for name in names:
             _check_name("task name", name)
             self._check_duplicate(name, path)
@@ -514,7 +521,10 @@ class Registry:
         return self._task_paths.get(name, name)
 
     def knows(self, name: str) -> bool:
-        """Return whether a workflow has this name. Unlike `in`, also find and register tasks."""
+        """Return whether a workflow or task with this name exists.
+
+        Unlike `name in registry`, this imports and registers a task that hasn't been used yet.
+        """
         if name not in self and (found := self._find(name)) is not None:
             self.add(found)
         return name in self._declared
@@ -525,7 +535,10 @@ class Registry:
         return self._declared[name]
 
     def meant_by(self, name: str) -> str | None:
-        """Return the registered name that is closest to `name`, which may lack its module."""
+        """Return the registered name most similar to `name`, for a "Did you mean" hint, or None.
+
+        `name` may be a dotted path or just a function name.
+        """
         short = {known.rpartition(".")[2]: known for known in self._declared}
         close = closest(name, self._declared) or closest(name, short)
         return short.get(close, close) if close else None

@@ -1,6 +1,6 @@
 """`Runs`, a model attribute for querying the runs that are linked to an instance by the `about` option.
 
-A project's models import this module before the package's own models exist, so it loads those late.
+A project's models import this module before this package's models are loaded, so it imports them lazily.
 """
 
 from __future__ import annotations
@@ -31,7 +31,7 @@ if TYPE_CHECKING:
     from django_durable.models.workflow import WorkflowQuerySet
 
 # The keys of the rows that each delete() is about to remove, by the atomic block that Django opens for it.
-# Each key maps to whether its own model cancels runs, which that of a parent row may not.
+# Each key maps to whether its model has Runs(on_delete="cancel"). A parent model may not have it.
 _deleting: WeakKeyDictionary[object, dict[str, bool]] = WeakKeyDictionary()
 _cancelling: WeakSet[type[models.Model]] = WeakSet()
 
@@ -58,9 +58,10 @@ class Runs:
             self._connect(model)
 
     def _connect(self, sender: type[models.Model], **kwargs: Any) -> None:
-        """Connect the delete signals of every model that shares a table with one that has this attribute.
+        """Connect pre_delete and post_delete receivers for the models that have this attribute.
 
-        Proxies need their own receivers, because the sender is the class through which the row is deleted.
+        Their parents and all other models that use the same table are connected too. For example, if a row is
+        deleted through a proxy model, Django sends the signals with the proxy as the sender.
         """
         concrete = sender._meta.concrete_model  # This is None until the class is complete.
         family = list(iter_subclasses(concrete)) if concrete else []

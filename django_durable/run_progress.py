@@ -15,10 +15,10 @@ from django_durable.workflows.calls.handle import Handle
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunProgress:
-    """A run's progress.
+    """A run's status and progress, for display to a user.
 
-    `tone` is "ahead", "running", "done" or "failed". `share` is the completed fraction, from 0 to 1, or None
-    if it is unknown.
+    `tone` is a simplified status for styling: "ahead" (not started), "running", "done" or "failed". `share`
+    is the completed fraction, from 0 to 1, or None if it is unknown.
     """
 
     id: str

@@ -55,7 +55,10 @@ class TraceContext:
 
     @contextmanager
     def restored(self, value: dict[str, str]) -> Iterator[None]:
-        """Open a span for one execution. A run that is suspended has several executions."""
+        """Wrap one execution of a workflow function in a span, as part of the trace that enqueued the run.
+
+        A run that is suspended gets a new span each time it resumes.
+        """
         if step_here.get() is not None:
             # The process of an isolated step needs the baggage, but no new span: the worker has already
             # opened the run's span.

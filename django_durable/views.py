@@ -116,7 +116,10 @@ class GuardedView(View):
 
     @classmethod
     def as_view(cls, **initkwargs: Any) -> Callable[..., HttpResponseBase]:
-        """Exempt the view from LoginRequiredMiddleware and ATOMIC_REQUESTS, so that it always answers."""
+        """Return the view function, exempt from LoginRequiredMiddleware and ATOMIC_REQUESTS.
+
+        The view must respond even if the client isn't logged in or the database is down.
+        """
         view = login_not_required(super().as_view(**initkwargs))
         for alias in connections:
             view = transaction.non_atomic_requests(alias)(view)

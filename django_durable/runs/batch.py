@@ -1,9 +1,9 @@
 """Combines the writes of many runs into one round trip to the database, and reads the results.
 
-A batch never waits for a lock. Its first statements take every lock that the writes need, and collect the
-ids of the runs that can't write now, because a row is locked or the execution has been superseded. The list
-is kept in a setting of the transaction, and the remaining statements skip those runs. So the
-writes of one execution in a batch happen together or not at all.
+A batch never waits for a lock. Its first statements try to take every lock that the writes need. If a run
+needs a row that is already locked, or this worker no longer owns the run, its id is added to a
+transaction-local PostgreSQL setting. The remaining statements skip the runs listed there, so a batch applies
+either all of a run's writes or none.
 """
 
 from __future__ import annotations
@@ -53,11 +53,12 @@ def build_batches(
 ) -> Iterator[Batch]:
     """Group the writes into batches of SQL statements, and yield each batch.
 
-    Send a batch and read its results before asking for the next. Most writes are checkpoints, for which one
-    statement is enough. Any that it couldn't write go into a general batch, which finds out why.
+    The caller must execute each batch and read its results before requesting the next. If all the writes are
+    step results, the faster `CheckpointBatch` is tried first. Any that it fails to save are passed to a
+    `MixedBatch`, which can tell why they failed.
 
-    Pass `waits` for a single checkpoint or change inside a longer transaction. The batch then waits for its
-    locks instead of skipping the write, so that PostgreSQL can detect a deadlock.
+    Pass `waits=True` for a single `Checkpoint` or `Change` in a transaction that is already open. The batch
+    then waits for locks instead of skipping the write, so that PostgreSQL can detect a deadlock.
     """
     if all(type(receipt.write) is Checkpoint for receipt in receipts):
         batch = CheckpointBatch(receipts, witnesses)
@@ -90,7 +91,7 @@ class Batch:
         """Determine the result of each write from the rows that the statements returned."""
         for index, reader in self._readers:
             reader(results[index])
-        self._readers.clear()  # They refer to this batch, which would leave it to the garbage collector.
+        self._readers.clear()  # The callbacks refer to this batch, so break the reference cycle.
 
     def confirm(self) -> None:
         """Remember the committed writes, so that the next batch can detect if a failover has lost them."""
@@ -159,7 +160,7 @@ class MixedBatch(Batch):
         self._lock_receivers(changes)
         self._check_ids(children)
         self._wake(outcomes, changes, waits)
-        # These write what runs can wait for.
+        # These write the results, messages and events that other runs may be waiting for.
         self._insert_children(children)
         self._insert_checkpoints("insert_steps")
         self._change([(receipt, change) for receipt, change in changes if not change.is_poll])
@@ -189,9 +190,9 @@ class MixedBatch(Batch):
                 witnesses.add_step(receipt.fence, change.params["step"], checked.get(receipt.fence, ()))
 
     def _answer(self, pending: Pending, answer: Any, verb: str | None = None) -> None:
-        """Set `answer` as the result of each of these writes, unless the batch skipped its run.
+        """Record `answer` as the result of each write in `pending`, except for runs that the batch skipped.
 
-        `verb` names the status change that the writes made, if any, for the `transition` signal.
+        If the writes changed the status of their runs, `verb` names that change for the `transition` signal.
         """
         written = [
             each for each, _ in pending if not self._skipped or each.fence.workflow_id not in self._skipped
@@ -369,7 +370,7 @@ class MixedBatch(Batch):
             self._add("update_released", params | {"unstarted": text_array(unstarted)}, read)
 
     def _free(self, lost: Pending) -> None:
-        """Stop counting cancelled runs toward their limits, now that their executions have ended."""
+        """Release the concurrency slots of cancelled runs whose code has now stopped executing."""
 
         def read(rows: Rows) -> None:
             locked = {Fence(*row) for row in rows}

@@ -14,10 +14,10 @@ from django_durable.database.statements import plain_array, text_array
 
 
 class StepNumber(int):
-    """The position of a step, or of another recorded call such as `sleep()`, among the calls of its run.
+    """An integer that gives the position of a step, or of a call such as `sleep()`, in a run's history.
 
-    A replay normally finds the call's stored result by this number. For a call in an asyncio task or a
-    `keyed()` block, it uses the string `key` instead.
+    A replay normally looks up the call's stored result by this number. Calls made in an asyncio task or a
+    `keyed()` block are looked up by the `key` attribute instead.
     """
 
     key: str | None = None
@@ -40,7 +40,7 @@ class StoredCheckpoint(NamedTuple):
 
 
 class Checkpoint(NamedTuple):
-    """The result of one durable call, to be written to its run's history.
+    """The result of a step or another recorded call, such as `sleep()`, to be saved in the run's history.
 
     `seconds` is the call's duration.
     """
@@ -73,7 +73,7 @@ class Checkpoint(NamedTuple):
         seconds: float = 0.0,
         digest: str | None = None,
     ) -> Checkpoint:
-        """Build a checkpoint for this run. Every durable call uses this method."""
+        """Build a checkpoint, taking the run id, claim token and default serializer tag from `run`."""
         tag = serialization or run.serialization
         return cls(run.id, run.token, step, name, output, error, tag, child, attempts, seconds, digest=digest)
 
@@ -111,7 +111,10 @@ def build_step_params(checkpoints: Sequence[Checkpoint]) -> dict[str, str]:
 
 
 def _sparse_array(values: Sequence[str | None]) -> str:
-    """Format an SQL array. If all values are None, leave it empty, because unnest() pads it with NULL."""
+    """Format the values as an SQL array, or return an empty array if they are all None.
+
+    The result is the same in the query, because unnest() pads shorter arrays with NULL.
+    """
     return "{}" if values.count(None) == len(values) else text_array(values)
 
 
@@ -161,10 +164,10 @@ class FailureOrigin(NamedTuple):
 
 
 class SeenFailure(NamedTuple):
-    """The error of a failed step or other recorded call, noted when the workflow function received it.
+    """An error that a step, or another recorded call, raised in a workflow function.
 
-    `reach` is the highest step number that had been assigned at that moment. The other calls up to that
-    number did not depend on this error, so a retry of the run can keep their results.
+    `reach` is the number of the latest call that had started when the error was raised. The other calls up to
+    that number can't have depended on the error, so a retry of the run can keep their results.
     """
 
     error: BaseException  # kept alive, so that its id() is not reused
@@ -178,9 +181,9 @@ class SeenFailure(NamedTuple):
 
 @dataclass(slots=True)
 class SeenFailures:
-    """The errors that durable calls have passed to the workflow function in one execution.
+    """Collects the errors that steps and other recorded calls raise while a workflow function executes.
 
-    They are used to trace the error that ends a run back to the steps that caused it.
+    If the run then fails, they are used to find out which steps caused the failure.
     """
 
     _by_error_id: dict[int, SeenFailure] = field(default_factory=dict)
@@ -190,10 +193,10 @@ class SeenFailures:
             self._by_error_id[id(error)] = SeenFailure(error, steps, reach)
 
     def find_origin(self, error: BaseException, calls: int) -> FailureOrigin | None:
-        """Return the steps that caused `error`.
+        """Return the steps that caused `error`, the exception that ended the workflow function.
 
-        If these are unknown, fall back to the failures after the last successful step. Return None if there
-        are none.
+        If the exception can't be traced to a step, use the steps that failed after the last successful one.
+        Return None if there are none.
         """
         causes = self._find_causes(error) or self._find_trailing(calls)
         if not causes:
@@ -202,10 +205,11 @@ class SeenFailures:
         return FailureOrigin(tuple(steps), min(failure.then for failure in causes))
 
     def _find_causes(self, error: BaseException) -> list[SeenFailure]:
-        """Find the nearest recorded failures among an error's group members, causes and contexts.
+        """Return the step failures that led to `error`, by searching its chain of exceptions.
 
-        Every member of a group is searched. A cause is searched only if the members led to no failure, and a
-        context only if the cause did not either. Groups can be nested too deeply for recursion.
+        For each exception, search all its members if it is a group. If that finds nothing, search
+        `__cause__`, and failing that, `__context__`. The search doesn't continue past a step failure. It is
+        iterative, because groups may be nested beyond the recursion limit.
         """
         found: list[SeenFailure] = []
         seen: set[int] = set()

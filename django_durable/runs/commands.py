@@ -1,10 +1,11 @@
 """The commands that change runs: cancel, fork, delete, postpone, edit, resume, retry and rewind.
 
-Each command takes many ids and changes them in one statement. It skips runs that don't exist or that
-`runs.refusals` rules out, and returns them as refused, however many ids it was given.
+Each command takes a list of run ids and changes the runs in one statement. Runs that don't exist or don't
+allow the command (see `runs.refusals`) are returned as refused. Unlike in `control`, a refusal doesn't raise
+an exception, even for a single id.
 
-If a retry or a rewind drops the checkpoint of a child's failure, the child is retried from its own failed
-step, and so are its children. Cancelled and parked children are not, because a person should decide that.
+If a retry or a rewind repeats a step that failed because of a child run, the child is retried from its own
+failed step, and so on recursively. Cancelled and quarantined children are left for an operator to resume.
 """
 
 from __future__ import annotations
@@ -79,7 +80,10 @@ def acting_as(user: str, reason: str = "") -> Iterator[None]:
 
 
 def record_activity(entries: Mapping[str, Mapping[str, object]], using: str) -> None:
-    """Append entries, given as {run id: entry}, to the runs' activity logs. Each needs the key "event"."""
+    """Append an entry to the activity log of each run.
+
+    `entries` maps run ids to dicts, each of which must have an "event" key.
+    """
     if entries:
         attributed = [{**_attribution.get({}), **entry} for entry in entries.values()]
         texts = [
@@ -171,9 +175,10 @@ def preview(
 
 
 def _change(verb: str, statement: str, ids: list[str], params: Mapping[str, object], using: str) -> Rows:
-    """Run a statement on runs that are already locked, and send the `transition` signal for them.
+    """Execute an SQL statement on runs that are already locked, and send the `transition` signal for them.
 
-    Rows that begin with one of the `ids` are returned in that order, whatever the query plan is.
+    Return the statement's rows. If their first column holds the given run ids, they are sorted to match
+    `ids`, so that their order doesn't depend on the query plan.
     """
     rows = statements.fetch(statement, {"ids": ids, **params}, using) if ids else []
     positions = {each: position for position, each in enumerate(ids)}
@@ -226,11 +231,13 @@ def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
 def cancel(
     ids: Sequence[str], *, reason: str = "", cascade: bool = False, using: str, own: str | None = None
 ) -> Changes:
-    """Cancel runs. A running workflow function stops at its next durable call.
+    """Cancel runs. A workflow function that is executing stops at its next step or other recorded call.
 
     With `cascade`, all descendants are cancelled too, in separate transactions. If a crash interrupts this, a
-    second call finishes the job. `own` is the id of the caller's own run. If that run is affected, its id is
-    returned, but the caller must end it.
+    second call finishes the job.
+
+    `own` is the id of the run that makes this call, if any. If it is among the runs to cancel, it is reported
+    as changed but left untouched, and the caller must end it.
     """
     changed = _cancel(ids, reason, using, own)
     seen = set(ids)
@@ -244,10 +251,10 @@ def cancel(
 
 
 def find_descendants(ids: Sequence[str], using: str) -> set[str]:
-    """Return the unfinished descendants of these runs.
+    """Return the ids of the unfinished descendants of these runs.
 
-    A cancelled run cannot start children, so cancelling the result and repeating the call eventually finds
-    them all.
+    A descendant may start more children in the meantime. To find them all, cancel the returned runs, which
+    stops them from starting children, and call this again.
     """
     return {
         found
@@ -361,9 +368,11 @@ def reset_failed_steps(
 ) -> None:
     """Delete these runs' failed steps from their histories, so that the steps are executed again.
 
-    If a step failed because a child run did, retry that child too, after `delay`. The caller must lock the
-    runs. `origins` maps each run id to the steps to delete, or to None for the failures after its last
-    successful step. Deleting a successful step logs a warning, unless `is_rewind`.
+    `origins` maps each run id to the steps to delete. None selects the steps that failed after the run's last
+    successful step. The caller must have locked the runs.
+
+    If a step failed because a child run failed, that child is also retried, after `delay`. A warning is
+    logged if a successful step is deleted, unless `is_rewind` is True.
     """
     while origins:
         rows = [
@@ -413,7 +422,10 @@ def _enqueue_again(children: list[str], delay: timedelta | None, using: str) -> 
 
 
 def _record_restarts(verb: str, rows: Sequence[tuple[Any, ...]], using: str) -> dict[str, str | None]:
-    """Copy each restarted run's previous times and error to its activity log. Return the errors by id."""
+    """Record each restarted run's previous start time, end time and error in its activity log.
+
+    Return {run id: previous error or None}.
+    """
     entries = {}
     for workflow_id, error, status, started_at, ended_at in rows:
         entries[workflow_id] = {"event": verb, "started_at": started_at, "ended_at": ended_at}
@@ -484,7 +496,10 @@ def rewind(ids: Sequence[str], *, to_step: int | None, using: str) -> Changes:
 def _requeue(
     verb: str, ids: Sequence[str], queue: str | None, using: str, from_step: int = 1
 ) -> dict[str, str | None]:
-    """Enqueue runs again. Return the changed ids, each with its previous error."""
+    """Put runs back in the queue for a resume, retry or rewind, skipping those that don't allow it.
+
+    Return {run id: its previous error or None} for the requeued runs.
+    """
     allowed = lock_allowed(verb, ids, using, from_step)
     params = {"queue": queue, "of_parents": False}
     rows = _change(verb, "update_enqueued_again", allowed, params, using)

@@ -57,10 +57,10 @@ def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) ->
 def cancel_runs(
     condition: Q, reason: str, using: str, caller: str | None, spare: Spare | None = None
 ) -> None:
-    """Cancel the runs that match `condition`, except for undos, failure handlers and their descendants.
+    """Cancel the runs that match `condition`, except for those that must be allowed to finish.
 
-    Also skip the runs in the same tree of parents and children as the run with the id `caller`, and those
-    whose ids the function `spare` returns.
+    The exceptions are runs that undo steps or handle a failure, along with their descendants; runs in the
+    same parent-child tree as the run `caller`; and runs whose ids the function `spare` returns.
     """
     runs = WorkflowStatus.objects.using(using).filter(condition, status__in=sources("cancel"))
     seen: set[str] = set()
@@ -82,7 +82,7 @@ def cancel_runs(
 
 
 def _find_relatives(caller: str, ids: set[str], using: str) -> set[str]:
-    """Return those of the runs that are in the same tree of parents and children as the caller."""
+    """Return the subset of `ids` whose runs are in the same parent-child tree as the run `caller`."""
     parents: dict[str, str] = {}
     children = WorkflowStatus.objects.using(using).exclude(parent_id=None).values_list("pk", "parent_id")
     generation = {caller, *ids}
@@ -94,7 +94,10 @@ def _find_relatives(caller: str, ids: set[str], using: str) -> set[str]:
 
 
 def _get_lineage(run: str, parents: Mapping[str, str]) -> set[str]:
-    """Return a run and its ancestors. A reused id can make a run its own ancestor."""
+    """Return the ids of a run and all its ancestors.
+
+    `parents` maps each run id to its parent's id. It may contain a cycle if an id has been reused.
+    """
     lineage = set()
     while run not in lineage:
         lineage.add(run)

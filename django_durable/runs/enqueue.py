@@ -70,7 +70,7 @@ NO_COLUMNS = dict.fromkeys(
     ("limit_keys", "partition_keys", "schedules", "own_headers", "starts"), text_array(())
 )
 INSERT_TRIES = 1000  # An insert is retried only if the run that it conflicted with has just ended.
-TURNS_FORMAT = 3  # Older workers would not pass the turn on.
+TURNS_FORMAT = 3  # Older workers would not start the next run in the sequence.
 HOUR = timedelta(hours=1)
 
 Parent = tuple[str | None, int | None]  # the parent's id, and the step that starts the child
@@ -132,9 +132,9 @@ def find_existing(
 
 
 def list_runs_in_turn(key: str, using: str) -> list[str]:
-    """Return the ids of the unfinished runs that execute one at a time under this key.
+    """Return the ids of the unfinished runs that share this ordering key, and so execute one at a time.
 
-    Undos and failure handlers are left out.
+    Runs that undo another run's steps or handle its failure are left out.
     """
     places = Turn.objects.using(using).filter(key=key).exclude(state="left")
     ids = list(places.values_list("workflow_id", flat=True))
@@ -183,9 +183,9 @@ def with_call_hash(runs: QuerySet[WorkflowStatus]) -> QuerySet[Any]:
 def hold_until_commit(workflow_id: str, using: str) -> None:
     """Lock a queued run, so that it can't start until the caller's transaction ends.
 
-    The caller's enqueue has returned this run instead of creating one, so the run must see the caller's
-    writes. Overlapping transactions could block it forever, so an overdue run is locked only if no other
-    transaction has locked it.
+    This is used when an enqueue returns an existing run, which must see the caller's writes just as a new run
+    would. A series of overlapping transactions could delay the run forever, so an overdue run is locked only
+    if no other transaction has locked it.
     """
 
     def hold(*, even_if_overdue: bool) -> Rows:
@@ -225,9 +225,9 @@ def _check_same_id(name: str, taken: str, workflow_id: str, options: Options) ->
 
 
 def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
-    """Warn that an enqueue's arguments were ignored, because a run with its id exists with other ones.
+    """Log a warning that an enqueue was ignored because its run id already exists with different arguments.
 
-    Store the ignored arguments, so that the admin can show them on that run's page.
+    Also save the ignored arguments, so that the admin can show them on the existing run's page.
     """
     logger.warning(OTHER_ARGUMENTS, workflow_id)
     messages = Message.objects.using(using).filter(
@@ -245,7 +245,7 @@ def _keep_dropped_arguments(workflow_id: str, given: str, using: str) -> None:
 
 
 class EnqueueResult(NamedTuple):
-    """The id and creation time of an enqueued run; `created_at` is None if it existed already."""
+    """The id and creation time of an enqueued run. `created_at` is None if an existing run was returned."""
 
     id: str
     created_at: datetime | None
@@ -269,9 +269,11 @@ def enqueue_child(
 ) -> EnqueueResult:
     """Enqueue a child run of the workflow `name`, with the serialized arguments `given`.
 
-    `parent` is (parent's id, step number), from which the child's default id is built. If another run has
-    that id, for example a child from before a retry, the next free id is used. `restarts` is the number of
-    times that the parent has called continue_as_new(). `kept` holds further arguments for `enqueue_one()`.
+    Unless `options` has an id, one is built from `parent`, which is (parent id, step number), and from
+    `restarts`, the number of times that the parent has called continue_as_new(). If that id is taken, for
+    example by a child from before a retry, the next free one is used.
+
+    Other keyword arguments are passed to `enqueue_one()`.
     """
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
@@ -293,10 +295,11 @@ def enqueue_one(
     makes_queue: bool = False,
     using: str | None = None,
 ) -> EnqueueResult:
-    """Insert one run, or find the run that has its id or deduplication id.
+    """Enqueue a run of the workflow `name`, with the serialized arguments `given`.
 
-    The options decide whether an id that is in use raises an exception. `headers` are added to those of the
-    caller's context. `makes_queue` creates the queue if it is missing.
+    If a run with the same id or deduplication id exists, either return it or raise an exception, depending on
+    the options `on_conflict` and `on_duplicate`. `headers` is extra metadata to store with the run. If
+    `makes_queue` is True, a missing queue is created.
     """
     using = using or routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_about_other_transaction(using)
@@ -417,7 +420,11 @@ def _build_columns(
 def insert_many(
     name: str, options: Options, ids: list[str], calls: Sequence[Call], parent: Parent
 ) -> list[str]:
-    """Insert runs with these ids, all or none; raise WorkflowIDInUse if a child's id is taken."""
+    """Insert one run per call, with the given ids, and return those ids.
+
+    The runs are inserted in one transaction. If they are child runs and an id is taken, raise
+    WorkflowIDInUse; the caller must then roll back.
+    """
     using = routing.for_enqueue(options.queue, from_body=parent != NO_PARENT)
     _warn_about_other_transaction(using)
     _warn_about_early_expiry(name, options)
@@ -457,7 +464,10 @@ def raise_shared_identity() -> NoReturn:
 def _insert(
     statement: str, params: dict[str, Any], using: str, *, makes_queue: bool = False
 ) -> dict[str, int]:
-    """Insert the runs whose ids are free. Map each id to its creation time in microseconds since 1970."""
+    """Insert runs, skipping duplicates, and then notify the workers and send `workflow_enqueued`.
+
+    Return {run id: creation time} for the inserted runs. The times are in microseconds since the Unix epoch.
+    """
     answer = statements.fetch(statement, params, using)
     inserted: dict[str, int] = {row[0]: row[1] for row in answer}
     queue_exists = not answer or answer[0][2]
@@ -569,7 +579,10 @@ def attributes_text(options: Options) -> str:
 
 
 def _warn_about_early_expiry(name: str, options: Options) -> None:
-    """Warn if the run expires before it is due. It's not an error: `set_delay()` can still start it."""
+    """Log a warning if the run would expire before its start time.
+
+    This isn't an error, because `set_delay()` can still move the start time earlier.
+    """
     if options.expires_in is None and options.expires_at is None:
         return
     now = datetime.now(UTC)

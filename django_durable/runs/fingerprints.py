@@ -1,8 +1,8 @@
-"""Hashes the name and arguments of a call into a fingerprint, by which a repeated call is recognized.
+"""Computes fingerprints: hashes of a call's name and arguments that are used to detect a repeated call.
 
-A hash depends on the serializer, on SECRET_KEY and on how the rows among the arguments are written. Stored
-hashes can't be recomputed, and earlier releases compare them too. A call is therefore stored under its
-current hash, and looked up under every hash that it may have had.
+The hash of a call can change, because it depends on the serializer, on SECRET_KEY and on how model instances
+are encoded. Stored hashes can't be recomputed, and workers of earlier releases still use them. A call is
+therefore stored under its current hash, but looked up under every hash that it may have had.
 """
 
 from __future__ import annotations
@@ -39,11 +39,11 @@ _ENCODER = json.JSONEncoder(sort_keys=True)
 
 @dataclass(slots=True)
 class Fingerprints:
-    """The argument hashes stored with a step that enqueued runs, by which a repeated enqueue is recognized.
+    """The contents of a step's `fingerprints` column: hashes of the arguments of the runs that it enqueued.
 
-    They are kept in the step's `fingerprints` column. If a workflow enqueued the runs, `keys` has one hash
-    for the whole call. If a task did, it has one for each run, in the order of the run ids in the step's
-    output. Steps that earlier releases recorded have none.
+    The hashes are used to recognize an enqueue that is being repeated. If the caller is a workflow, `keys`
+    has one hash for the whole call. If it is a task, `keys` has one hash per run, in the same order as the
+    run ids in the step's output. Steps recorded by earlier releases have no hashes.
     """
 
     keys: list[str] | None = None
@@ -63,9 +63,9 @@ class Fingerprints:
 
 
 def build_publisher_mark(publisher: str) -> str:
-    """Return the JSON that marks a get_event() checkpoint as holding an event of the run `publisher`.
+    """Return the JSON that is stored with a `get_event()` result to record which run published the event.
 
-    `erase()` uses the mark to find such copies of that run's data.
+    `erase()` searches for this JSON to find copies of the publisher's data.
     """
     return json.dumps({"event_of": publisher})
 
@@ -104,10 +104,10 @@ def dump_call(call: Call) -> str:
 
 
 def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator[str]:
-    """Yield the hashes that identify a call: first the one to store, then those an equal call may have had.
+    """Yield the current hash of a call, and then the older hashes under which it may have been stored.
 
-    A hash covers the name, the id that the caller chose, if any, and the JSON arguments in `texts`. An equal
-    call may have been hashed with an older secret key, or before a model in its arguments was renamed.
+    A hash covers the workflow's name, the run id if the caller chose one, and the JSON arguments in `texts`.
+    Older hashes come from a previous secret key, for example, or from before a model was renamed.
     """
     if name in workflows:  # A renamed workflow keeps its fingerprints.
         name = next(iter(workflows.get(name).aliases), name)
@@ -127,10 +127,10 @@ def add_key(fingerprint: str, secret: Secret = None) -> str:
 
 
 def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
-    """Yield each argument hash, followed by that hash rehashed with each known secret key.
+    """Yield each argument hash, and then the forms that it may have in an encrypted copy of its run.
 
-    Making an encrypted copy of a run, as a fork may, rehashes its argument hashes with `add_key()`. Trying
-    all these forms lets the copy still recognize the calls of the original run.
+    When a fork encrypts a run's data, `add_key()` rehashes the stored hashes with a secret key. Trying every
+    known key lets the fork recognize the calls that the original run made.
     """
     for fingerprint in fingerprints:
         yield fingerprint
@@ -138,10 +138,10 @@ def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
-    """Parse the JSON arguments in `texts` and yield them as a list, followed by equivalent lists.
+    """Yield the parsed JSON `texts` as a list, and then variants that encode model instances differently.
 
-    These name the same model instances in other ways, such as by a former model label or a replica's alias,
-    so that a call still matches a hash that was stored in one of those ways.
+    For example, a variant may use a model's former label or the alias of a replica. This lets a call match a
+    hash that was computed from such an encoding.
     """
     spellings: dict[Spelling, Spelling] = {}
 

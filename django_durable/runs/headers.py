@@ -46,7 +46,7 @@ from django_durable.payloads.row_keys import RowKey, build_row_keys, expand_row_
 from django_durable.registry import Call, WorkflowDeclaration, find_row_keys, workflows
 
 FOLLOW_UP_FORMAT = 3  # Older workers would neither store undos nor pass a handler its argument.
-ABOUT_FORMAT = 4  # Older workers would not pass the rows on to children.
+ABOUT_FORMAT = 4  # Older workers would not copy a run's `about=` links to its children.
 SEALED_ERRORS_FORMAT = 4  # Older workers would store errors in plain form, and misread sealed ones.
 TENANT_FORMAT = 6  # Older workers lack the hook, and would execute the run in the public schema.
 SAME_DATABASE = "A failure handler is enqueued in the database of its run, so give it a queue in that one."
@@ -133,7 +133,7 @@ def omitting_locale() -> AbstractContextManager[None]:
 
 
 def build_option_headers(options: Options, way: Way = Way.ENQUEUE) -> dict[str, Any]:
-    """Return {name: JSON value} for the given options, such as `keep`, that belong in a run's headers."""
+    """Return the options that are stored in a run's headers, such as `keep`, as {name: JSON value}."""
     return {
         name: round(value.total_seconds()) if isinstance(value, timedelta) else value
         for name in list_options(way, Storage.HEADER)
@@ -199,16 +199,17 @@ def replace_row_keys(run: Run | WorkflowStatus, call: Call) -> tuple[RowKey, ...
 
 
 def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any]) -> str:
-    """Return, as JSON, the headers that change when a run continues as new with these arguments."""
+    """Return, as JSON, the headers to update when a run calls `continue_as_new()` with these arguments."""
     keys = replace_row_keys(run, (args, kwargs))
     about = {ABOUT_HEADER: keys, FORMAT_HEADER: ABOUT_FORMAT} if keys != read_row_keys(run.headers) else {}
     return json.dumps(about | build_serializer_headers())
 
 
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
-    """Build the headers that tell the database to enqueue the workflow `name` if a run ends unsuccessfully.
+    """Build the headers that make the database enqueue the workflow `name` if a run ends unsuccessfully.
 
-    `header` says whether that workflow is the undo or the failure handler. `columns` are values for its run.
+    That workflow either undoes the run's steps or is its `on_failure` handler, depending on the key `header`.
+    `columns` are column values for the new run, such as its queue.
     """
     # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
     empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
@@ -230,10 +231,10 @@ def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None
 
 
 def default_context(using: str) -> Context:
-    """Build a `contextvars` context for this database, with Django's default language and time zone.
+    """Return a new `contextvars.Context` in which to execute a run from the database `using`.
 
-    Django keeps the language and time zone behind a lock that all threads share. In this context,
-    `restored()` can avoid that lock by setting only what a run overrides.
+    The context is marked as having the default language and time zone, so `restored()` activates them only if
+    the run has different ones. This avoids a lock in Django that all threads share.
     """
     context = Context()
     context.run(_has_defaults.set, True)
@@ -276,7 +277,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
 
 
 def _rename_old_tenant_hook(headers: dict[str, Any]) -> dict[str, Any]:
-    """Return the headers, with the tenant that an old custom context hook stored also under TENANT_HOOK.
+    """Return the headers, with the tenant copied from a legacy hook's key to the built-in hook's key.
 
     Up to version 0.5.0, projects copied a DURABLE["CONTEXT"] hook named Tenant from the manual. This lets
     their runs keep the tenant after the project switches to the built-in hook.

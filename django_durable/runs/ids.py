@@ -3,13 +3,12 @@
 By default, the id of a top-level run is a UUIDv7, and a child's id is built from its parent's id and the
 number of the step that starts it.
 
-When a retry or rewind drops such a step, the children remain, and the repeated call has the same step number.
-The new children therefore take the first free ids. The parent's checkpoint lists these ids and commits with
-the children, so an existing run that no checkpoint lists never belongs to this call.
+When a retry or a rewind repeats such a step, the earlier children still exist, so a counter is added to the
+new children's ids and increased until they are unused. An existing run with a matching id can't belong to the
+current call, because children are always committed together with the step result that lists them.
 
-Step numbers also restart after continue_as_new(), so the search for free ids starts at the number of the
-current round. That skips the ids of earlier rounds without a query, and avoids reusing ids that retention has
-freed.
+Step numbers also restart after continue_as_new(), so the counter starts at the number of restarts plus one.
+That skips the ids of earlier children without a query, and avoids reusing the ids of pruned runs.
 """
 
 from __future__ import annotations
@@ -40,7 +39,10 @@ def uuid7() -> str:
 
 
 def uuid7s(total: int) -> list[str]:
-    """Return ascending UUIDv7s. Up to 100 share a timestamp, and are ordered by their 62 random bits."""
+    """Return `total` UUIDv7s in ascending order.
+
+    They are generated in groups of up to 100, which share a timestamp and are sorted by their random bits.
+    """
     sizes = (min(left, IDS_PER_STAMP) for left in range(total, 0, -IDS_PER_STAMP))
     return [each for size in sizes for each in _generate_batch(size)]
 
@@ -70,11 +72,11 @@ TIMES_PER_QUERY = 100
 
 
 def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
-    """Build a child run's id from `parent`, which is (parent's id, step number), as in "order-3.2-5".
+    """Build the id of a child run, in the format "<parent id>-<step number>[.<time>][-<index>]".
 
-    In that example, 3 is the step number. 2 is `time`, which counts the uses of that step number, as after a
-    retry, and is omitted if it is 1. 5 is the optional `index` among the step's children. A parent id that is
-    too long is hashed.
+    `parent` is (parent id, step number). `time` counts how often the step number has been used, for example
+    by retries, and is omitted if it is 1. `index` numbers the children if the step starts several. If the id
+    would be too long, the parent id is replaced by its hash.
     """
     parent_id, number = parent
     tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
@@ -86,10 +88,10 @@ def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: i
 def find_free_ids(
     parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1
 ) -> list[str]:
-    """Return an unused run id for each child that one step of the parent starts, in the order of `indexes`.
+    """Return unused run ids for the children that one step starts, one for each item of `indexes`.
 
-    If any of the ids is taken, as after a retry, increase the counter `time`, which is part of each id, until
-    all are free.
+    Each id contains the counter `time`. If any id is taken, for example by a child from before a retry, the
+    counter is increased until all the ids are free.
     """
     while True:
         ids = [build_child_id(parent, index, time=time) for index in indexes]
@@ -99,9 +101,10 @@ def find_free_ids(
 
 
 def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
-    """Return the next value of the counter `time` for which `build_child_id()` gives an unused run id.
+    """Return the lowest counter above `time` that gives an unused run id when passed to `build_child_id()`.
 
-    The counter tells apart repeated uses of a step number. Only the child with the index `first` is checked.
+    The counter distinguishes repeated uses of a step number. Only the id of the step's first child, whose
+    index is `first`, is checked.
     """
     for start in count(time + 1, TIMES_PER_QUERY):
         ids = {

@@ -1,20 +1,21 @@
-"""Checks that an execution still owns its run, and that its earlier commits have not been lost.
+"""Checks that a worker still owns a run, and that a database failover hasn't lost the run's earlier commits.
 
 After a failover to an asynchronous replica, a run's claim may still be valid although its latest writes are
 gone. The workflow function would then continue with results that exist only in memory. The worker may not
-even notice the failover, because a pooler hides it, and so does a connection that was opened afterwards.
+even notice the failover, if it uses a connection pooler or opened its connection afterwards.
 
-The writer therefore remembers evidence of each execution's commits, called *witnesses*, and every batch
-checks them first. If one is missing, the claim is revoked. The write then fails like that of any superseded
-execution, and the worker replays the run from the records that are left.
+The writer therefore keeps a note of each commit, called a *witness*, and every batch first checks that those
+commits still exist. If one is missing, the claim is revoked and the write fails with Superseded, as if
+another worker had taken over. The run is then replayed from the records that are left.
 
-The witness of a checkpoint is its row. A write that leaves no checkpoint, such as an event that a step sets,
-is witnessed by the start time of the server that committed it. A plain restart changes that time too, so the
-write also counts as present if its transaction is still the last one to have locked the run's row. The
-crash of a single server process changes nothing, and loses nothing, because batches wait for the disk.
+A commit that saved a step result is checked by looking for the step's row. Any other commit, such as an event
+that a step sets, is checked by comparing the database server's start time. An ordinary restart changes that
+time too, so the check also passes if the commit's transaction is still the last to have locked the run's row.
+The crash of a single server process doesn't change the start time, but it loses no writes either, because
+batches commit synchronously.
 
-A new checkpoint replaces the witnesses that it checked, because a server that has a commit also has all
-earlier ones.
+Once a new step result is saved, the witnesses checked by that write are dropped, because a server that has a
+commit also has all earlier ones.
 """
 
 from __future__ import annotations
@@ -30,9 +31,10 @@ from django_durable.database.statements import plain_array, text_array
 
 
 class Witness(NamedTuple):
-    """Evidence of a commit, which is checked later to detect whether a failover has lost that commit.
+    """A note of a commit, kept in memory so that the worker can later check that no failover has lost it.
 
-    It is either a checkpoint's step number, or the database server's start time and a transaction id.
+    If the commit saved a step result, it is identified by `step`. Otherwise it is identified by the database
+    server's start time (`server`) and the transaction id (`xid`).
     """
 
     confirmed_at: float
@@ -52,14 +54,18 @@ class Witnesses:
         self._lock = threading.Lock()
 
     def find(self, fences: Iterable[Fence]) -> dict[Fence, tuple[Witness, ...]]:
-        """Map each fence (run id and claim token) to its remembered commits, omitting those with none."""
+        """Return {fence: remembered commits} for each of the `fences` that has any.
+
+        A fence is the run id and claim token that identify one execution of a run.
+        """
         known = self._witnesses
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
 
     def add_step(self, fence: Fence, step: int, checked: Sequence[Witness]) -> None:
-        """Remember a committed checkpoint, so that later writes can check that it still exists.
+        """Remember that a step's result was committed, so that later writes can check that it still exists.
 
-        Forget the older evidence in `checked`, which the checkpoint's own write has verified.
+        `checked` lists the earlier commits that were verified when this step was saved. They no longer need
+        checking, so they are dropped.
         """
         with self._lock:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness not in checked]
@@ -68,8 +74,8 @@ class Witnesses:
     def add_write(self, fence: Fence, server: int, xid: int) -> None:
         """Remember a commit that stored no step result, so that its loss in a failover can be detected.
 
-        `server` is the database server's start time, and `xid` is the transaction id. This entry replaces the
-        execution's earlier ones with the same `server`.
+        `server` is the database server's start time, and `xid` is the transaction id. For each execution and
+        value of `server`, only the latest such commit is remembered.
         """
         with self._lock:
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server != server]
@@ -91,7 +97,8 @@ def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
 def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages: bool) -> dict[str, str]:
     """Build the parameters of the SQL fragment `lost_commits`, which finds commits that a failover has lost.
 
-    Pass `with_ages` inside a longer transaction, whose snapshot may be too old to see the latest commits.
+    Pass `with_ages=True` if the check runs in a transaction that is already open. The age of each commit is
+    then included, so that a commit too recent for the transaction's snapshot isn't mistaken for a lost one.
     """
     rows = [(fence.workflow_id, *witness) for fence, witnesses in expected.items() for witness in witnesses]
     ids, times, steps, servers, xids = zip(*rows, strict=True) if rows else [()] * 5

@@ -47,7 +47,7 @@ SCALAR = re.compile(r'"((?:[^"\\]|\\.)*+)"|(-?\d[\d.]*)')  # a string or a numbe
 
 
 class Kept(StrEnum):
-    """Why a run has not been erased."""
+    """The reasons why `erase()` may keep a run instead of deleting it."""
 
     SHARED = "shared"  # It is also about another person, or about a row of theirs.
     HOLDER = "holder"  # It is someone else's, and would fail if the person's row were deleted now.
@@ -79,13 +79,13 @@ class PersonalRuns:
             WorkflowStatus.objects.using(using).exclude(name=ERASE_WORKFLOW).defer("input", "output", "error")
         )
         self.runs: dict[str, WorkflowStatus] = {}
-        self.readers: defaultdict[str, set[str]] = defaultdict(set)  # by the run whose result they have read
-        self.needs: defaultdict[str, set[str]] = defaultdict(set)  # by the run that needs them
+        self.readers: defaultdict[str, set[str]] = defaultdict(set)  # run id -> runs that read its result
+        self.needs: defaultdict[str, set[str]] = defaultdict(set)  # run id -> runs that it depends on
         self.kept: dict[str, Kept] = {}
         self._labels = set(map(_get_label, self.keys))
         self._owners: dict[str, set[str]] = {}
         self._collect([*self.rows.filter(is_about(keys)), *self.rows.filter(pk__in=ids)])
-        self.others = self._find_users()  # the runs outside the snapshot that need some of it
+        self.others = self._find_users()  # other runs that depend on those in self.runs
 
         self._keep([run.pk for run in self.runs.values() if self._is_shared(run)], Kept.SHARED)
         self._keep_needed([*self.kept, *self.others])
@@ -144,11 +144,11 @@ class PersonalRuns:
         return self._owners[key]
 
     def _find_users(self) -> set[str]:
-        """Return the ids of the runs outside this erasure that still need one of the person's runs.
+        """Return the ids of other runs that still depend on one of the person's runs.
 
-        A run counts if it refers to one, for example by awaiting its result, and is unfinished or can be
-        retried or resumed. Also record each run's dependencies in `self.needs`, so that the erasure keeps
-        them.
+        For example, another run may be waiting for a result. Runs that have ended are included only if they
+        can be retried or resumed. The dependencies are also added to `self.needs`, so that they aren't
+        erased.
         """
         if not self.runs:
             return set()
@@ -198,11 +198,11 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the ids of the person's runs that have stored the primary key of a row that is being erased.
+        """Return the ids of the person's runs that may still look up a row in `pks` by its primary key.
 
-        Only runs that may still use that primary key, and whose `about=` names the row, count. For a run that
-        the erasure cancels, only the data for its undo is searched. `pks` maps keys such as "shop.order:7" to
-        primary keys.
+        `pks` describes the rows to be deleted, as in {"shop.order:7": 7}. A run matches if its `about=` names
+        the row and its stored data contains the primary key. If the erasure cancels the run, only the data
+        that is needed to undo its steps is searched.
         """
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
@@ -255,7 +255,7 @@ class PersonalRuns:
         steps = StepOutput.objects.using(self.using)
         parents = {self.runs[each].parent_id for each in ids}
         steps.filter(workflow_id__in=parents, child__in=ids).update(fingerprints=None)
-        for step, source in _iter_references(steps.filter(name__in=COPIES), ids):  # No index leads to these.
+        for step, source in _iter_references(steps.filter(name__in=COPIES), ids):  # This can't use an index.
             self.readers[source].add(step.workflow_id)
             # A fork of a reader must not continue with a value that the run never returned.
             error = serializer.encode_error(WorkflowNotFound(source, "it has been erased"))
@@ -276,7 +276,10 @@ def _iter_references(steps: QuerySet[StepOutput], ids: Collection[str]) -> Itera
 
 
 def find_row(key: str) -> Model | None:
-    """Return the row with this key, unless it is gone or belongs to a tenant that isn't active."""
+    """Return the model instance for a key such as "shop.order:7".
+
+    Return None if the row doesn't exist, or if it belongs to a tenant other than the current one.
+    """
     using = key[1:].partition("/")[0] if key.startswith("@") else DEFAULT_DB_ALIAS
     if using not in connections or (parsed := parse_row_key(key)) is None:
         return None
@@ -298,10 +301,10 @@ def _iter_required_rows(row: Any) -> Iterator[Model]:
 
 
 def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
-    """Find the runs that may still load one of the model instances in `keys` from their stored data.
+    """Find the runs whose stored data refers to a model instance in `keys`, and which may still load it.
 
-    Return two sets of run ids: all such runs, and those that have stored the instance for an undo. A run can
-    store an instance without naming it in `about=`, so this reads the payloads of all unfinished runs.
+    Return two sets of run ids: all such runs, and those that need the instance to undo a step. The data of
+    every unfinished run is searched, because a run can refer to an instance without naming it in `about=`.
     """
     runs = WorkflowStatus.objects.using(using)
     unfinished = runs.filter(status__in=[*ACTIVE, PARKED])
@@ -366,10 +369,10 @@ def _may_continue(run: WorkflowStatus) -> bool:
 
 
 def _owes_undo(run: WorkflowStatus) -> bool:
-    """Return whether the undoing of steps is stuck at this run, which an erasure must therefore keep.
+    """Return whether the run has steps to undo but can't proceed, in which case it must not be erased.
 
-    Either the run performs another run's undo and has ended without success, or it is quarantined and has
-    steps left to undo.
+    This applies to a run that was undoing another run's steps and ended without success, and to a quarantined
+    run that has steps with an `undo`.
     """
     if run.name == UNDO_WORKFLOW:
         return run.status not in (*ACTIVE, Status.SUCCESS)

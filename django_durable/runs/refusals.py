@@ -1,7 +1,7 @@
 """Decides whether a command may be applied to a run, and if not, why.
 
-`find_refusal()` is the only answer to that question. Commands ask it once they have locked their runs. The
-admin's buttons, confirmations and `--dry-run` ask it beforehand, so they all count the same runs.
+All the rules are in `find_refusal()`. Commands call it after locking their runs. The admin's buttons, its
+confirmation pages and `--dry-run` call it in advance, so that they agree with the commands.
 """
 
 from __future__ import annotations
@@ -16,7 +16,7 @@ from django_durable.core.states import FINAL, LABELS, SOURCES, Status
 from django_durable.database import statements
 from django_durable.payloads.model_references import SELECTION
 
-STAND_IN = "django_durable.deleted"  # the name of a row that keeps the places of a deleted run
+STAND_IN = "django_durable.deleted"  # names the placeholder row of a deleted run that is still executing
 CONTINUING = frozenset({"retry", "resume", "resume_stopped", "rewind"})
 STARTING_OVER = frozenset({"fork", "again", "rewind"})
 
@@ -32,7 +32,7 @@ class RunFacts(NamedTuple):
     status: str
     follows: str | None  # the run whose undo or failure handler this is
     has_undo: bool
-    undo_status: str | None  # None before the run's bad end, and once its undo has been deleted
+    undo_status: str | None  # None if no undo has been enqueued yet, or if it has been deleted
     is_held: bool
     is_backing_off: bool
     first_step_with_undo: int | None
@@ -168,7 +168,7 @@ def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1)
 
 
 def summarize(counts: Mapping[Any, int], translate: Callable[[str], str] = str) -> str:
-    """Describe the numbers of runs by refusal, as in "3 succeeded, 1 being undone"."""
+    """Format {reason for refusal: number of runs} as a string such as "3 succeeded, 1 being undone"."""
     labels: dict[str, str] = {status: translate(label).lower() for status, label in LABELS.items()}
     labels |= {obstacle: translate(wording.label) for obstacle, wording in WORDINGS.items()}
     return ", ".join(f"{count:,} {labels[refusal]}" for refusal, count in sorted(counts.items()))

@@ -26,7 +26,7 @@ logger = logging.getLogger("django_durable.tasks")
 
 @runtime_checkable
 class AnyTaskResult(Protocol):
-    """The TaskResult that the enqueue of a task returns. Its id is that of the task's run."""
+    """A protocol that matches Django's TaskResult. Its `id` is also the id of the task's run."""
 
     @property
     def id(self) -> str: ...
@@ -46,12 +46,13 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
     def only_logs(self, run: Run, outcome: Outcome) -> bool:
         """Return whether the task succeeded, and Django's logger is the only receiver of `task_finished`.
 
-        If so, `log_finished()` can replace `send_finished()`. It neither blocks nor runs the project's code.
+        If so, the caller can use `log_finished()` instead of `send_finished()`, which may block or run the
+        project's code.
         """
 
     @abstractmethod
     def log_finished(self, run: Run) -> None:
-        """Send `task_finished` to Django's logger for a run that succeeded."""
+        """Send `task_finished` for a successful run, with only the data that Django's log line needs."""
 
     @abstractmethod
     def send_finished(self, row: WorkflowStatus, cause: BaseException | None) -> None:
@@ -59,7 +60,7 @@ class BaseTaskDeclaration(WorkflowDeclaration, ABC):
 
 
 def uses_tasks() -> bool:
-    """Return whether the project has set TASKS. From Django 6.0, that setting also has a default."""
+    """Return whether the project defines the TASKS setting itself. Django's default doesn't count."""
     return settings.is_overridden("TASKS") and bool(getattr(settings, "TASKS", None))  # type: ignore[misc]
 
 

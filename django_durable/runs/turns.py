@@ -1,8 +1,8 @@
 """Implements on_duplicate="follow" and "replace".
 
-The runs of such a deduplication id take turns, as those of an ordered workflow do. Only a run that has not
-started holds the id in its row, so the unique index allows one waiting run beside the one that executes.
-See docs/adr/0011-turns.md.
+With these options, runs that share a deduplication id execute one at a time, as with `ordered=True`. A run's
+`deduplication_id` column is cleared when it starts, so the unique index allows one waiting run in addition to
+the one that is executing. See docs/adr/0011-turns.md.
 """
 
 from __future__ import annotations
@@ -39,16 +39,19 @@ def resolve_duplicate(
 ) -> EnqueueResult:
     """Enqueue a run with `insert()`, handling a duplicate as on_duplicate="follow" or "replace" requires.
 
-    "follow" updates the run that is waiting with the deduplication id, or else queues a new one behind the
-    run that has started. "replace" cancels the other runs with the id, except for the calling run, `caller`,
-    for which the new run waits.
+    With "follow", if a run with the same deduplication id is still waiting, it gets the new arguments and
+    options. If that run has started, a new run is queued behind it. With "replace", the other runs with that
+    id are cancelled. The exception is the run that makes this call (`caller`): the new run waits for it.
 
-    Raise Deduplicated if the id belongs to an ordered run, or a run of another workflow is waiting with it.
+    Raise Deduplicated if the id belongs to a run with `ordered=True`, or if "follow" finds a waiting run of a
+    different workflow.
 
-    A "follow" run is shared by its callers, so it is nobody's child, and it keeps its start time. Once it is
-    ready, over five seconds old and still has callers waiting for its lock, later calls go to a new run
-    behind it. A retry or a fork waits behind the other runs of the id, and a schedule skips an occurrence
-    while the id is in use.
+    A "follow" run serves several callers, so it has no parent, and updates don't change its start time.
+    Constant updates could keep it locked forever. So if it is ready to start, over five seconds old and
+    callers are still waiting for its lock, later calls go to a new run behind it.
+
+    A retried or forked run waits behind the other runs with its deduplication id. A schedule skips an
+    occurrence while the id is in use.
     """
     if not options.follows_or_replaces:
         return insert()

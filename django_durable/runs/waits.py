@@ -1,7 +1,8 @@
-"""Builds the SQL parameters for suspending and waking runs, and wakes runs outside a batch.
+"""Wakes waiting runs, and builds the SQL parameters that `runs.batch` uses to suspend and wake them.
 
-Before a run is suspended, it locks out the writes that would end its wait, and checks once more whether the
-wait is over. Either the writer sees the run waiting, or the run sees what was written, so no wake-up is lost.
+Before suspending a run, the worker takes locks that block any write which would end the wait, and then checks
+again whether the wait is over. So no wake-up is lost: either the writing transaction sees that the run is
+waiting, or the worker sees the write.
 """
 
 from __future__ import annotations

@@ -1,7 +1,7 @@
-"""The writer, through which every write of an execution reaches the database.
+"""Defines `Writer`, through which an executing run saves its step results, its outcome and all other changes.
 
-This one sends each write at once, as a batch of its own, on the caller's connection. Tests, `start()` and
-isolated steps use it. A worker's `ResultWriter` collects the writes of all its runs instead.
+`Writer` sends each write immediately, on the caller's connection. Tests, `start()` and isolated steps use it.
+Workers use the subclass `ResultWriter`, which combines the writes of all their runs.
 """
 
 from __future__ import annotations
@@ -82,7 +82,11 @@ class Writer:
         self.submit(*[Receipt(Ending(run.fence, Released(is_unstarted))) for run in runs])
 
     def exit_if_forked(self) -> None:
-        """Do nothing. A worker's writer overrides this to exit a forked child, which has no writer thread."""
+        """A hook that does nothing by default.
+
+        The worker's writer overrides it to exit if it is called in a forked process, which has no writer
+        thread.
+        """
 
     def resume(self, fence: Fence) -> None:
         """Accept a run's writes again after one has failed. Call this before replaying its workflow function.
@@ -94,8 +98,8 @@ class Writer:
     def joining(self) -> Iterator[Callable[[Write], Any]]:
         """Yield a function that executes a write in the caller's transaction and returns its result.
 
-        The transaction should end within the block, because its writes count as committed afterwards. Writing
-        a checkpoint that exists raises CommittedBefore.
+        Commit the transaction before leaving the block, because the writes are assumed to be committed on
+        exit. The function raises CommittedBefore if it is given a step result that has already been saved.
         """
         batches: list[Batch] = []
 
@@ -124,9 +128,9 @@ class Writer:
             self.end(Ending(receipt.fence, NoLongerOwned()), then)
 
     def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
-        """Try each write once. A write that needs a locked row is left unfinished.
+        """Make one attempt to commit these writes. If a write needs a locked row, its receipt stays pending.
 
-        Raise Refused if a receiver of `transition` rejects a change.
+        Raise Refused if a receiver of the `transition` signal rejects a status change.
         """
         is_announced = has_receivers() and any(type(receipt.write) is Ending for receipt in receipts)
         for batch in build_batches(receipts, self.witnesses):

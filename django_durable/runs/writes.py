@@ -1,4 +1,4 @@
-"""The writes that an execution hands to its writer, as plain values. `runs.batch` turns them into SQL.
+"""The kinds of database write that an executing run can request. `runs.batch` turns them into SQL.
 
 This module imports no models, so that workflows can be declared before Django has loaded them.
 """
@@ -32,11 +32,11 @@ class Children(NamedTuple):
 
 
 class ChildrenRejected(ControlFlow):
-    """A batch could not insert `Children`, usually because an id is taken. Nothing was written."""
+    """Raised when child runs can't be inserted, usually because an id is taken. None of them was saved."""
 
 
 class Deferral(ControlFlow):
-    """Raised by a workflow function to end its execution, and to have the run retried after a delay."""
+    """Raised inside a workflow function to stop executing it and retry the run after a delay."""
 
     def __init__(self, outcome: Deferred) -> None:
         super().__init__()
@@ -44,11 +44,11 @@ class Deferral(ControlFlow):
 
 
 class CommittedBefore(Exception):
-    """Raised to roll back a repeated transaction when it turns out that the first one did commit."""
+    """Raised to roll back a retried transaction if an earlier try turns out to have committed."""
 
 
 class Evidence(Enum):
-    """The kind of trace that a write (`Change`) leaves, by which its loss in a database failover is detected.
+    """The ways to check that a committed write (a `Change`) has survived a database failover.
 
     See `runs.ownership`.
     """
@@ -82,13 +82,13 @@ class Change(NamedTuple):
 
 
 class Ending(NamedTuple):
-    """A request to store how a run's execution ended: for example with a result, an error or a wait.
+    """A request to save the outcome of executing a run, such as a result, an error or the start of a wait.
 
-    For a wait, the run is suspended, unless the wait is already over, in which case the write's result is
-    False. With `is_optional`, the run isn't suspended either if that needs a row which is locked.
+    A wait suspends the run, unless the wait is already over. If `is_optional` is True, the suspension is also
+    skipped when it needs a locked row. In both cases, the write's result is False.
 
-    `step` is the number of the waiting call. If that step already has a stored result, the wait is over: an
-    earlier try received the awaited message, but the database's response was lost.
+    `step` is the number of the call that is waiting. If that call already has a stored result, the wait is
+    over. This happens if an earlier try received the awaited message, but the database's response was lost.
     """
 
     fence: Fence
@@ -106,7 +106,7 @@ Write = Checkpoint | Children | Change | Ending
 
 
 class Receipt:
-    """Tracks a write that was submitted to the writer. Any thread can wait for its result, `answer`.
+    """A future for a database write. Any thread can wait for its result, which is stored in `answer`.
 
     For a `Checkpoint` or `Children`, the result is False if an earlier try had already committed the write.
     """
@@ -150,7 +150,10 @@ class Receipt:
         return self.answer
 
     def then(self, function: Callable[[], object]) -> None:
-        """Call `function` when the write is done. It may be called twice, and on any thread."""
+        """Register a callback to run when the write has finished.
+
+        The callback may be called from any thread, and may be called twice.
+        """
         self._callbacks.append(function)
         if self.is_done:
             function()

@@ -1,8 +1,8 @@
 """Converts the arguments and the return value of a task to the form in which they are stored.
 
-Django's contract allows only JSON, and converts what is close to it: any sequence becomes a list, any mapping
-a dict, and bytes a string. A task of this package's decorator gets the same conversions. Values that Django
-would reject, such as UUIDs, are left to the serializer instead.
+Django's tasks accept only JSON values, after converting sequences to lists, mappings to dicts and bytes to
+strings. Tasks declared with this package's `@task` get the same conversions, but values that Django would
+reject, such as UUIDs, are passed to the serializer unchanged.
 """
 
 from __future__ import annotations
@@ -20,7 +20,7 @@ TOO_DEEP = "it is nested too deeply, or it contains itself"
 
 
 class TaskCall(NamedTuple):
-    """The arguments of one call. `is_json` is false if any of them has a type that Django would reject."""
+    """The arguments of a task call. `is_json` says whether they are all plain JSON, as Django requires."""
 
     args: list[Any]
     kwargs: dict[str, Any]
@@ -57,7 +57,8 @@ def check_storable(call: TaskCall) -> None:
 def _has_default_serializer() -> bool:
     """Return whether the project uses the default JSON serializer.
 
-    Only that one may be called just to validate a value. Another may block or write to a storage.
+    Only the default serializer is safe to call merely for validation. A custom one may block, or write to
+    external storage.
     """
     return serializer.own() is serializer.json_serializer
 

@@ -68,7 +68,10 @@ ID_FUNCTIONS = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
 
 class BaseBackend(BaseTaskBackend):
-    """The base of this package's task backends. It accepts DurableTask's options and DURABLE["QUEUES"]."""
+    """The base class of this package's task backends.
+
+    It adds support for the options of `DurableTask`, and for the queue names in DURABLE["QUEUES"].
+    """
 
     task_class = DurableTask
 
@@ -241,7 +244,8 @@ class DurableBackend(BaseBackend):
             return list_deduplication_ids(task, unique) if unique else [], []
         hashes = list_call_hashes(task, args, kwargs)
         if self.option(task, "on_duplicate") in ("follow", "replace"):
-            # Equal calls must have one id to take turns. Other calls look it up by their CALL_HEADER.
+            # Equal calls run one at a time only if they share a deduplication id, so use the hash as the id.
+            # Calls with another on_duplicate find these runs through the hash in their CALL_HEADER.
             return hashes, hashes
         return list_deduplication_ids(task, args, kwargs), hashes
 

@@ -122,7 +122,8 @@ class UsingOptions(TaskOptions, total=False):
 class ScheduledTask:
     """A task, with the arguments that a schedule passes to it.
 
-    Its declaration and options are looked up on access, because its module may still be loading.
+    `declaration` and `options` are evaluated lazily, because the task's module may not be fully imported when
+    the schedule is declared.
     """
 
     def __init__(self, task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
@@ -160,7 +161,7 @@ class ScheduledTask:
 class TaskFields(GenericTask[P, R]):
     """The fields of DurableTask. They are separate because a frozen dataclass can't define __setattr__()."""
 
-    declared_name: str | None = None  # the option `name`; Django's attribute of that name is the function's
+    declared_name: str | None = None  # the `name` option; Django's Task.name is the function's name
     aliases: tuple[str, ...] = ()
     keeps_types: bool = False  # true for the tasks of this package's decorator, but not for those of Django's
     max_attempts: int | None = None
@@ -281,9 +282,10 @@ def get_chosen_names(task: AnyTask) -> tuple[str, ...]:
 
 
 def _supply_context(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> tuple[TaskContext, ...]:
-    """Return the extra leading arguments for a direct `task.call()`: a new TaskContext, in a tuple.
+    """Return a tuple with a new TaskContext, to prepend to the arguments of a direct `task.call()`.
 
-    Return () if the task needs no TaskContext to be supplied, or if the caller has passed one.
+    Return an empty tuple if the task takes no context, if it was declared with Django's own decorator, or if
+    the caller has passed a context.
     """
     if not (task.takes_context and keeps_types(task)) or "context" in kwargs:
         return ()
@@ -434,7 +436,10 @@ def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, An
 
 
 class TaskDecorator(Protocol):
-    """The type of `task(...)`. The result of an async task is the value that its coroutine returns."""
+    """The type of the decorator that `task(...)` returns.
+
+    For an async function, the task's result type is that of the awaited value.
+    """
 
     @overload
     def __call__(self, function: Callable[P, Coroutine[Any, Any, R]], /) -> DurableTask[P, R]: ...

@@ -244,9 +244,10 @@ async def _acall(
 
 
 def _normalize(task: AnyTask, value: Any) -> Any:
-    """Return a task's return value in its stored form, or an UnstorableResult if it can't be stored.
+    """Convert a task's return value for storage. If it can't be stored, return an UnstorableResult error.
 
-    The error is returned rather than raised, so that it reaches the worker intact from an isolated process.
+    Returning the error instead of raising it lets it reach the worker intact when the task runs in a separate
+    process.
     """
     try:
         return normalize_result(task, value)

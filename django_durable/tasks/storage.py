@@ -131,10 +131,10 @@ def _build_call_headers(task: AnyTask, call: TaskCall) -> dict[str, Any]:
 def _identify(
     task: AnyTask, options: Options, headers: dict[str, Any], ids: list[str], hashes: list[str]
 ) -> Options:
-    """Return `options` with a unique task's deduplication id set, and add its argument hash to `headers`.
+    """Return `options` with the deduplication id of a `unique` task, and add its argument hash to `headers`.
 
-    They are chosen from the candidates in `ids` and `hashes`. Those that an unfinished run already has are
-    preferred, so that the insert detects the duplicate.
+    `ids` and `hashes` list the possible values. If an unfinished run already has one of them, that value is
+    used, so that the insert detects the duplicate.
     """
     deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
     if call_hash is not None:
@@ -195,7 +195,7 @@ def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
 
 
 def build_first_result(run: Run, args: list[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
-    """Build the TaskResult of a run that was just claimed, without a query."""
+    """Build the TaskResult for a run's first attempt, without querying the database."""
     task = _rebuild_task(run.name, run.queue, -run.rank, run.headers)
     started_at = _match_use_tz(run.started_at)
     return create_result(

@@ -1,7 +1,7 @@
-"""Builds the deduplication ids of tasks that have `unique`.
+"""Builds the deduplication ids of tasks that use the `unique` option.
 
-Each function lists the id to store, followed by those that an equal call may have been stored with under
-other settings or by an earlier release. See `runs.fingerprints`.
+The id of a call can change with the settings or the release. Each function therefore returns a list: first
+the current id, and then the older ids under which a duplicate may be stored. See `runs.fingerprints`.
 """
 
 from __future__ import annotations
@@ -25,7 +25,7 @@ from django_durable.tasks.declaration import bind_call, get_run_name
 
 
 def list_deduplication_ids(task: AnyTask, *call: Any) -> list[str]:
-    """Return a call's deduplication id, followed by the older forms that an equal call may have.
+    """Return the current deduplication id of a task call, and then the older ids that a duplicate may have.
 
     An id is the JSON of the task's name and `call`. It is hashed if it is too long or could reveal arguments
     that the project's serializer may encrypt.
@@ -39,11 +39,12 @@ def list_deduplication_ids(task: AnyTask, *call: Any) -> list[str]:
 
 
 def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> list[str]:
-    """Return the hash of a call's arguments, followed by the older forms that an equal call may have.
+    """Return the argument hashes to try when looking for a duplicate of this task call.
 
-    The hash is the same whether an argument is positional, a keyword or left at its default. The
-    deduplication id cannot be normalized in this way. It has to match the ids that earlier releases stored,
-    so it holds the call as it was written.
+    The first is the current hash. The rest match runs that were stored under older settings or releases.
+
+    The hash is the same whether an argument is positional, a keyword or left at its default. This isn't true
+    of the deduplication id, which has to keep the format that earlier releases stored.
     """
     signature = get_signature(task.func)
     call: object
@@ -61,16 +62,18 @@ def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> 
 
 
 def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> tuple[list[str], list[str]]:
-    """Return (hashes, JSON strings) of a task's name and arguments, from which deduplication ids are made.
+    """Encode a task's name and arguments for duplicate detection. Return (HMACs, JSON strings).
 
-    There is one hash for each secret key if the project has its own serializer, which may encrypt arguments,
-    and otherwise none. For arguments that aren't plain JSON, the first list is always empty, and each JSON
-    string holds a hash in place of the arguments.
+    If the arguments are plain JSON, there is a single JSON string. If the project also has a custom
+    serializer, which may encrypt arguments, there is an HMAC of that string for each secret key.
+
+    If the arguments aren't plain JSON, they are replaced by their hash. There is then one JSON string for
+    each hash that the call may have been stored with, and there are no HMACs.
     """
     name = get_run_name(task)
     try:
         text = _dump([name, *call], ensure_ascii=ensure_ascii)
-    except TypeError:  # The arguments aren't JSON. Their fingerprints have a key if they need one.
+    except TypeError:  # The arguments aren't JSON. iter_fingerprints() applies a secret key if needed.
         fingerprints = iter_fingerprints(name, None, dump_call((tuple(call), {})))
         return [], [_dump([name, each], ensure_ascii=ensure_ascii) for each in fingerprints]
     secrets = [each for each in iter_secrets() if each] if must_hide_arguments() else []
