@@ -17,7 +17,7 @@ TESTED_VERSION = (2, 82)  # of pydantic-ai; the extra in pyproject.toml has the 
 def _check_version() -> None:
     """Raise ImportError if pydantic-ai is older than the tested version, and log a warning if it is newer.
 
-    This package uses its private names, which may change in any release.
+    This package relies on private APIs of pydantic-ai, which may change in any release.
     """
     import pydantic_ai
 

@@ -145,9 +145,9 @@ def _read_recorded_ids(workflow: WorkflowContext) -> set[str]:
 
 
 def _exclude_older_workers(workflow: WorkflowContext) -> None:
-    """Keep workers that don't support suffixed approval ids from executing the run.
+    """Keep the run away from workers that are too old to handle approval ids with a suffix such as "#2".
 
-    This raises the run's `min_format` to SUFFIX_FORMAT. The caller must have locked the run's row.
+    This increases the run's `min_format` header to SUFFIX_FORMAT. The caller must have locked the run's row.
     """
     run = WorkflowStatus.objects.using(workflow.using).filter(pk=workflow.run.id)
     headers = run.values_list("headers", flat=True).get()

@@ -147,7 +147,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return conversation_id_from_run_id(run_id) if self.in_durable_context else None
 
     async def get_run_start_time(self, run_id: str) -> datetime | None:
-        """Record the start time in a step, so that the agent's timeout counts from its first start."""
+        """Return the time at which this agent run first started, or None outside a workflow function.
+
+        The time is recorded as a step, so that a replay doesn't restart the agent's timeout.
+        """
         if current() is None:
             return None
         return await run_as_step(f"{self.name}.run_start_time", _now, run_id=run_id)  # type: ignore[no-any-return]

@@ -1,6 +1,6 @@
-"""Lets an agent wait for an external answer.
+"""Lets an agent wait for a reply from an external system.
 
-The agent hands out a token, and the answer arrives as a message to its run.
+The agent gives that system a token. Calling `answer()` with the token sends the reply to the agent's run.
 """
 
 from __future__ import annotations

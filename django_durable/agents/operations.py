@@ -51,10 +51,10 @@ _run_counts: WeakKeyDictionary[Numbering, Counter[str]] = WeakKeyDictionary()  #
 
 @dataclass(frozen=True, slots=True)
 class StepOptions:
-    """The retry settings of an operation, and its timeout per attempt in seconds (None for no timeout).
+    """The retry and timeout settings for an agent's model requests or tool calls.
 
-    A retry waits for as long as the provider asks. If the provider does not say, it waits for `interval`
-    seconds, doubling the wait after each attempt.
+    `timeout` is in seconds per attempt, or None for no timeout. The delay before a retry is the one that the
+    model provider asks for. Otherwise it starts at `interval` seconds, and doubles after each attempt.
     """
 
     max_attempts: int = 1
@@ -71,9 +71,9 @@ FIVE_TIMES = StepOptions(max_attempts=5)
 
 
 def new_run_id(agent: str) -> str | None:
-    """Return the id for a new run of the agent, or None outside a workflow body.
+    """Return the id for a new pydantic-ai agent run, or None outside a workflow function.
 
-    Runs are numbered per asyncio task, so concurrent runs keep their ids in a replay.
+    Each asyncio task numbers its agent runs separately, so concurrent ones get the same ids in a replay.
     """
     workflow = current()
     if workflow is None:
@@ -102,9 +102,10 @@ def key_calls(operation: str, run_id: str | None = None) -> AbstractContextManag
 async def run_as_step(
     name: str, operation: AgentOperation, options: StepOptions = ONCE, *, run_id: str | None = None
 ) -> Any:
-    """Run the operation as a step.
+    """Run an agent's operation, such as a model request, as a recorded step, and return its result.
 
-    If every attempt fails, raise the last error unwrapped, because fallback models inspect it.
+    If every attempt fails, raise the last attempt's error instead of StepRetriesExhausted, because
+    pydantic-ai's FallbackModel inspects it.
     """
     try:
         with key_calls(name, run_id):

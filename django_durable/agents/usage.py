@@ -1,11 +1,10 @@
-"""Counts and limits what agents use.
+"""Tracks the model requests, tokens and cost of agents, and applies the rate limits of model providers.
 
-A run's requests, tokens and cost are stored in its attributes. A provider's rate limit applies to the model
-requests of all workers.
+The totals are saved in the run's attributes every ten seconds, and when an agent ends or waits for a person.
+If a tool call raises an exception, its usage isn't recorded, and drops out of the totals at the next replay.
 
-The totals are written every ten seconds, and when an agent ends or waits for a person. The usage of a tool's
-attempt that raises an exception isn't recorded, so it counts only until the next replay. The limit key of a
-model without a provider is its `system`.
+A provider's rate limit applies across all workers. For a model without a provider, the limit is looked up by
+the model's `system` attribute.
 """
 
 from __future__ import annotations
@@ -38,12 +37,12 @@ COUNTS = ("requests", "tool_calls", "input_tokens", "output_tokens")
 class UsageTotals:
     """Adds up the model requests, tokens and cost of all agents in a run.
 
-    `earlier` holds the totals from before the last continue_as_new(). `by_agents` pairs each RunUsage object
-    with a copy from when tracking began. Only the increase since then is added, so nothing counts twice.
+    `earlier` holds the totals from before the last continue_as_new(). `by_agents` holds each agent's live
+    RunUsage object and a snapshot of its initial values, which are subtracted so that nothing counts twice.
     """
 
     earlier: dict[str, float]
-    by_agents: dict[int, tuple[RunUsage, RunUsage]] = field(default_factory=dict)  # now, and at first
+    by_agents: dict[int, tuple[RunUsage, RunUsage]] = field(default_factory=dict)  # (live, initial)
     written_at: float = field(default_factory=time.monotonic)
 
     def as_json(self) -> str:
@@ -63,7 +62,10 @@ _used: WeakKeyDictionary[Numbering, UsageTotals] = WeakKeyDictionary()
 
 
 def track_usage(workflow: WorkflowContext, usage: RunUsage) -> UsageTotals:
-    """Count toward the run's totals whatever is added to `usage` from now on."""
+    """Start tracking an agent's `usage` object, and return the usage totals of the workflow's run.
+
+    Only requests, tokens and cost that are added to `usage` from now on count toward those totals.
+    """
     if workflow.numbering not in _used:
         _used[workflow.numbering] = UsageTotals(_get_earlier_usage(workflow))
     used = _used[workflow.numbering]
@@ -80,9 +82,10 @@ def _get_earlier_usage(workflow: WorkflowContext) -> dict[str, float]:
 
 
 async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
-    """Write the run's total requests, tokens and cost to its attributes, at most every PAUSE seconds.
+    """Save the run's total model requests, tokens and cost in its `attributes` column.
 
-    With `has_ended`, which means that the agent has finished or is suspended, write them immediately.
+    Do nothing if the last save was less than PAUSE seconds ago. Pass `has_ended=True` to save regardless,
+    when the agent finishes or is suspended.
     """
     workflow = current()
     if workflow is None or workflow.is_dry_run:
@@ -94,10 +97,11 @@ async def save_usage(usage: RunUsage, *, has_ended: bool = False) -> None:
 
 
 async def record_tool_usage(call_tool: Callable[[Any], Awaitable[Any]], params: Any) -> Any:
-    """Call a tool, and record in its result what it added to `ctx.usage`, such as a second agent's usage.
+    """Call an agent's tool, and attach the requests and tokens that the tool used to its result.
 
-    The tool gets a copy of the usage, so that concurrent tools do not affect each other. pydantic-ai adds the
-    recorded difference to the run's usage, both now and in every replay.
+    A tool uses tokens if it calls another agent, for example. It gets its own copy of `ctx.usage`, so that
+    concurrent tools don't affect each other. pydantic-ai adds the attached amounts to the calling agent's
+    usage, both now and in every replay.
     """
     shared: RunUsage = params.ctx.usage
     before, own = copy(shared), copy(shared)
@@ -122,7 +126,10 @@ _unlimited: WeakKeyDictionary[asyncio.AbstractEventLoop, dict[str, float]] = Wea
 
 @dataclass(frozen=True, slots=True)
 class ProviderLimit(AbstractConcurrencyLimiter):
-    """Makes model requests wait for the rate limit, if any, on a provider's limit key, such as `openai`."""
+    """Makes an agent's model requests wait for their provider's rate limit, if one is set.
+
+    The limit is looked up with the provider's name, such as "openai", as its limit key.
+    """
 
     provider: str
 

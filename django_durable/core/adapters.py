@@ -8,9 +8,9 @@ from typing import Any, NamedTuple, Protocol
 
 
 class PlainCall(NamedTuple):
-    """The arguments of a call as plain JSON.
+    """A task's arguments as JSON-compatible data, for display.
 
-    `args` or `kwargs` is a string if only a description is available, rather than the separate values.
+    If the individual values aren't available, `args` or `kwargs` is a string such as Celery's `argsrepr`.
     """
 
     args: list[Any] | str
@@ -38,7 +38,7 @@ class Adapter(Protocol):
         """Return the one workflow function that executes all of this adapter's tasks."""
 
     def list_parameters(self, workflow: str) -> list[Parameter] | None:
-        """Return the parameters of a task, or None if this process doesn't have it."""
+        """Return the parameters of the task named `workflow`, or None if it isn't registered here."""
 
     def unwrap(self, kwargs: Any) -> PlainCall | None:
         """Extract a task's arguments for display from the message (such as Celery's) in a run's `kwargs`.
@@ -53,7 +53,7 @@ class Adapter(Protocol):
         """
 
     def unwrap_output(self, value: Any, workflow: str, step: str | None) -> Any:
-        """Decode a task's result from the other library's storage format, for redaction and display."""
+        """Convert the stored result of a task or step to the form in which it is redacted and displayed."""
 
     def find_dependents(self, run: Any) -> Dependents: ...
 

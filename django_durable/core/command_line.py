@@ -9,7 +9,10 @@ from django_durable import compat
 
 
 def find_main_module() -> list[str] | None:
-    """Return the arguments with which Python runs this process's main module, if it has one."""
+    """Return the interpreter arguments that start this process's main module, or None if there is none.
+
+    They are either ["-m", module name] or [script path].
+    """
     module = sys.modules["__main__"]
     if spec := getattr(module, "__spec__", None):
         return ["-m", spec.name]

@@ -92,7 +92,11 @@ class Cron:
         return later
 
     def _on_the_clock(self, wall: datetime) -> datetime:
-        """Return the instant at which the local clock first shows or skips this time."""
+        """Convert a naive local time to UTC.
+
+        If a clock change repeats that time, return its first occurrence. If it skips that time, return the
+        instant of the change.
+        """
         found = wall.replace(tzinfo=self.zone).astimezone(UTC)
         if self._shows(found, wall):
             return found

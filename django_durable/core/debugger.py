@@ -24,7 +24,7 @@ def has_input() -> bool:
 
 
 def skip_breakpoints() -> None:
-    """Log a warning instead of starting pdb, which would quit at once and fail the run.
+    """Make `breakpoint()` log a warning. Without standard input, pdb would quit at once and fail the run.
 
     Another debugger that the user has chosen is left alone, since it may not need standard input.
     """

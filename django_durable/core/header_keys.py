@@ -1,7 +1,7 @@
-"""The keys of a run's `headers` column, and who writes each.
+"""The keys of a run's `headers` column, grouped by the code that writes them.
 
-They are stored, and statements and triggers spell them out, so they must never change. In addition to these,
-each hook in DURABLE["CONTEXT"] has a key, which is its dotted path.
+They must never change, because they appear in existing rows, SQL statements and triggers. In addition, each
+hook in DURABLE["CONTEXT"] uses its dotted path as a key.
 """
 
 from __future__ import annotations
@@ -26,7 +26,8 @@ BOUNCES_HEADER = "bounces"  # marks a debounced run. Only SQL uses "bounces_unti
 TURN_HEADER = "turn"  # the key of the run's Turn
 AFTER_HEADER = "after"  # the run that this one cleans up after. It goes to the front of its key.
 
-# The runs to enqueue after a bad end, written by the enqueue or the execution (`workflows.follow_ups`)
+# Follow-ups: the runs to enqueue if this run doesn't succeed. Written by the enqueue or the execution
+# (`workflows.follow_ups`).
 HANDLER_HEADER = "on_failure"
 UNDO_HEADER = "undo"
 
@@ -41,7 +42,7 @@ RESTARTED_AT_HEADER = "restarted_at"
 USAGE_HEADER = "earlier_usage"  # what agents have used in earlier rounds
 
 LOST_ROWS_HEADER = "lost_rows"  # written by `workflows.lost_rows`: the arguments that were gone at the start
-# Written by a worker that stops: when the last executions that it cut off began
+# Written by a stopping worker: the start times of the latest executions that shutdowns interrupted
 INTERRUPTIONS_HEADER = "interruptions"
 # Written by a step that must not be repeated, just before its code starts: which step it is. It is removed
 # when an operator restarts the run.

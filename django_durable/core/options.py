@@ -40,7 +40,10 @@ Check = Callable[[str, Any], Any]  # takes the option's name and a value, and re
 
 
 class Way(Flag):
-    """The ways to create a run, such as an enqueue or a schedule. Each option lists those that support it."""
+    """The ways in which a run can be created, such as by `enqueue()` or by a schedule.
+
+    Each field of `Options` uses these flags to declare where that option is supported.
+    """
 
     ENQUEUE = auto()
     ENQUEUE_MANY = auto()
@@ -65,14 +68,14 @@ EVERY_WAY = ~Way(0)
 class Storage(Enum):
     COLUMN = auto()  # in the run's column of the same name
     HEADER = auto()  # in the header of the same name, as JSON; a duration in whole seconds
-    DERIVED = auto()  # by code of its own in `runs.enqueue`, as `delay` is in the column `delay_until`
+    DERIVED = auto()  # converted by `runs.enqueue`; for example, `delay` becomes the column `delay_until`
     NOWHERE = auto()  # It only affects the enqueue itself.
 
 
 class Declaration(NamedTuple):
     check: Check | None
     storage: Storage
-    ways: Way  # Any other way refuses the option, or it doesn't apply there.
+    ways: Way  # where the option is supported; elsewhere it is rejected or doesn't apply
 
 
 def _option(check: Check | None, storage: Storage, ways: Way = EVERY_WAY, **default: Any) -> Any:
@@ -198,7 +201,10 @@ class Options:
 
     @property
     def takes_turns(self) -> bool:
-        """Whether the run must wait for earlier runs with the same limit key or deduplication id to stop."""
+        """Whether the run can start only after earlier runs with its limit key or deduplication id stop.
+
+        That is the case with `ordered=True`, or if `on_duplicate` is "follow" or "replace".
+        """
         return self.ordered or self.follows_or_replaces
 
     def changed(self, **given: Any) -> Options:
@@ -228,9 +234,9 @@ _CHECKS = [
 
 @cache
 def list_options(way: Way, storage: Storage | None = None) -> tuple[str, ...]:
-    """Return the names of the options that apply when a run is created in this `way`, such as by a schedule.
+    """Return the names of the options that one way of creating a run, such as `Way.SCHEDULE`, supports.
 
-    If `storage` is given, return only the options that are stored there, for example in a column of the run.
+    Pass `storage`, such as `Storage.COLUMN`, to get only the options that are stored in that place.
     """
     return tuple(
         name for name, each in DECLARATIONS.items() if way in each.ways and storage in (None, each.storage)

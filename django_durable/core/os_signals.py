@@ -1,4 +1,4 @@
-"""The OS signals that the package's processes handle, and what their forks inherit."""
+"""Lists the OS signals that stop a worker, and resets their handlers in forked child processes."""
 
 from __future__ import annotations
 

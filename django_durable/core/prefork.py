@@ -7,7 +7,10 @@ from typing import NamedTuple
 
 
 class Recycling(NamedTuple):
-    """The number of calls, or the memory use, at which a task process is replaced. Checked between calls."""
+    """Limits on the number of calls and the memory use of a reused task process.
+
+    They are checked between calls, and a process that has reached either limit is replaced.
+    """
 
     max_calls: int | None = None
     max_bytes: int | None = None

@@ -1,4 +1,8 @@
-"""Types that describe a claimed run, a worker's proof of owning it, what it waits for and how it can end."""
+"""The types that a worker uses to execute a run.
+
+`Run` is the claimed run, and `Fence` identifies the worker's claim on it. `Wait` describes what the run is
+waiting for, and `Outcome` how an execution ended.
+"""
 
 from __future__ import annotations
 
@@ -68,7 +72,7 @@ class Run(NamedTuple):
 
     @property
     def follows(self) -> str | None:
-        """The id of the run for which this one is the failure handler or the undo; None for any other run."""
+        """If this run is another run's failure handler or undoes its steps, that run's id; otherwise None."""
         return json.loads(self.headers).get(FOLLOWS_HEADER) if FOLLOWS_HEADER in self.headers else None
 
     @property
@@ -125,11 +129,10 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """The names, such as "run <id>", of the things that the run waits for, if there are several.
+        """The names of the things that the run waits for, such as "run <id>", if there are several.
 
-        The list is empty unless `topic` is "any". Messages and child runs wake the run by its id, so they
-        need no entry. Up to MAX_LISTED message topics are included anyway, to show users what the run is
-        waiting for.
+        The list is empty unless `topic` is "any". Child runs and messages can wake the run without being
+        listed here. Up to MAX_LISTED message topics are included anyway, for display.
         """
         if self.topic != "any":
             return []
@@ -174,7 +177,10 @@ class Failed:
 
 @dataclass(frozen=True, slots=True)
 class Cancelled:
-    """The workflow function cancelled its own run. A cancel from outside updates the row directly instead."""
+    """The outcome of an execution in which the workflow function cancelled its own run.
+
+    It isn't used when other code cancels the run, because that updates the run's row directly.
+    """
 
     error: str
 
@@ -198,7 +204,7 @@ class Deferred:
     keeps_position: bool = False
     error: str | None = None
     cause: BaseException | None = field(default=None, compare=False, repr=False)  # for the log
-    is_short_sleep: bool = False  # A burst waits for the run, as if it had kept its slot.
+    is_short_sleep: bool = False  # A worker in burst mode waits for such a run instead of exiting.
 
     @property
     def is_unstarted(self) -> bool:
@@ -208,7 +214,7 @@ class Deferred:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """The run leaves its worker, and is claimed again when its wait ends."""
+    """The outcome of an execution that suspended its run. A worker claims the run again when `wait` ends."""
 
     wait: Wait
     is_written: bool = False

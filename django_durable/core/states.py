@@ -1,7 +1,7 @@
 """The statuses of a run, and the transitions between them.
 
-`runs.refusals` checks commands against these tables, and the tests use them to try every command in every
-status.
+`runs.refusals` uses these tables to decide whether an action, such as "cancel", is allowed in a run's status.
+The tests use them to try every action in every status.
 """
 
 from __future__ import annotations
@@ -102,8 +102,8 @@ SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
     """Return the status for a name that a user typed, such as "failed", or None if `names` doesn't have it.
 
-    For a name such as "Timed out", the result is a label that is worked out from a run's data, rather than a
-    value of the `status` column.
+    Some names, such as "Timed out", give a pseudo-status. That is derived from several columns, and never
+    stored in the `status` column.
     """
     return names.get(re.sub(r"[ _]", "-", name.strip().lower()))
 

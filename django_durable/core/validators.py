@@ -37,7 +37,7 @@ FORBIDDEN = {
 
 
 def invalid(name: str, expected: str, value: object) -> InvalidOption:
-    """Build the error for a value that is not what was expected."""
+    """Return an InvalidOption error with the message "<name> must be <expected>, got <value>"."""
     return InvalidOption(f"{name} must be {expected}, got {quoted(value)}")
 
 
@@ -71,7 +71,7 @@ def check_boolean(name: str, value: object) -> bool:
 def check_duration(
     name: str, value: object, *, positive: bool = False, maximum: timedelta = LONGEST_DURATION
 ) -> timedelta:
-    """Convert a timedelta or a number of seconds to a timedelta."""
+    """Validate a duration (a timedelta or seconds) and return it as a timedelta, or raise InvalidOption."""
     seconds = in_seconds(value)
     if not is_number(seconds):
         raise invalid(name, "a timedelta or a finite number of seconds", value)

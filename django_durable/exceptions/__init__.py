@@ -1,7 +1,7 @@
 """All of the package's exceptions.
 
 `DurableError` is the base class of the errors that a caller may catch. `ControlFlow` is the base class of the
-exceptions that unwind a workflow body; `except Exception` does not catch those.
+exceptions that stop a workflow function, for example to suspend it; `except Exception` does not catch those.
 """
 
 from __future__ import annotations
@@ -94,7 +94,7 @@ class MalformedPayload(PayloadUnreadable):
 
 
 class UnknownModel(PayloadUnreadable, LookupError):
-    """A run refers to a row of a model, or in a `database`, that this process lacks."""
+    """A run refers to a model that isn't installed, or a database that isn't configured, in this process."""
 
     def __init__(self, label: str, database: str | None = None) -> None:
         if database is None:
@@ -140,7 +140,7 @@ class TenantNotFound(DurableError):
 
 
 class DuplicateDeclaration(DurableError):
-    """Two declarations use the same name."""
+    """Two workflows, tasks, schedules or undo steps are declared with the same name."""
 
 
 class UnknownWorkflow(DurableError, LookupError):
@@ -165,7 +165,7 @@ class WorkflowNotFound(DurableError, LookupError):
 
 
 class ConflictingWorkflow(DurableError):
-    """The id belongs to a run of another workflow function."""
+    """The id requested for a new run already belongs to a run of a different workflow."""
 
     def __init__(self, workflow_id: str, existing: str, wanted: str) -> None:
         super().__init__(
@@ -176,7 +176,7 @@ class ConflictingWorkflow(DurableError):
 
 
 class WorkflowIDInUse(DurableError):
-    """The id is taken, and the caller asked for a new run."""
+    """A run with the requested id already exists, and reusing it isn't allowed (`on_conflict="reject"`)."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(f"the id {shown(workflow_id)} is already in use (on_conflict='reject')")
@@ -211,7 +211,7 @@ class TransitionRefused(DurableError):
 class Refused(DurableError):
     """A receiver of the `transition` signal raised an exception, so the run was left unchanged.
 
-    This does not indicate an invalid value or a connection problem.
+    The receiver's exception is wrapped so that it isn't mistaken for invalid input or a connection problem.
     """
 
     def __init__(self, workflow_id: str, verb: str) -> None:
@@ -233,7 +233,7 @@ class ResultTimeout(DurableError, TimeoutError):
 
 
 class UnexpectedStep(DurableError):
-    """The body called a different step from the one that its history has at this step number."""
+    """During a replay, the workflow called a different step from the one recorded at that position."""
 
     def __init__(self, workflow: str, number: int, recorded: str, called: str) -> None:
         super().__init__(
@@ -251,7 +251,7 @@ class UnexpectedStep(DurableError):
 
 
 class CallLeftBehind(UnexpectedStep):
-    """A replay skipped a recorded call that had been made in an asyncio task or a `keyed()` block."""
+    """A replayed workflow didn't repeat a call that it made earlier in an asyncio task or `keyed()` block."""
 
     def __init__(self, workflow: str, number: int, recorded: str, key: str) -> None:
         DurableError.__init__(
@@ -318,7 +318,7 @@ class StepTimeout(DurableError, TimeoutError):
 
 
 class WorkflowFailed(DurableError):
-    """A run ended in ERROR. `path`, `message` and `traceback` describe the exception from its body."""
+    """A run failed. `path` (the class path), `message` and `traceback` describe the exception it raised."""
 
     def __init__(self, workflow_id: str, path: str, message: str, traceback: str = "") -> None:
         super().__init__(f"run {shown(workflow_id)} failed: {path}: {message}")
@@ -338,11 +338,11 @@ class WorkflowCancelled(DurableError):
 
 
 class ChildCancelled(WorkflowCancelled):
-    """A run that a workflow body was waiting for was cancelled. In that body, this is an ordinary error."""
+    """Raised in a workflow when a run that it waits for is cancelled. The workflow may catch it."""
 
 
 class WorkflowParked(DurableError):
-    """A run was quarantined because its worker crashed too many times."""
+    """A run was quarantined (stopped until someone resumes it) because its worker crashed too many times."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -399,7 +399,10 @@ class OutsideWorkflow(DurableError, RuntimeError):
 
 
 class InsideWorkflow(DurableError, RuntimeError):
-    """A workflow body made an unrecorded call, which could return something else in a replay."""
+    """A function such as `read_stream()` was called directly from a workflow instead of from a step.
+
+    Its result isn't recorded, so it could differ in a replay.
+    """
 
     def __init__(self, call: str) -> None:
         super().__init__(
@@ -409,7 +412,7 @@ class InsideWorkflow(DurableError, RuntimeError):
 
 
 class AwaitNeeded(DurableError, RuntimeError):
-    """A blocking durable call was made in an async body or view."""
+    """Async code, such as an async workflow or view, called one of this package's blocking functions."""
 
     def __init__(self, call: str, instead: str) -> None:
         super().__init__(f"{call} would block the event loop. Use `await {instead}` instead.")
@@ -430,7 +433,7 @@ class AsyncBodyNeeded(DurableError, RuntimeError):
 
 
 class AnotherThread(DurableError, RuntimeError):
-    """A durable call was made from a thread other than the body's."""
+    """A workflow called a step or another recorded function from a thread other than its own."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -442,7 +445,10 @@ class AnotherThread(DurableError, RuntimeError):
 
 
 class UnorderedTask(DurableError, RuntimeError):
-    """A durable call came from a task that asyncio.as_completed started in an unpredictable order."""
+    """A workflow passed `asyncio.as_completed()` a coroutine that calls a step or another recorded function.
+
+    `as_completed()` starts coroutines in an arbitrary order, which a replay can't reproduce.
+    """
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(
@@ -501,7 +507,7 @@ class WaitInTransaction(InsideTransaction):
 
 
 class TransactionLeftOpen(DurableError, RuntimeError):
-    """A blocking call in an async body began a transaction and did not end it."""
+    """Synchronous code that was called from an async workflow left a database transaction open."""
 
     def __init__(self, alias: str) -> None:
         super().__init__(
@@ -524,7 +530,10 @@ class WrongDatabase(DurableError, RuntimeError):
 
 
 class ControlFlow(BaseException):
-    """The base class of exceptions that unwind a body. They are never recorded as a step's outcome."""
+    """The base class of exceptions that stop a workflow function, for example to suspend or cancel its run.
+
+    They are never recorded as a step's outcome.
+    """
 
 
 class Superseded(ControlFlow):
@@ -537,7 +546,7 @@ class Superseded(ControlFlow):
 
 
 class Suspended(ControlFlow):
-    """The run leaves its worker and waits in the database for the condition in `wait`."""
+    """Raised to suspend a run, which then occupies no worker until the condition in `wait` is met."""
 
     def __init__(self, wait: Any, *, is_written: bool = False) -> None:
         super().__init__(f"suspended: {wait}")
@@ -546,7 +555,7 @@ class Suspended(ControlFlow):
 
 
 class DeadlinePassed(ControlFlow):
-    """The run's deadline passed while its body was executing."""
+    """The run's deadline passed while its workflow function was executing."""
 
     def __init__(self, workflow_id: str) -> None:
         super().__init__(f"the deadline of run {workflow_id!r} has passed")
@@ -554,7 +563,10 @@ class DeadlinePassed(ControlFlow):
 
 
 class ContinuedAsNew(ControlFlow):
-    """The body called continue_as_new() to restart with these arguments. `headers` is JSON."""
+    """Raised by continue_as_new() to restart the run with new arguments.
+
+    `input` holds the serialized arguments, and `headers` is a JSON string.
+    """
 
     def __init__(self, workflow_id: str, input: str, serialization: str, headers: str = "{}") -> None:
         super().__init__(f"run {workflow_id!r} continued as new")
@@ -564,7 +576,10 @@ class ContinuedAsNew(ControlFlow):
 
 
 class UnknownPatch(ControlFlow):
-    """The run has recorded a patch that this code lacks, so it is left for workers with newer code."""
+    """The run's history contains a `patch()` call that this worker's version of the workflow doesn't make.
+
+    The run is left for workers with newer code.
+    """
 
     def __init__(self, workflow: str, number: int, mark: str, called: str) -> None:
         name = mark.partition(":")[2]
@@ -577,7 +592,7 @@ class UnknownPatch(ControlFlow):
 
 
 class UnknownUndo(ControlFlow):
-    """A run has to be undone, but an undo step is missing here or no longer accepts its stored arguments.
+    """This worker can't undo a run, because an undo step is missing or doesn't accept the stored arguments.
 
     The run is left for a worker whose code has a matching step.
     """
@@ -593,7 +608,7 @@ class UnknownUndo(ControlFlow):
 
 
 class WorkerStopping(ControlFlow):
-    """Work was interrupted while the worker is stopping, so the run is left to another worker."""
+    """The worker's shutdown interrupted the run, which is left for another worker to continue."""
 
 
 class GivenUp(ControlFlow):

@@ -8,9 +8,9 @@ from collections.abc import Callable, Iterator
 def walk_causes(
     error: BaseException, stop_at: Callable[[BaseException], bool] = lambda error: False
 ) -> Iterator[BaseException]:
-    """Yield the error, and then its causes, contexts and group members, the nearest first.
+    """Yield the error, and then its causes, contexts and exception group members, breadth first.
 
-    An error for which `stop_at` returns True is yielded, but not the errors behind it.
+    If `stop_at` returns True for an error, yield that error but skip the errors that it wraps.
     """
     pending, seen = [error], set()
     for each in pending:

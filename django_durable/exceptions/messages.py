@@ -61,7 +61,10 @@ def legible(text: str) -> str:
 
 
 def escape_controls(text: str, *, newline: str = "\\n") -> str:
-    """Escape characters that could forge a line or control a terminal. Replace line feeds with `newline`."""
+    """Escape control characters, so that the text can't fake a log line or send commands to a terminal.
+
+    Line feeds are replaced with `newline`.
+    """
     return CONTROLS.sub(lambda found: newline if found[0] == "\n" else ascii(found[0])[1:-1], text)
 
 
@@ -122,6 +125,9 @@ def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
 
 
 def check_option_names(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
-    """Raise TypeError for options that a decorator does not have."""
+    """Raise TypeError if a decorator was passed any unknown options.
+
+    `given` must hold only the unknown ones. `known` lists the valid options, and is used only to suggest one.
+    """
     for name in given:
         raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")

@@ -21,7 +21,7 @@ LIBRARIES = tuple(
 
 
 class TracebackNote(str):
-    """A note that shows a recorded traceback. It is not recorded with the error again."""
+    """An exception note that holds a recorded traceback. Such notes are omitted when an error is stored."""
 
     __slots__ = ()
 
@@ -42,8 +42,9 @@ def show_traceback(error: BaseException, where: str) -> None:
 def leave_out_package(error: BaseException) -> None:
     """Remove this package's frames from the tracebacks of an error and its causes.
 
-    Keep the frames that follow the project's last frame, because they may reveal a bug in the package. Remove
-    those too for errors that are raised on purpose: DurableError, recorded errors and test faults.
+    If the package itself raised the error, keep the frames after the project's last one, because they may
+    reveal a bug. This doesn't apply to errors that are raised on purpose: DurableError, recorded errors and
+    injected test faults.
     """
     for each in walk_chain(error):
         entries = list(_walk_traceback(each))

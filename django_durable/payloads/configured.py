@@ -12,15 +12,16 @@ from django_durable.conf import settings
 
 
 class Serializer(Protocol):
-    """Converts values to strings that contain no NUL characters or lone surrogates, and back.
+    """The interface of DURABLE["SERIALIZER"], which converts values to strings for storage, and back.
 
-    `tag` is stored with the string and selects the serializer that reads it. `where` names the value in error
-    messages. The arguments of a call are passed as `{"args": [...], "kwargs": {...}}`.
+    The strings must not contain NUL characters or lone surrogates. `tag` is stored with each string to
+    identify the serializer that wrote it. `where` describes the value in error messages. A run's arguments
+    are serialized as one value, `{"args": [...], "kwargs": {...}}`.
 
-    If `loads()` raises an exception in a run, the worker leaves that run to others.
+    If `loads()` raises an exception during a run, the worker returns the run to the queue for other workers.
 
-    If the serializer has `covers_errors = True`, each error passes through it too, as a string. Only its
-    class stays readable. These calls may happen on an event loop, so they must not use the ORM.
+    Set `covers_errors = True` to also encode stored errors, apart from their class names. Each error is
+    passed in as a string. These calls may happen on an event loop, so they must not use the ORM.
     """
 
     @property

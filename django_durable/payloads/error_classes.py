@@ -1,9 +1,9 @@
 """Rebuilds a recorded error's class and the objects that the error holds, without running their code.
 
-A record describes an object in the form that the copy module reduces it to. Anyone who can write a record can
-name any class in it. Therefore, only plain containers, dataclasses, named tuples and the classes listed here
-are restored with their own type. Every other object becomes a StandIn, which has the object's data but none
-of its methods.
+Objects are stored in the form that `__reduce_ex__()` returns. Instantiating them all would be unsafe, because
+anyone who can write to the database can name any class. So only plain containers, dataclasses, named tuples
+and the classes listed here are restored with their own type. Every other object becomes a StandIn, which has
+the object's data but none of its methods.
 """
 
 from __future__ import annotations
@@ -150,7 +150,7 @@ def _find_exception(path: str, *, importing: bool) -> type[BaseException] | None
 
 
 def _walk_subclasses(kind: type) -> Iterator[type]:
-    """Yield all subclasses, even those that no module contains, such as botocore's per-service errors."""
+    """Yield all subclasses recursively, including dynamically created ones such as botocore's errors."""
     each: type
     for each in type.__subclasses__(kind):
         yield each
@@ -172,7 +172,10 @@ def get_attributes(error: BaseException) -> dict[str, Any]:
 
 
 def drop_suggestion_hints(error: BaseException) -> None:
-    """Make sure that printing a restored error does not open a file or import a module."""
+    """Clear the attributes from which Python computes "Did you mean" suggestions for a restored error.
+
+    Otherwise, printing the error could open a file or import a module that the stored data names.
+    """
     for kind, name in SUGGESTION_HINTS.items():
         if isinstance(error, kind) and hasattr(error, name):
             set_attribute(error, name, None)
@@ -186,10 +189,10 @@ def create_error(kind: type, args: tuple[Any, ...] = ()) -> Any:
 
 @dataclass
 class Parts:
-    """The stored data from which an object inside an exception is rebuilt, much as pickle would rebuild it.
+    """The stored form of an object that an exception holds, similar to the result of `__reduce__()`.
 
-    `path` names its class. `new` holds the arguments for calling that class if `call` is true, and for its
-    `__new__()` otherwise. `state`, `items` and `pairs` are its attributes, list items and dict items.
+    `path` names the object's class. `new` holds the arguments for its `__new__()`, or for the class itself if
+    `call` is true. `state` holds the object's attributes, `items` its list items and `pairs` its dict items.
     """
 
     path: str

@@ -74,14 +74,15 @@ REGISTERED: dict[str, Registered] = {}
 
 
 def register_exception(kind: type | str, dump: Callable[[Any], Any], load: Callable[[Any], Any]) -> None:
-    """Record errors of this class and its subclasses as `dump(error)`, and rebuild them with `load`.
+    """Customize how exceptions of the class `kind` and its subclasses are stored and restored.
 
-    Use this for classes written in C or Rust that keep their state where Python cannot set it. It also works
-    for objects that an error holds, which are otherwise restored with their attributes but without their
-    methods.
+    `dump(error)` returns the data to store, and `load(data)` rebuilds the error. The data comes from the
+    database, so `load` must not trust it.
 
-    `load` receives data from the database and must not trust it. To avoid importing a class, pass its path
-    instead, as in "package.module:Class".
+    Use this for classes written in C or Rust, whose state Python code can't set. You can also register the
+    class of an object that an error holds, which would otherwise be restored without its methods.
+
+    To avoid importing a class, pass its path instead, as in "package.module:Class".
     """
     REGISTERED[kind if isinstance(kind, str) else get_class_path(kind)] = Registered(dump, load)
 
@@ -94,7 +95,10 @@ class Unwritable(TypeError):
 
 
 class ObjectWriter:
-    """Serializes one error into at most `budget` characters. `lost` names the omitted parts."""
+    """Serializes an error's arguments and attributes into at most `budget` characters of JSON.
+
+    Afterwards, `lost` lists the ones that had to be omitted or shortened.
+    """
 
     def __init__(self, budget: int) -> None:
         self.budget = budget
@@ -249,9 +253,9 @@ class ObjectReader:
         return any(isinstance(each, StandIn) for each in self._objects)
 
     def error(self, written: Data, make: Callable[[], Any]) -> Any:
-        """Rebuild and return the exception itself from its JSON data, `written`.
+        """Rebuild and return the top-level exception from the JSON data in `written`.
 
-        `make()` creates the empty exception to fill in, and so determines its class.
+        `make()` must return an empty instance of the exception's class, which is then populated.
         """
         error = self._fill_error(make(), written) if "class" in written else self.read(written)
         if not issubclass(type(error), BaseException):
@@ -318,9 +322,9 @@ def _encode(value: Any) -> Data:
 
 
 def _get_texts(value: Any) -> dict[str, str]:
-    """Return {"str": …, "repr": …} for an object, so that its `StandIn` can print like it.
+    """Return an object's str() and repr() as {"str": …, "repr": …}, so that its `StandIn` prints the same.
 
-    Omit a text that is too long, fails to render, or is just the default of `object`.
+    Omit either one if it is too long, raises an exception, or is inherited from `object`.
     """
     kind, texts = type(value), {}
     for name, show in (("str", str), ("repr", repr)):

@@ -3,11 +3,11 @@
 `describe` accepts any exception, even if its str() raises, it is ten megabytes in size, or its class is local
 to a function.
 
-A step's error is always rebuilt from its record before it is raised, even the first time. That way, a
+A step's error is always rebuilt from its stored form before it is raised, even the first time. That way, a
 workflow's `except` clauses behave the same during a replay.
 
-If the project's serializer covers errors, the record is *sealed*: it is stored through that serializer,
-inside an envelope that has only what SQL statements and retries need.
+If the project's serializer sets `covers_errors`, errors are also *sealed*: the serializer encodes them, for
+example to encrypt them. Only the few fields that SQL statements and retries need are left as plain JSON.
 """
 
 from __future__ import annotations
@@ -33,7 +33,7 @@ from django_durable.exceptions import (
 )
 from django_durable.exceptions.messages import excerpt, legible
 from django_durable.exceptions.tracebacks import TracebackNote, leave_out_package
-from django_durable.payloads import third_party  # noqa: F401 - it registers them
+from django_durable.payloads import third_party  # noqa: F401 - registers third-party errors
 from django_durable.payloads.classes import format_path, get_class_path, native_base, set_attribute, type_name
 from django_durable.payloads.configured import covers_errors, own
 from django_durable.payloads.error_classes import (
@@ -104,9 +104,9 @@ def _seal(record: str) -> str:
 
 
 def seal(record: str | None) -> str | None:
-    """Return a stored error encoded by the project's serializer, which may encrypt it.
+    """Encode a stored error's JSON with the project's serializer, for example to encrypt it.
 
-    Return None or an already encoded error unchanged.
+    If `record` is None or already encoded, return it unchanged.
     """
     return record if record is None or SEALED in _parse_outside(record) else _seal(record)
 
@@ -158,7 +158,10 @@ def summary(text: str) -> Failure:
 
 
 def root_cause(text: str) -> Failure:
-    """Like `summary`, but for a step that used up its attempts, return the error of the last attempt."""
+    """Return the type, message and traceback of a stored error.
+
+    For a StepRetriesExhausted, return the type and message of the error from the step's last attempt.
+    """
     data = _parse(text)
     cause = _unwrap(data)
     if cause["type"] == RETRIES_EXHAUSTED and (last := LAST_ERROR.search(data["message"])):
@@ -184,14 +187,15 @@ def read_metadata(text: str) -> Data:
 def restore(text: str, *, in_body: bool = False) -> BaseException:
     """Rebuild a recorded error with its original type if possible, or else as StepFailed.
 
-    This raises nothing, except for UnknownModel in a run.
+    The only exception that this raises is UnknownModel, if a run restores an error that holds an instance of
+    a missing model.
 
     Set `in_body` if a workflow function may catch the error. In that case, the error's module is imported if
     needed, errors such as SystemExit keep their type, and a missing class is replaced by one with the same
     name and bases.
 
-    An attribute that could not be stored is absent, and an argument that could not be stored becomes a
-    string. A note on the error lists both.
+    Attributes that couldn't be stored are omitted. Arguments that couldn't be stored are replaced by strings.
+    A note on the error lists them.
     """
     data = _parse(text)
     try:
@@ -226,8 +230,8 @@ def _get_relatives(error: BaseException) -> list[BaseException]:
 class _Description:
     """Converts an exception to JSON data, with a limited number of its causes, contexts and group members.
 
-    A StepRetriesExhausted error lists the errors of a step's attempts. `level` says how deeply this exception
-    is nested in such lists, where less detail is stored.
+    `level` is the number of StepRetriesExhausted errors that enclose this exception, normally 0. Less detail
+    is stored at higher levels.
     """
 
     def __init__(self, level: int) -> None:
@@ -322,14 +326,14 @@ def _rebuild_with_class(data: Data, *, in_body: bool) -> Any:
                 set_attribute(error, RECORDED_MESSAGE, f"{data['message']}")
             return error
         return _rebuild_first_format(kind, data, group) if "args" in data or members else None
-    except UnknownModel:  # Only a run gets this error. It must wait, or its `except` clauses would not match.
+    except UnknownModel:  # The run must wait for the model. Its `except` clauses wouldn't match StepFailed.
         raise
     except Exception:  # The class has changed since it was recorded, but the record is still readable.
         return None
 
 
 def _rebuild_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
-    """Rebuild an error from the first release's format, which stores arguments and attributes separately."""
+    """Rebuild an error stored by version 0.1.0, which serialized its arguments and attributes separately."""
     args = group or from_json(data["args"])
     if type(args) not in (list, tuple):
         raise TypeError("the arguments of an error must be a list")
@@ -347,10 +351,10 @@ def _rebuild_first_format(kind: Any, data: Data, group: tuple[Any, ...]) -> Any:
 
 
 def _imitate_constructor(error: Any, args: Sequence[Any], message: str) -> None:
-    """Populate an error that was recorded as its constructor's arguments, without calling the constructor.
+    """Initialize a restored error from its stored constructor arguments, without calling its constructor.
 
-    A record is not allowed to run a constructor, so imitate what most of them do: store each argument under
-    the name of its parameter, and pass a message to the base class.
+    Calling an arbitrary constructor with stored data is unsafe. Instead, do what most constructors do: set an
+    attribute for each parameter, and set the error's `args` to the message.
     """
     if isinstance(error, json.JSONDecodeError) and [*map(type, args)] == [str, str, int]:
         json.JSONDecodeError.__init__(error, *args)
@@ -409,7 +413,7 @@ def _format_traceback(error: BaseException) -> str:
     recorded = vars(error).get(RECORDED_TRACEBACK)
     if not isinstance(recorded, str):
         return text
-    if error.__traceback__ is None and recorded.endswith(text):  # The package has only passed it on.
+    if error.__traceback__ is None and recorded.endswith(text):  # No project code has re-raised it.
         return recorded
     return f"{recorded}\nThe recorded error was raised again:\n\n{text}"
 
@@ -425,9 +429,9 @@ def _minimal_record(error: BaseException, fault: Exception) -> str:
 
 
 def _parse(text: str) -> Data:
-    """Parse a record into a dict that always has a type, a message and a traceback.
+    """Parse a stored error into a dict that always has a type, a message and a traceback.
 
-    A string that is not a valid record becomes the message of an unknown error.
+    If `text` isn't a valid stored error, the type is "unknown" and the message is `text` itself.
     """
     try:
         return _parse_outside(unseal(text))

@@ -127,7 +127,10 @@ def _defines(module: ast.Module, name: str) -> bool:
 
 
 def _only_declares(module: ast.Module) -> bool:
-    """Return whether a module has no top-level loops, `with` blocks or bare calls, as a script would."""
+    """Return whether a module looks like a library rather than a script.
+
+    It must have no loops, `with` blocks or standalone calls at the top level.
+    """
     return not any(
         isinstance(statement, ast.For | ast.While | ast.With)
         or (isinstance(statement, ast.Expr) and not isinstance(statement.value, ast.Constant))

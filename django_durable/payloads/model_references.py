@@ -54,7 +54,7 @@ Selection.__module__ = "django_durable"  # Stored values use this path, so it mu
 
 
 def may_hold(text: str | None) -> bool:
-    """Return whether decoding `text` may create or fetch a model reference. False positives are possible."""
+    """Return whether the serialized `text` may contain a model instance. False positives are possible."""
     return text is not None and MARK in text
 
 
@@ -85,7 +85,7 @@ else:
 
 
 class Reference(Lazy):
-    """A model instance that is fetched on first use. That raises ReferenceLost if the row was deleted."""
+    """A lazy model instance. On first use, it fetches its row, or raises ReferenceLost if that is gone."""
 
     _reference: tuple[str, Any, str]
     _keeps_key: bool  # whether the primary key can be read after the row has been deleted
@@ -141,9 +141,9 @@ class Reference(Lazy):
 
 
 def forget_key(reference: Reference) -> None:
-    """Make a lazy model instance raise ReferenceLost when its `pk` is read and its row has been deleted.
+    """Stop a lazy model instance from falling back to its stored primary key if its row has been deleted.
 
-    Without this call, an instance in a run still returns its primary key, and only its other fields raise.
+    Reading its `pk` then raises ReferenceLost, as reading any other field does.
     """
     reference.__dict__["_keeps_key"] = False
 

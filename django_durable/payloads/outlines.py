@@ -1,8 +1,10 @@
-"""Reduces any value to an outline: a short list of strings that is the same in every process.
+"""Summarizes any value as an outline, a short list of strings used to compare arguments during a replay.
 
-Unlike serializing, this calls none of the value's own code, and reads only a bounded part of it. An outline
-leaves out whatever may differ between two executions of a correct workflow, such as the fields of a row.
-Digests of outlines are stored, so a change to them needs a new salt in `workflows.replay.digests`.
+An outline is the same in every process. It omits whatever may differ between two executions of a correct
+workflow, such as the fields of a model instance. Building it calls none of the value's own code, and reads
+only a bounded part of the value.
+
+Hashes of outlines are stored, so changing the format requires a new salt in `workflows.replay.digests`.
 """
 
 from __future__ import annotations
@@ -81,9 +83,9 @@ def build_outline(value: Any, budget: int = MAX_VALUES) -> Outline:
 
 
 def _outline_in_order(length: int, members: Iterable[Any], budget: int) -> Outline:
-    """Summarize a sequence as strings: its length, followed by as many members as `budget` allows.
+    """Summarize a sequence as a list of strings: its length, and then as many items as `budget` allows.
 
-    Each member may use half of the remaining budget, so even a circular structure ends.
+    Each item gets half of the remaining budget, so the recursion ends even if the sequence contains itself.
     """
     outline = [f"[{length}"]
     for member in members:

@@ -20,9 +20,10 @@ def redacts() -> bool:
 
 
 def redacted(value: Any, workflow: str, what: str, step: str | None = None) -> Any:
-    """Redact a stored plain JSON value for display. Hide all of it if the project's function raises.
+    """Pass a JSON-compatible value through the project's redaction function, and return what to display.
 
-    `what` is "input", "output" or "error". The value belongs to `step` if that is given, or else to the run.
+    If that function raises an exception, return a notice in place of the value. `what` is "input", "output"
+    or "error". `step` names the step that the value belongs to, and is None for the run's own values.
     """
     path = settings().redact
     if path is None:
@@ -38,7 +39,10 @@ def call_redaction(value: Any, workflow: str, what: str, step: str | None = None
 
 
 def redacted_failure(failure: Failure, workflow: str, step: str | None = None) -> Failure:
-    """Redact an error's message and traceback, passing them as one dict. The type is always shown."""
+    """Return `failure` with its message and traceback redacted for display. Its type is never redacted.
+
+    The project's redaction function receives both texts in one dict.
+    """
     if not redacts():
         return failure
     texts = {"message": failure.message, "traceback": failure.traceback}

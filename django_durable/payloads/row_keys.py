@@ -1,10 +1,10 @@
 """Builds the keys, such as "shop.order:7", of the model rows that a run is linked to with `about=`.
 
-The same primary key can mean another row in another database or for another tenant. The key of such a row
-starts with its place, as in "@archive/shop.order:7" or "acme/shop.order:7".
+For a row outside the default database, or in a tenant's schema, the key starts with the database or schema:
+"@archive/shop.order:7" or "acme/shop.order:7".
 
-A key has the label of the model through which the row was given. Lookups therefore also try the labels of its
-parent and child models, and the labels that these had before they were renamed.
+A key contains the model label of the instance that was passed, but the same row can go by other labels. So
+lookups also try the labels of parent and child models, and the former labels of renamed models.
 """
 
 from __future__ import annotations
@@ -93,10 +93,10 @@ def list_prefixes(model: type[Model], using: str) -> list[str]:
 
 
 def list_keyed_models(model: type[Model]) -> list[type[Model]]:
-    """Return the concrete model, followed by its parent models that have an independent primary key.
+    """Return one model for each distinct primary key that an instance of `model` has.
 
-    With multi-table inheritance, a row may have a different primary key in a parent's table. Of the models
-    that share a primary key, only the first is listed.
+    That is usually just the concrete model. With multi-table inheritance, it is followed by each parent whose
+    table has a separate primary key. If several models share a key, only the first is listed.
     """
     model = model._meta.concrete_model or model
     by_root: dict[type[Model], type[Model]] = {}

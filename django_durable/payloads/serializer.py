@@ -56,7 +56,10 @@ json_serializer = JsonSerializer()
 
 
 def encode(value: Any, where: str, tag: str) -> str:
-    """Serialize a value, or raise NotSerializable or PayloadTooLarge with `where` in the message."""
+    """Serialize a value with the serializer that `tag` names, or raise NotSerializable or PayloadTooLarge.
+
+    `where` describes the value in error messages, for example "the arguments".
+    """
     return _dump(value, where, ROOT, by_tag(tag))
 
 
@@ -80,9 +83,9 @@ def decode(text: str, tag: str) -> Any:
 
 
 def is_unreadable(error: BaseException) -> bool:
-    """Return whether the error says that this process can't read a payload which another one might.
+    """Return whether `error` is a failure to decode stored data that another process might be able to read.
 
-    That includes the errors of a serializer or a codec, for example if it lacks a key or its storage is down.
+    For example, this process's serializer or codec may lack a decryption key, or its storage may be down.
     """
     if isinstance(error, PayloadUnreadable):
         return not isinstance(error, MalformedPayload)
@@ -230,6 +233,6 @@ encode_error = describe
 def decode_error(text: str, *, in_body: bool = False) -> BaseException:
     """Rebuild a stored error. Raise PayloadUnreadable if the project's serializer can't decode it.
 
-    In that case, `restore()` would return a placeholder error instead.
+    This differs from `restore()`, which returns a placeholder for an error that can't be decoded.
     """
     return restore(unseal(text), in_body=in_body)

@@ -138,7 +138,7 @@ def to_tree(value: Any) -> Any:
 
 
 class _Size:
-    """A running lower estimate of a value's JSON size, which raises PayloadTooLarge far above `limit`.
+    """Tracks a lower bound of a value's JSON size, and raises PayloadTooLarge once it far exceeds `limit`.
 
     This rejects a huge value before it is encoded. JSON repeats a string wherever it is referenced, so even a
     value that is small in memory could exhaust memory when it is encoded.
@@ -358,9 +358,10 @@ PLAIN_DECODER = json.JSONDecoder()
 
 
 def to_json(value: Any, where: str = ROOT, limit: int | None = None) -> str:
-    """Serialize a value to a JSON string, or raise NotSerializable, whose `where` the caller fills in.
+    """Serialize a value to a JSON string.
 
-    Raise PayloadTooLarge as soon as it is clear that the string would be far longer than `limit`.
+    Raise NotSerializable if the value can't be stored; the caller must fill in that error's `where`. Raise
+    PayloadTooLarge as soon as it is clear that the string would be far longer than `limit`.
     """
     if value is None:  # This is the most common result.
         return "null"

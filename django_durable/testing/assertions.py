@@ -91,13 +91,15 @@ def assert_not_enqueued(workflow: Any) -> None:
 
 
 def assert_survives(start: Callable[[], object], *, check: Callable[..., object]) -> list[str]:
-    """Assert that `check` holds wherever a worker crashes, and return the crash points that were tried.
+    """Assert that `check` passes no matter where a worker crashes. Return the crash points that were tried.
 
-    `start` enqueues the runs. They are executed to the end, with their timers skipped: first without a crash,
-    and then once for each crash point. Each time, `check` is called and the databases are rolled back.
+    `start` is a function that enqueues the runs. They are executed to the end, skipping sleeps and delays:
+    first without a crash, and then once for each crash point. Each time, `check` is called and the databases
+    are rolled back.
 
-    `check` may take the value of `start`, and fails if it raises or returns a false value other than None.
-    The assertion also fails if a replay departs from its history, or if a crash changes which runs succeed.
+    `check` may take the return value of `start` as an argument. It fails by raising an exception or returning
+    a false value other than None. The assertion also fails if a replay doesn't match the recorded steps, or
+    if a crash changes which runs succeed.
     """
     for name, function in {"start": start, "check": check}.items():
         if not callable(function):
@@ -113,7 +115,7 @@ aassert_survives = sync_to_async(assert_survives)
 
 
 class Trial(NamedTuple):
-    """The result of one pass of `assert_survives()`: the crash points reached and the unsuccessful runs."""
+    """The result of one pass of `assert_survives()`, which executes the runs with at most one crash."""
 
     points: list[CrashPoint]
     endings: Counter[tuple[str, str]]  # the runs that did not succeed, by workflow name and status
@@ -220,7 +222,10 @@ def _describe_trial(crash: CrashPoint | None) -> str:
 
 
 def _describe_repeats(trial: Trial, plain: Trial | None) -> list[str]:
-    """Return a sentence for each step that started more often in `trial` than in the crash-free `plain`."""
+    """Return a message for each step that the crash in `trial` caused to start again.
+
+    `plain` is the trial without a crash, for comparison.
+    """
     extra = set(trial.points) - set((plain or trial).points)
     return sorted({f"Step {point.step!r} was started again." for point in extra if point.moment == "before"})
 

@@ -25,8 +25,8 @@ TIMED_RECORDS = [SLEEP, *TIMERS]
 def shift(by: timedelta | float) -> None:
     """Advance time for all runs: delays, debounces, sleeps, timeouts, deadlines and rate windows.
 
-    `now()` moves forward in the runs that exist. Workers' leases are not affected, so a claimed run stays
-    claimed.
+    Inside existing runs, `django_durable.now()` advances too. Workers' leases don't expire any sooner, so a
+    claimed run stays claimed.
     """
     length = check_duration("by", by)
     for statement in ("update_run_times", "update_step_times", "update_start_times"):
@@ -40,7 +40,7 @@ def find_timers(after: float, using: str) -> list[float]:
     runs = WorkflowStatus.objects.using(using).active()
     times = [time for row in runs.values_list("wake_at", "delay_until", "deadline") for time in row]
     times = [time for time in times if time is not None and aware(time) != HELD_UNTIL]
-    queued = list(runs.filter(status=Status.ENQUEUED).values_list("pk", flat=True))  # by a rate, perhaps
+    queued = list(runs.filter(status=Status.ENQUEUED).values_list("pk", flat=True))  # may be rate-limited
     times += [reason.until for reasons in reasons_in_brief(queued, using).values() for reason in reasons]
     return [instant for time in times if time is not None and (instant := aware(time).timestamp()) > after]
 
@@ -54,7 +54,10 @@ class Clock:
 
 @contextmanager
 def freeze() -> Iterator[Clock]:
-    """Suspend runs at every wait inside the block, however short, so that the test can shift the clock."""
+    """Make runs suspend at every sleep or wait inside the block, even a short one that would just block.
+
+    Yield a `Clock`, with which the test can advance time to wake them.
+    """
     current = dict(getattr(django_settings, "DURABLE", {}))
     with override_settings(DURABLE={**current, "SUSPEND_AFTER": 0.0}):
         yield Clock()

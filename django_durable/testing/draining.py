@@ -59,7 +59,8 @@ def drain(*queues: str, most: int = MAX_EXECUTIONS, raise_errors: bool = False) 
     and pauses apply as they do for a worker. Declared queues are created if they are missing.
 
     With `raise_errors=True`, finish draining and then raise the exception of the first run that failed, or is
-    waiting to retry itself or a step. An exception that a parent has received is left to that parent.
+    waiting to retry itself or a step. A child run's exception isn't raised if its parent workflow has
+    received it.
 
     Raise InvalidOption for an unknown queue, EndlessDrain after more than `most` executions, and
     InsideTransaction inside any atomic() block other than the TestCase's own.
@@ -195,9 +196,9 @@ class CommitCallbacks:
 
     @property
     def is_committed(self) -> bool:
-        """Whether the caller's writes would already be committed in a real worker.
+        """Whether the calling code would be outside any transaction if it ran in a real worker.
 
-        That is so on the test's thread, outside any atomic block that a run has opened.
+        This is true if it runs on the test's thread, and only the test's own atomic blocks are open.
         """
         own = {connection.alias: depth for connection, depth, _ in self._open}
         return threading.get_ident() == self._thread and all(

@@ -37,12 +37,12 @@ _enqueued: set[str] = set()  # the ids of new runs, whose delays are yet to be s
 
 
 class eager(TestContextDecorator):
-    """Execute each job when it is enqueued. Use this in `with`, or to decorate a test or a TestCase.
+    """A context manager and decorator for tests that executes each job as soon as it is enqueued.
 
-    The delay of an enqueue and the back-off before a job's retry are skipped. A run that sleeps or waits is
-    suspended as usual, and continues at the `shift()` or `send()` that wakes it.
+    It can decorate a single test or a TestCase. A job's initial delay and the delays between its retries are
+    skipped. A run that sleeps or waits is suspended as usual, until `shift()` or `send()` wakes it.
 
-    With `raise_errors=True`, the enqueue raises the exception of a job that fails. The default is
+    With `raise_errors=True`, a failing job's exception is raised by the call that enqueued it. The default is
     DURABLE["EAGER_RAISE_ERRORS"]. `eager(False)` turns eager mode off, whatever the settings say.
     """
 
@@ -100,7 +100,7 @@ def _after_call(call: str, value: Any) -> None:
 
 
 class EagerDrain(Drain):
-    """A drain that skips the delays of new runs, and the back-off before the retry of a run."""
+    """Executes runs for eager mode, skipping their initial delays and the delays between their retries."""
 
     def execute_ready(self) -> None:
         for _ in range(MAX_SKIPS):

@@ -74,9 +74,9 @@ class Crash(Superseded):
 
 
 class CrashPoint(NamedTuple):
-    """A point at which to simulate a crash, such as the `nth` time that a workflow is about to call a step.
+    """A point in a workflow at which to simulate a crash, such as before the second call of a given step.
 
-    `moment` is a key of PLACES.
+    `moment` is "before", "after", "committed" or "end" (see PLACES). `nth` is the occurrence, from 1.
     """
 
     moment: str
@@ -90,14 +90,17 @@ class CrashPoint(NamedTuple):
 
 
 class CrashPoints:
-    """A context manager that lists the points at which a worker could crash, and crashes at `chosen`."""
+    """A context manager that simulates a worker crash when a run reaches the crash point `chosen`, if any.
+
+    It also collects all the crash points that runs pass, so that `assert_survives()` can try each of them.
+    """
 
     def __init__(self, chosen: CrashPoint | None) -> None:
         self.chosen = chosen
         self.reached: list[CrashPoint] = []
         self.divergences: list[str] = []  # how replays have departed from their histories
         self._counts: Counter[tuple[str, str, str]] = Counter()
-        self._earlier_callbacks: dict[tuple[str, int | None], int] = {}  # their number, by run and step
+        self._earlier_callbacks: dict[tuple[str, int | None], int] = {}  # callback counts before each step
 
     def __enter__(self) -> CrashPoints:
         interruptions.append(self._at_step)

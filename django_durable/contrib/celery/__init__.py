@@ -1,11 +1,11 @@
 """Runs a project's Celery tasks on `run_queues`, with PostgreSQL as the broker and the result backend.
 
-Celery still builds, routes and traces its messages. A task passes through three packages:
+Celery's own code still builds and routes the messages, and calls the tasks. This adapter has three packages:
 
-* `sending` takes the messages that Celery publishes, and declares the schedules of beat.
-* `executing` turns each message into a run, and records how an attempt has ended before Celery acts on that.
-* `results` stores what `AsyncResult` reads.
+* `sending` receives the messages that Celery publishes, and replaces `celery beat`.
+* `executing` turns each message into a run, executes its task, and records the outcome of each attempt.
+* `results` is the result backend, which `AsyncResult` reads.
 
-The modules beside them set up the adapter (`apps`, `transport`, `gradual`, `worker`), check the project's
-setup (`checks`, `support`), hide and erase personal data (`privacy`), or are shared by the packages.
+The top-level modules set up the adapter (`apps`, `transport`, `gradual`, `worker`), check the project's setup
+(`checks`, `support`), and hide or erase personal data (`privacy`). The rest hold shared code.
 """

@@ -16,7 +16,7 @@ class CeleryConfig(AppConfig):
 
     @property
     def needs_postgresql(self) -> bool:
-        """Whether the adapter is switched on and stores tasks. The main app's checks read this."""
+        """Whether Celery tasks are stored in PostgreSQL. django_durable's system checks read this."""
         app = project.get_app()
         return project.uses_adapter(app) and not app.conf.task_always_eager
 

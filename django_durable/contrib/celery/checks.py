@@ -1,4 +1,4 @@
-"""System checks for the parts of a Celery setup that would do nothing under `run_queues`."""
+"""System checks that report Celery settings and features that `run_queues` ignores or doesn't support."""
 
 from __future__ import annotations
 
@@ -60,7 +60,7 @@ def check_celery(**_: Any) -> list[CheckMessage]:
 
 
 def _is_partly_configured(app: Any) -> bool:
-    """Return whether any setting asks for the adapter. If none does, it is switched off."""
+    """Return whether any Celery or Django setting suggests that the project intends to use this adapter."""
     return bool(
         project.get_moved_queues(app)
         or issubclass(get_backend_class(app), Backend)
@@ -70,9 +70,9 @@ def _is_partly_configured(app: Any) -> bool:
 
 
 def _check_broker_urls(app: Any) -> Iterator[CheckMessage]:
-    """Report a broker URL that makes kombu choose another transport than PostgreSQL (E032).
+    """Yield an error (E032) for each broker URL that overrides the PostgreSQL transport.
 
-    `celery call` would send tasks to that broker.
+    With such a URL, the `celery call` command would send tasks to that broker instead.
     """
     names = ("broker_write_url", "broker_read_url", "broker_url")  # The first two default to the last.
     for name in {str(getattr(app.conf, name)): name for name in names}.values():
@@ -219,7 +219,10 @@ def _find_ignored_options(tasks: list[Any]) -> Ignored:
 
 
 def _get_own_options(task: Any) -> dict[str, Any]:
-    """Return what the task's decorator, base classes and annotations have set, without the app's defaults."""
+    """Return the options set by a Celery task's decorator, its base classes or `task_annotations`.
+
+    Defaults that the task inherits from the Celery app are excluded.
+    """
     options: dict[str, Any] = {}
     for base in reversed(task.__class__.__mro__):
         if not base.__module__.startswith("celery."):

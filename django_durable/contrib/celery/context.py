@@ -45,16 +45,16 @@ class Attempt:
     key: str  # the same if the attempt is repeated after a crash
     started: float = field(default_factory=time.monotonic)
     began_in_transaction: bool = field(default_factory=has_atomic_block)  # as in a TestCase
-    missing_key: str | None = None  # the key of its result, for as long as nothing is stored under it
+    missing_key: str | None = None  # the task's key in the result backend, while that key has no row
 
     retry: Message | None = None
-    replacement: list[Message] | None = None  # while replace() is sending it
+    replacement: list[Message] | None = None  # collects the messages that Task.replace() sends
     successors: set[str] = field(default_factory=set)  # the ids of the tasks that follow a success
-    held: list[Callable[[], object]] = field(default_factory=list)  # their enqueues, which await the outcome
+    held: list[Callable[[], object]] = field(default_factory=list)  # postponed enqueues of those tasks
 
     is_concluding: bool = False  # whether the task's own code has ended
     outcome: AttemptRecord | BaseException | None = None
-    uncommitted: Callable[[], None] | None = None  # its write, if that joined a transaction of the task's
+    uncommitted: Callable[[], None] | None = None  # rewrites an outcome written in the task's transaction
     uncommitted_reports: list[Callable[[], object]] = field(default_factory=list)  # likewise, for a failure
 
     @property
@@ -78,7 +78,7 @@ _transaction_on: ContextVar[str | None] = ContextVar("durable_celery_transaction
 def executing(attempt: Attempt) -> Iterator[Attempt]:
     token = current_attempt.set(attempt)
     try:
-        with integration.default_locale():  # Version 0.4.0 stored the caller's.
+        with integration.default_locale():  # Ignore the caller's locale, which version 0.4.0 stored.
             yield attempt
     finally:
         current_attempt.reset(token)
@@ -104,9 +104,10 @@ def describe_retry(reason: BaseException, message: Message, delay: float | None 
 
 
 def is_interruption(error: BaseException) -> bool:
-    """Return whether the error interrupted the adapter, rather than being a failure of the task.
+    """Return whether `error` is a temporary problem, after which the adapter can repeat its own query.
 
-    That covers transient database errors, and a soft time limit that passes after the task's code has ended.
+    That means a transient database error, or a soft time limit that fires after the task's function has
+    ended. Neither is a failure of the task.
     """
     if isinstance(error, SoftTimeLimitExceeded):
         attempt = current_attempt.get()
@@ -126,10 +127,10 @@ def recover_connection(error: BaseException) -> bool:
 
 
 def keep_trying(action: Callable[[], R]) -> R:
-    """Return `action()`. During a task's attempt, repeat it after a database outage instead of failing.
+    """Call `action` and return its result, retrying it if the database is temporarily unavailable.
 
-    The task's time limits are paused meanwhile. Inside a transaction the error is raised, because only the
-    whole transaction can be repeated. Outside an attempt, `action` is repeated once, on a new connection.
+    In a Celery task, retry until the database is back, with the task's time limits paused. Elsewhere, retry
+    once on a new connection. Never retry inside a transaction, which could only be repeated as a whole.
     """
     return integration.call_package_code(_keep_trying, action)
 
@@ -157,10 +158,10 @@ def _keep_trying(action: Callable[[], R]) -> R:
 
 @contextmanager
 def result_transaction(using: str) -> Iterator[None]:
-    """Run the block in a transaction that also covers its writes to Celery's result backend.
+    """Run the block in a transaction that includes any writes to Celery's result backend.
 
-    Those writes normally commit at once, even if the task's code has opened a transaction. Nested blocks
-    share one transaction. Raise TransactionLost if the block fails with a closed connection.
+    By contrast, a task's own `atomic()` block doesn't include those writes, which commit immediately. Nested
+    calls share one transaction. Raise TransactionLost if the block fails and the connection has been closed.
     """
     if _transaction_on.get() == using:
         yield
@@ -172,7 +173,7 @@ def result_transaction(using: str) -> Iterator[None]:
             try:
                 yield
             except Exception as error:
-                if raw.closed:  # Celery may have caught the error that said so.
+                if raw.closed:  # Celery may have swallowed the original connection error.
                     raise TransactionLost(error) from error
                 raise
     finally:

@@ -62,7 +62,10 @@ class Control(control.Control):  # type: ignore[misc]
 
 
 class Celery(celery.Celery):  # type: ignore[misc]
-    """Use this in place of `celery.Celery` to keep only the queues in CELERY_DURABLE_QUEUES in PostgreSQL."""
+    """A replacement for `celery.Celery` that lets a project move to PostgreSQL one queue at a time.
+
+    Tasks for the queues in CELERY_DURABLE_QUEUES go to PostgreSQL. All others still go to the broker.
+    """
 
     amqp_cls = f"{__name__}:AMQP"
     control_cls = f"{__name__}:Control"

@@ -27,10 +27,11 @@ PUNCTUATION = re.compile(r"[][(),'\"]")  # JSON turns tuples into lists, and key
 
 @dataclass
 class Message:
-    """A task message as plain JSON, so that nothing has to decode it but the attempt that executes it.
+    """A Celery task message in a JSON-compatible form, which is stored as the arguments of a run.
 
-    A JSON body is split into `args`, `kwargs` and the canvas, which the admin can show, redact and edit. Any
-    other body is kept whole, and `args` and `kwargs` are only Celery's descriptions of it.
+    A JSON body is split into `args`, `kwargs` and the canvas (chains and callbacks), so that the admin can
+    show, redact and edit them. Any other body, such as a pickle, stays encoded in `envelope` until the task
+    executes. In that case, `args` and `kwargs` hold Celery's `argsrepr` and `kwargsrepr` strings.
     """
 
     args: Any
@@ -83,7 +84,7 @@ class Message:
         return int(self.envelope["properties"].get("priority") or 0)
 
     def get_time(self, header: str) -> datetime | None:
-        """Return the header "eta" or "expires"."""
+        """Return the "eta" or "expires" header as an aware datetime, or None if it isn't set."""
         given = self.get_header(header)
         return maybe_make_aware(maybe_iso8601(given), get_app().timezone) if given else None
 
@@ -92,7 +93,7 @@ class Message:
         return is_same and self.headers["retries"] > other.headers["retries"]
 
     def find_descriptions(self) -> dict[str, str]:
-        """Return those of the headers `argsrepr` and `kwargsrepr` that differ from Celery's defaults."""
+        """Return a dict of the `argsrepr` and `kwargsrepr` headers that the sender may have customized."""
         headers = self.envelope["headers"]
         return {
             name: headers[name]

@@ -15,7 +15,7 @@ M = TypeVar("M", bound=models.Model)
 
 
 def get_results_alias() -> str:
-    """Return the primary database. A replica may not have the latest state of a task."""
+    """Return the alias of the database that stores Celery's results: never a replica, which may lag."""
     return router.db_for_write(Result)
 
 

@@ -1,4 +1,4 @@
-"""Tells the main app what it may show of a task's message, and where else the task's data is stored."""
+"""Supports redaction and erasure for Celery tasks, whose messages and results may hold personal data."""
 
 from __future__ import annotations
 
@@ -25,10 +25,10 @@ MAPS = ("celery.map", "celery.starmap", "celery.chunks")  # Their arguments are 
 
 
 class CeleryAdapter:
-    """Tells the main app how to display and erase the data of a Celery task.
+    """Lets django_durable's admin and commands display and erase the data of Celery tasks.
 
-    Only the task's own arguments are shown. The rest of its message repeats them, and holds the arguments of
-    later tasks.
+    Only a task's own arguments are displayed. The rest of its message is hidden, because it contains copies
+    of those arguments, and the arguments of later tasks.
     """
 
     message_pattern = r'^\{"(args": ?\[\], ?"kwargs": ?\{"args":|state": ?"RETRY")'
@@ -65,7 +65,7 @@ class CeleryAdapter:
         return isinstance(value, list) and any(map(self.hides_arguments, value))
 
     def unwrap_output(self, value: Any, workflow: str, step: str | None) -> Any:
-        # The project's function first sees a result as it is stored, because it may look for text.
+        # Redact the stored repr() before parsing it, because the redaction function may search for text.
         if step is None and workflow in get_app().tasks:
             return _parse_result(integration.redacted(value, workflow, "output"))
         if step != attempts.STEP_NAME or not (isinstance(value, dict) and "state" in value):
@@ -127,7 +127,7 @@ def _read_message(run: WorkflowStatus) -> Message | None:
 
 
 def _parse_repr(text: str) -> Any:
-    """Return the value that a repr() describes as plain JSON, or the text itself if it isn't a literal."""
+    """Parse the repr() of a value into JSON-compatible data. Return `text` unchanged if that fails."""
     try:
         return json.loads(json.dumps(ast.literal_eval(text)))
     except (SyntaxError, ValueError, TypeError, MemoryError, RecursionError):

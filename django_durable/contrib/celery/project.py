@@ -20,7 +20,7 @@ _adapter_apps: WeakSet[Any] = WeakSet()  # known to use the adapter; Celery's se
 
 
 def set_up_django() -> None:
-    """Load the models. Commands such as `celery call` and `celery result` don't do that themselves."""
+    """Call `django.setup()` if needed, because commands such as `celery call` and `celery result` don't."""
     if not (apps.ready or apps.loading):
         django.setup()
 
@@ -47,7 +47,7 @@ def uses_adapter(app: Any) -> bool:
 
 
 def has_transport(app: Any) -> bool:
-    """Return whether all of the app's queues are in PostgreSQL."""
+    """Return whether the Celery app's `broker_transport` is PostgreSQL, so that all its queues are there."""
     return is_own_transport(app.conf.broker_transport)
 
 
@@ -58,7 +58,7 @@ def is_own_transport(transport: type | str | None) -> bool:
 
 
 def get_moved_queues(app: Any) -> Any:
-    """Return the setting CELERY_DURABLE_QUEUES."""
+    """Return CELERY_DURABLE_QUEUES, the names of the queues that have moved from the broker to PostgreSQL."""
     return app.conf.get("durable_queues") or ()
 
 

@@ -36,7 +36,7 @@ class Transport(virtual.Transport):  # type: ignore[misc]
 class WorkerRefusal(bootsteps.Step):  # type: ignore[misc]
     """A bootstep that keeps a Celery worker from starting if the app uses the PostgreSQL transport.
 
-    It raises while the worker is created, because `start_worker()` would wait forever after a later error.
+    It raises in `__init__()`, because a later error would make Celery's `start_worker()` test helper hang.
     """
 
     def __init__(self, parent: Any, **_: Any) -> None:
@@ -49,10 +49,10 @@ def refuse_celery_worker(sender: Any, **_: Any) -> None:
 
 
 def ignore_broker_url(app: Any) -> None:
-    """Make the app connect without a URL whenever it asks for this transport.
+    """Make the Celery app ignore its broker URL when it connects with the PostgreSQL transport.
 
-    kombu prefers a scheme such as `redis+socket` to the transport, and the URL can come from the environment
-    of a web server, which runs no system checks.
+    Otherwise, a URL scheme such as `redis+socket` would override the transport. A system check isn't enough,
+    because the URL may be set only in the environment of a web server, which runs no checks.
     """
     app.amqp.Connection = partial(_connect, type(app.amqp).Connection)
 

@@ -1,4 +1,4 @@
-"""Does what a Celery worker does when it starts and stops."""
+"""Performs a Celery worker's startup and shutdown in `run_queues`: loads the tasks and sends the signals."""
 
 from __future__ import annotations
 

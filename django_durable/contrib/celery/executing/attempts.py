@@ -1,4 +1,7 @@
-"""One attempt of a task, which Celery's own tracer executes with its hooks, signals and canvas."""
+"""Executes one attempt of a Celery task.
+
+It uses Celery's tracer (`celery.app.trace`), so hooks, signals, chains and chords work as in a Celery worker.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +38,7 @@ from django_durable.models import Executor
 
 STEP_NAME = "attempt"
 EXPIRED = "expired"
-LOST = "lost"  # the state of a task that has raised an exception that would end a process of Celery's
+LOST = "lost"  # the state of a task whose exception, such as SystemExit, would end a Celery worker process
 REQUEUE_DELAY = 1.0  # seconds until a task that raised Reject(requeue=True) starts again
 NOT_REPEATED = (
     "The task was cut off by a crash, an outage or a shutdown, and isn't repeated because it has the option "
@@ -54,7 +57,7 @@ _tracing: list[None] = []  # one item for each task that is running in this proc
 
 @step(name=STEP_NAME)
 def make_attempt(message: Message, idempotency_key: str = "") -> AttemptRecord:
-    """Execute one attempt of a Celery task. This is the function of the attempt's step.
+    """Execute one attempt of a Celery task, as a step of the task's run.
 
     Return a dict with the task's Celery state, and either its result or the message for its retry. If the
     task fails, raise its error.
@@ -101,7 +104,7 @@ def build_request(attempt: Attempt) -> dict[str, Any]:
 
 @cache
 def _read_node_name(executor: UUID, using: str) -> str:
-    """Return the name under which the worker answers remote commands. `--worker-id` may have set it."""
+    """Return a worker's Celery node name, such as "celery@host", from its host name or `--worker-id`."""
     names = Executor.objects.using(using).filter(pk=executor).values_list("hostname", flat=True)
     return str(default_nodename(keep_trying(names.first)))
 
@@ -120,7 +123,8 @@ def _walk_options(value: Any) -> Iterator[Any]:
 def _check_may_start(attempt: Attempt) -> None:
     """Raise Cancel if the task is revoked or has expired.
 
-    If the task has no stored state, also set `attempt.missing_key`, which saves a later query.
+    Also set `attempt.missing_key` if the result backend has no row for the task yet. That saves a query when
+    the result is stored.
     """
     message, backend = attempt.message, attempt.task.backend
     note = revocations.PREFIX + message.id
@@ -194,7 +198,7 @@ def handle_error(error: BaseException, message: Message, idempotency_key: str) -
     """
     with executing(create_attempt(message, idempotency_key)) as attempt:
         if (loss := translate_loss(error)) is not None:
-            # Without a limit, a task runs again whether its own process dies or the worker's.
+            # A task without a time limit is repeated if its process dies, just as if its worker had died.
             has_limit = any(limits.get_time_limits(attempt.task, message.headers.get("timelimit")))
             if ending := redelivery.choose_next_attempt(attempt, loss, by_default=not has_limit):
                 return ending
@@ -211,7 +215,7 @@ def translate_loss(error: BaseException) -> Exception | None:
         return None
     loss: Exception
     if isinstance(error, StepTimeout):
-        loss = TimeLimitExceeded(getattr(error, "seconds", str(error)))  # Version 0.4.0 didn't store them.
+        loss = TimeLimitExceeded(getattr(error, "seconds", str(error)))  # 0.4.0 didn't store `seconds`.
     else:
         loss = WorkerLostError(f"The task's process exited unexpectedly with exit code {error.exit_code}.")
     return loss

@@ -18,7 +18,10 @@ KEY_PREFIX = "celery:"
 def get_time_limits(
     task: Any, given: Sequence[float | None] | None = None
 ) -> tuple[float | None, float | None]:
-    """Return the hard and the soft time limit. Those `given` to a call override the task's and the app's."""
+    """Return a task's (hard, soft) time limits in seconds, with None for a limit that doesn't apply.
+
+    `given` holds the limits passed to `apply_async()`, which override the task's and the app's.
+    """
     (hard, soft), conf = given or (None, None), (get_app() if task is None else task.app).conf
     hard = hard or getattr(task, "time_limit", None) or conf.task_time_limit or None
     soft = soft or getattr(task, "soft_time_limit", None) or conf.task_soft_time_limit or None

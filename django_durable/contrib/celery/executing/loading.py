@@ -11,7 +11,7 @@ from celery.fixups.django import DjangoFixup
 
 def import_tasks(app: Any) -> None:
     for receiver in list_receivers(signals.import_modules):
-        # It would call django.setup() again, which resets the worker's logging, and repeat all checks.
+        # Celery's fixup would repeat all checks, and django.setup(), which resets the worker's logging.
         if isinstance(getattr(receiver, "__self__", None), DjangoFixup):
             signals.import_modules.disconnect(receiver, sender=app)
             signals.import_modules.disconnect(receiver)

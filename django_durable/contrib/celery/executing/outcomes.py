@@ -1,9 +1,11 @@
-"""Gives an attempt one outcome, which is recorded in its step before Celery acts on it.
+"""Records the outcome of each attempt of a Celery task exactly once, before Celery acts on it.
 
-A success is committed together with the result, the next tasks and the count of a chord. A failure can't be,
-because Celery calls some errbacks synchronously. It is recorded first, and a row in `Result` marks it as
-unreported until Celery has stored it and sent the errbacks. If that row remains when the run ends,
-`runs.report_ending` reports the failure.
+On success, one transaction records the attempt's step, stores the result, enqueues the next tasks and updates
+the chord's counter.
+
+A failure can't be handled in one transaction, because Celery calls some errbacks synchronously. So the step
+is recorded first, and a row in `Result` marks the failure as unreported until Celery has stored it and sent
+the errbacks. If that row remains when the run ends, `runs.report_ending` reports the failure.
 """
 
 from __future__ import annotations
@@ -38,7 +40,7 @@ from django_durable.contrib.celery.models import Result, get_results_alias, get_
 from django_durable.contrib.celery.results.backend import Backend
 from django_durable.exceptions import Superseded
 
-UNREPORTED = "unreported-"  # followed by the run's id. The note's value is the key of the attempt.
+UNREPORTED = "unreported-"  # a key prefix, followed by the run's id. The value is the attempt's key.
 
 
 def commit(
@@ -74,10 +76,10 @@ def commit(
 
 
 def confirm(attempt: Attempt) -> None:
-    """Commit the attempt's outcome if it was written in a transaction that the task left open.
+    """Write the attempt's outcome again if it was first written in a transaction that the task left open.
 
-    Unless the task's hooks have committed that transaction, it is rolled back. The outcome is then written
-    again, with its result and the tasks that follow it, but the hooks aren't called again.
+    That transaction is rolled back here, unless one of the task's hooks has committed it. The second write
+    includes the task's result and the tasks that follow it. The hooks aren't called again.
     """
     if attempt.uncommitted is not None:
         integration.call_package_code(integration.reset_connections)
@@ -118,7 +120,7 @@ def _commit_success(attempt: Attempt, backend: Any, value: Any, request: Any, st
 
 def commit_failure(attempt: Attempt, error: BaseException) -> None:
     attempt.begin_concluding()
-    if type(attempt.task.backend) is TaskBackend:  # Nothing else would delete the note.
+    if type(attempt.task.backend) is TaskBackend:  # Only TaskBackend would delete the marker again.
         note_unreported(attempt)
     commit(attempt, error, writes=attempt.uncommitted_reports)
 
@@ -160,7 +162,11 @@ class TraceInfo(trace.TraceInfo):  # type: ignore[misc]
 
 
 class TaskBackend(Proxy):  # type: ignore[misc]
-    """Wraps a task's result backend, so that its writes agree with the current attempt's recorded outcome."""
+    """A proxy for a task's result backend that keeps Celery's task state consistent with the task's run.
+
+    For example, it commits a result together with the attempt's step, and drops state updates from a worker
+    that no longer owns the run.
+    """
 
     @staticmethod
     def install(task: Any) -> None:
@@ -217,7 +223,7 @@ def _find_attempt(request: Any) -> Attempt | None:
 def _store_if_owned(store: Callable[[], Any]) -> Any:
     """Call `store` to save a task's state, unless this worker no longer owns the task's run.
 
-    For example, the code of a terminated task may still be executing.
+    For example, this keeps a terminated task whose code is still running from overwriting its REVOKED state.
     """
     if current_attempt.get() is None or keep_trying(integration.is_owned):
         return keep_trying(store)
@@ -230,9 +236,9 @@ def stores_errors(task: Any, request: Any) -> bool:
 
 
 def report_failure(task: Any, request: Context, error: BaseException) -> None:
-    """Report a failure that Celery's tracer hasn't handled, as Celery's worker would.
+    """Tell Celery about a failure that it didn't handle while executing the task, such as a killed process.
 
-    This marks the task as failed in the result backend, calls its hooks and sends `task_failure`.
+    Like a Celery worker, mark the task as failed, call its hooks and send the `task_failure` signal.
     """
     call = (request.id, request.args, request.kwargs)
     task.request_stack.push(request)

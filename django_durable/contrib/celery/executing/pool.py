@@ -14,9 +14,10 @@ PREFORK = ("prefork", "processes", "celery.concurrency.prefork:TaskPool")
 
 
 def asks_for_prefork(app: Any) -> bool:
-    """Return whether the project itself has chosen the prefork pool.
+    """Return whether the project explicitly sets Celery's `worker_pool` to prefork.
 
-    Celery's default doesn't count, because `--slots 200` must not become 200 processes by itself.
+    Prefork is also Celery's default, but following that would make `--slots 200` start 200 processes
+    unexpectedly.
     """
     return app.conf.worker_pool in PREFORK and is_set(app, "worker_pool")
 
@@ -61,5 +62,5 @@ def get_isolation(has_time_limit: bool) -> integration.Isolation:
         return "reuse"
     if not (has_time_limit and integration.can_fork()):
         return False
-    # drain() executes a step that reuses processes in place, where it sees the test's rows and mocks.
+    # With "reuse", drain() executes the step in the test's process, where it sees the test's rows and mocks.
     return "reuse" if integration.is_draining.get() or asks_for_prefork(get_app()) else True

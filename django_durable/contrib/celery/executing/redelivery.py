@@ -1,4 +1,4 @@
-"""Decides whether a task runs again after it was cut off, for example because its process has died."""
+"""Decides whether to execute a Celery task again after a crash or a time limit has interrupted it."""
 
 from __future__ import annotations
 
@@ -24,8 +24,8 @@ def refuses_repeats(task: Any) -> bool:
 def is_forbidden(task: Any) -> bool:
     """Return whether the Celery task must fail instead of being executed again after an interruption.
 
-    That is the case if this attempt had already started, for example on a worker that crashed, and the task's
-    options forbid redelivery.
+    That is the case if the task has `at_most_once=True` and this attempt has already started once, for
+    example on a worker that crashed.
     """
     return refuses_repeats(task) and keep_trying(integration.has_begun)
 
@@ -33,10 +33,11 @@ def is_forbidden(task: Any) -> bool:
 def choose_next_attempt(
     attempt: Attempt, error: Exception, *, by_default: bool = False
 ) -> AttemptRecord | None:
-    """Return a retry record if the task should run again after a timeout or a lost process, or else None.
+    """Decide whether to execute a task again after it exceeded its time limit or its process died.
 
-    Options such as `acks_late` decide. With `by_default`, a lost process also causes a few repeats when no
-    option asks for them.
+    Return a dict that describes the next attempt, or None to let the task fail. The decision follows task
+    options such as `acks_late`. With `by_default=True`, a task whose process died is repeated a few times
+    even without such options.
     """
     task = attempt.task
     if is_forbidden(task):
@@ -67,7 +68,10 @@ def _redeliver(attempt: Attempt, error: Exception, max_repeats: int) -> AttemptR
 
 
 def _retry(attempt: Attempt, error: Exception) -> AttemptRecord | None:
-    """Call `task.retry()` and the retry hooks. Return the retry record, or None if no retries are left."""
+    """Retry a task whose process died, by calling `task.retry()` and its retry hooks.
+
+    Return a dict that describes the next attempt, or None if no retries are left.
+    """
     task, request = attempt.task, Context(attempt.message.build_request(), called_directly=False)
     if task.max_retries is not None and request.retries >= task.max_retries:
         return None

@@ -1,4 +1,7 @@
-"""Makes `Task.replace()` send its new tasks only once, although a repeated attempt gives them new ids."""
+"""Keeps `Task.replace()` from enqueuing duplicate tasks if the calling task is repeated after a crash.
+
+Duplicates can't be detected by their task ids, because Celery generates new ids each time.
+"""
 
 from __future__ import annotations
 
@@ -49,15 +52,15 @@ def _send_once(on_replace: Hook) -> Hook:
             raise
         finally:
             attempt.replacement = None
-            keep_trying(partial(_enqueue, messages, sender))  # A task with its own hook may go on.
+            keep_trying(partial(_enqueue, messages, sender))  # A custom on_replace() may not raise Ignore.
 
     return replace
 
 
 def _enqueue(messages: list[Message], sender: str) -> None:
-    """Enqueue the tasks that `Task.replace()` sent, unless the same attempt has enqueued them before.
+    """Enqueue the tasks that `Task.replace()` sent, unless they are already enqueued.
 
-    `sender` is the attempt's idempotency key, which stays the same if it is repeated after a crash.
+    `sender` identifies the attempt that called `replace()`, even if that attempt is repeated after a crash.
     """
     if not messages:
         return

@@ -41,7 +41,7 @@ def revoke(task_ids: object, *, terminate: bool, signal: object = None) -> None:
     wants_signal = terminate and str(signal or "TERM").upper().removeprefix("SIG") not in FATAL_SIGNALS
     given = task_ids if isinstance(task_ids, list | tuple | set) else [task_ids]
     ids = sorted({str(each) for each in given if each})  # Celery ignores an empty id too.
-    # With another result backend, nothing else would delete the old notes.
+    # With another result backend, nothing else would delete expired revocations.
     get_rows(Result).filter(key__startswith=PREFIX, expires_at__lt=Now()).delete()
     Result.write([PREFIX + each for each in ids], b"", REVOKE_EXPIRES)
     backend = get_app().backend

@@ -1,4 +1,7 @@
-"""Enqueues messages as runs, and executes them. Each task has a workflow of the same name."""
+"""Enqueues Celery messages as runs, and executes those runs.
+
+Each Celery task is registered as a workflow under the task's name.
+"""
 
 from __future__ import annotations
 
@@ -46,7 +49,7 @@ from django_durable.models import Queue, WorkflowStatus
 from django_durable.workflows.calls.handle import Handle
 
 RECORDED_ATTEMPTS = 100  # after which a run starts a new history, because a task may retry forever
-KEEP_OWN_RUNS = timedelta(hours=1)  # those that only send a task, or report its end
+KEEP_OWN_RUNS = timedelta(hours=1)  # retention of the internal runs that send a task or report its end
 CLOCK_TOLERANCE = 1.0  # seconds. If the clocks differ by less, an `eta` is stored exactly as it was given.
 NO_TIME_LIMITS = "Celery's time limits are ignored, because they need a system with fork(), such as Linux."
 
@@ -57,15 +60,15 @@ _verified_origins: dict[str, float] = {}  # by database; see `_convert_times()`
 def send(message: Message) -> None:
     """Enqueue a message that Celery has published.
 
-    If it is the current task's retry, replacement, callback or next task in a chain, keep it on the attempt
-    instead, which handles it together with its outcome.
+    Messages that continue the current task (its retry, replacement, callbacks or next task in a chain) are
+    held back instead, so that they take effect only when the task's outcome is recorded.
     """
     attempt = current_attempt.get()
     if attempt is None:
         _enqueue_for_caller(message)
     elif message.is_retry_of(attempt.message):
         message.copy_descriptions(attempt.message)
-        attempt.retry = message  # The run takes it over, so it survives a rollback of the task's transaction.
+        attempt.retry = message  # Kept in memory, so that a rollback in the task can't discard the retry.
     elif attempt.replacement is not None:
         attempt.replacement.append(message)
     elif attempt.outcome is None and message.id in attempt.successors:
@@ -75,9 +78,10 @@ def send(message: Message) -> None:
 
 
 def _enqueue_for_caller(message: Message) -> None:
-    """Enqueue a message that is sent from outside a task, trying once more if the connection was lost.
+    """Enqueue a Celery message for code outside a task, such as a view. Retry once after a lost connection.
 
-    If a run with the task's id exists by then, raise the error rather than send the task twice.
+    If a run with the task's id already exists, the first try may have succeeded, so re-raise the connection
+    error instead of retrying.
     """
     try:
         enqueue(message, None)
@@ -90,10 +94,12 @@ def _enqueue_for_caller(message: Message) -> None:
 
 
 def enqueue(message: Message, sender: str | None, insert: Callable[..., object] = Enqueuer.enqueue) -> str:
-    """Enqueue a run for a Celery message, and return the run's id. That is the task's id, unless taken.
+    """Enqueue a run for a Celery message, and return the run's id.
 
-    If another task sends the message, `sender` is the idempotency key of that task's attempt. It keeps an
-    attempt that is repeated after a crash from enqueuing the run twice.
+    The run gets the task's id, with a suffix if that id is already in use.
+
+    If another task sent the message, `sender` is the idempotency key of that task's attempt. This prevents a
+    duplicate run if the attempt is repeated after a crash.
     """
     sent_by = {} if sender is None else {"sent_by": sender}
     attributes = sent_by | ({"shadow": str(shadow)} if (shadow := message.get_header("shadow")) else {})
@@ -123,10 +129,10 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
 
 
 def _convert_times(message: Message) -> list[datetime | None]:
-    """Return the message's `eta` and `expires` on the database's clock.
+    """Return the message's `eta` and `expires`, adjusted if Python's clock differs from the database's.
 
-    Celery computes them from Python's clock, which may be wrong, or frozen by a test. Once the clocks have
-    agreed, the database is asked again only if Python's clock jumps.
+    Celery computes them from Python's clock, which may be wrong, or frozen by a test. Once the two clocks are
+    known to agree, the database's time isn't queried again unless Python's clock jumps.
     """
     times = [message.get_time("eta"), message.get_time("expires")]
     if not any(times):
@@ -179,7 +185,7 @@ def run_task(args: Any, kwargs: Any, envelope: dict[str, Any]) -> Any:
             return _move(message)
         if "due" in ending:
             integration.retry_later(attempts.STEP_NAME, ending["due"], ending[integration.RETRIED_ERROR])
-        else:  # Version 0.4.0 has made the attempt.
+        else:  # The attempt was recorded by version 0.4.0.
             sleep(ending["delay"])
     continue_as_new(**message.as_arguments())
 
@@ -220,7 +226,7 @@ def _report_ending(run: Handle, idempotency_key: str = "") -> None:
     if (error := integration.read_error(run.id)) is None:  # An operator has retried the run.
         return
     key, message = outcomes.find_unreported(run.id), read_last_message(run)
-    loss = attempts.translate_loss(error)  # Version 0.4.0 left no note for these.
+    loss = attempts.translate_loss(error)  # Version 0.4.0 didn't mark these failures as unreported.
     if loss is None and _has_outcome(run):
         was_resumed = any(each["event"] == "resume" for each in run.record.activity or ())
         if isinstance(error, WorkflowCancelled) and not was_resumed:

@@ -51,9 +51,9 @@ _unwritten: ContextVar[dict[str, Any] | None] = ContextVar("durable_celery_unwri
 
 
 def _commit_at_once(write: Callable[[], object]) -> None:
-    """Call `write`, a write to the result backend, outside any transaction that the current task has opened.
+    """Call `write` to change the result backend, without waiting for the current task's transaction.
 
-    This uses another connection if necessary, so that others see the task's new state immediately.
+    If the task has opened a transaction, use another connection, so that the change is visible immediately.
     """
     attempt = current_attempt.get()
     if attempt is not None and attempt.has_opened_transaction:
@@ -67,7 +67,10 @@ def _read_on_thread(results: Iterator[Any]) -> Iterator[Any]:
 
 
 class Backend(KeyValueStoreBackend):  # type: ignore[misc]
-    """Stores states and results, and sends the body of a chord exactly once."""
+    """A Celery result backend that stores task states and results in the project's database.
+
+    It also tracks chords, and enqueues each chord's callback exactly once.
+    """
 
     key_t = staticmethod(bytes_to_str)
     supports_native_join = True
@@ -132,7 +135,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return True
 
     def cleanup(self) -> None:
-        """Delete what has expired. Celery's task `celery.backend_cleanup` calls this once a day."""
+        """Delete expired results and chords. Celery's `celery.backend_cleanup` task calls this daily."""
         for model in (Result, Chord):
             expired = get_rows(model).filter(expires_at__lt=Now())
             while batch := list(expired.values_list("pk", flat=True)[:CLEANUP_BATCH]):
@@ -168,11 +171,12 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
     def _check_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
-        """Check that the caller can safely wait for these tasks' results from inside a transaction.
+        """Check that the caller may wait for these tasks. Return whether it must poll on another connection.
 
-        Raise TimeoutInTransaction if a task is unfinished, and either there is no timeout or the caller has
-        yet to commit its enqueue. Return whether the transaction's isolation level would hide new results.
-        Outside a transaction, return False.
+        Another connection is needed if the caller's transaction can't see new commits (REPEATABLE READ).
+
+        Inside a transaction, a wait for an unfinished task could hang. Raise TimeoutInTransaction if such a
+        wait has no timeout, or if that same transaction enqueued the task.
         """
         if not has_atomic_block():
             return False
@@ -207,9 +211,9 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         get_rows(Chord).filter(id=chord_id).update(added=F("added") + 1)
 
     def on_chord_part_return(self, request: Any, state: str, result: Any, **kwargs: Any) -> None:
-        """Count a finished task of a chord's header once. If it is the last, send the chord's body.
+        """Record that a task in a chord's header has finished. If it was the last, enqueue the callback.
 
-        Both happen in one transaction.
+        Both happen in one transaction. A task that is executed again isn't counted twice.
         """
         if not (request.group and request.id):
             return
@@ -230,8 +234,8 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
     def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
         """Enqueue a chord's callback with the results of its header tasks, and return True.
 
-        If a header task has failed or the callback can't be sent, mark the callback as failed and return
-        False.
+        Return False if a header task has failed or the callback can't be sent, and mark the callback as
+        failed. If `reports_failure` is false, a failed header task leaves the callback's state unchanged.
         """
         members = get_rows(ChordMember).filter(chord=chord_id)
         try:

@@ -1,4 +1,8 @@
-"""Waits for results, so that neither a transaction nor the caller's own slot holds up the awaited task."""
+"""Prevents deadlocks when code waits for a Celery result, as in `AsyncResult.get()`.
+
+A deadlock is possible if the caller enqueued the task in a transaction that is still open, or if the caller
+occupies the worker slot that the task needs.
+"""
 
 from __future__ import annotations
 
@@ -35,7 +39,7 @@ WAIT_IN_TRANSACTION = (
 
 
 class TimeoutInTransaction(exceptions.TimeoutError, RuntimeError):  # type: ignore[misc]
-    """A wait inside a transaction has ended without a result."""
+    """Waiting for a Celery result inside a transaction timed out, or was refused because it could hang."""
 
 
 def is_uncommitted(task_ids: Sequence[str]) -> bool:
@@ -46,7 +50,7 @@ def is_uncommitted(task_ids: Sequence[str]) -> bool:
 
 
 def keeps_snapshot(using: str) -> bool:
-    """Return whether the caller is in a transaction that doesn't see what others commit."""
+    """Return whether the caller is in a REPEATABLE READ or SERIALIZABLE transaction."""
     return _has_transaction(using) and not integration.fetch("select_read_committed", {}, using)[0][0]
 
 
@@ -66,7 +70,7 @@ class ResultWait:
         self._on_interval = on_interval
         self._is_in_transaction = has_atomic_block()
         self._loan = integration.create_loan()
-        self._lenders = 0  # the worker's runs that wait without a slot, if this is one of them
+        self._lenders = 0  # how many of the worker's runs have lent their slots; 0 unless this one has
 
     def __enter__(self) -> Self:
         return self
@@ -79,9 +83,10 @@ class ResultWait:
         return max(self._deadline - time.monotonic(), 0)
 
     def lend_slot(self) -> None:
-        """Call `on_interval` and, unless the wait has only just begun, offer the caller's slot to other runs.
+        """Let other runs use the waiting task's worker slot, unless the wait has only just begun.
 
-        Pass this to Celery as `on_interval`, so that it is called between polls for the result.
+        Pass this method to Celery as `on_interval`, so that it is called between polls for the result. It
+        also calls the caller's own `on_interval` callback.
         """
         if self._on_interval is not None:
             self._on_interval()
@@ -104,7 +109,10 @@ class ResultWait:
         time.sleep(min(seconds + self._lenders / CONNECTIONS_PER_SECOND, self.seconds_left))
 
     def iterate(self, results: Iterable[T]) -> Iterator[T]:
-        """Yield the results of a group, taking the caller's worker slot back before each one."""
+        """Yield the results of a Celery group as they arrive.
+
+        If the calling task lent its worker slot to other runs while waiting, reclaim it before each yield.
+        """
         with self:
             for each in results:
                 self._take_slot(is_urgent=False)

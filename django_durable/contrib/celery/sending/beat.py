@@ -1,4 +1,7 @@
-"""Turns Celery's `beat_schedule` into schedules. Their runs send the tasks, so routes apply as usual."""
+"""Replaces `celery beat` by declaring a django_durable schedule for each entry of `beat_schedule`.
+
+When a schedule fires, it sends the entry's task through Celery, so task routes apply as usual.
+"""
 
 from __future__ import annotations
 
@@ -154,10 +157,10 @@ def _send_entry(name: str) -> str | None:
 
 
 def _is_crontab_due(entry: ScheduleEntry) -> bool:
-    """Return whether Celery would send this occurrence of a crontab entry.
+    """Return whether a crontab entry whose schedule has just fired should actually send its task.
 
-    The weekday must match as well as the day of the month, and the occurrence must not be later than
-    `beat_cron_starting_deadline` allows. This package's schedules can't express either rule.
+    This applies two rules of Celery's that this package's schedules lack. Both the weekday and the day of the
+    month must match, and the entry must not be more than `beat_cron_starting_deadline` seconds late.
     """
     due_at = (occurrence() or datetime.now(UTC)).astimezone(entry.app.timezone)
     if _has_both_days(entry.schedule) and due_at.isoweekday() % 7 not in entry.schedule.day_of_week:

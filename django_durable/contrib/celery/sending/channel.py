@@ -1,4 +1,4 @@
-"""The transport's channel. It gets each message after Celery's routing and serializers."""
+"""The kombu channel of the PostgreSQL transport. It receives messages once they are routed and serialized."""
 
 from __future__ import annotations
 
@@ -36,7 +36,7 @@ _replies: dict[str, deque[dict[str, Any]]] = {}
 
 @dataclass
 class LazyQueueStatus:
-    """The result of `queue_declare()`, which makes no query until it is read."""
+    """A queue's name, length and number of workers. The counts are queried only when they are accessed."""
 
     queue: str
 
@@ -56,7 +56,10 @@ class LazyQueueStatus:
 
 
 class Channel(virtual.Channel):  # type: ignore[misc]
-    """Enqueues tasks in the caller's transaction. kombu's base class keeps the exchanges and bindings."""
+    """A kombu channel that enqueues each published task as a run, in the caller's transaction.
+
+    Exchanges and bindings are managed in memory by the base class.
+    """
 
     def __init__(self, *args: Any, **kwargs: Any) -> None:
         super().__init__(*args, **kwargs)
@@ -130,8 +133,8 @@ class Channel(virtual.Channel):  # type: ignore[misc]
     def queue_declare(self, queue: str = "", passive: bool = False, **options: Any) -> Any:
         """Return the queue's name, its length and the number of its workers.
 
-        Celery also declares a queue, with all its options, before it sends a task. That must not count the
-        backlog.
+        Celery also calls this before it sends a task. In that case, return a lazy object, so that sending a
+        task doesn't count the runs in the queue.
         """
         status = LazyQueueStatus(queue)
         return status if "nowait" in options and not passive else queue_declare_ok_t(*status)

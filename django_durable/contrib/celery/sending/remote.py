@@ -46,7 +46,7 @@ class Node:
     listed_queues: set[str] = field(default_factory=set)
 
     def build_filter(self, state: str) -> Q:
-        """Return the condition for the runs that are "active", "reserved" or "scheduled" on this node."""
+        """Return a filter for this node's runs in a Celery `state`: "active", "reserved" or "scheduled"."""
         if state == "active":
             return Q(executor__in=[each.id for each in self.executors])
         status = Status.WAITING if state == "reserved" else Status.DELAYED
@@ -113,9 +113,9 @@ def _list_nodes(*more_queues: str) -> list[Node]:
 
 
 def _select_tasks(**filters: Any) -> Iterator[QuerySet[WorkflowStatus]]:
-    """Yield, for each database, a queryset of the Celery tasks' runs that match `filters`.
+    """Yield, for each database, a queryset of the runs that execute Celery tasks and match `filters`.
 
-    Such runs are recognized by their failure handler.
+    A run executes a Celery task if its `on_failure` handler is `report_ending`.
     """
     handler = runs.report_ending.declaration.name
     for alias in control.databases():
@@ -200,7 +200,10 @@ def _query_tasks(node: Node, ids: Any, **_: Any) -> dict[str, tuple[str, dict[st
 
 
 def _list_registered(node: Node, **arguments: Any) -> list[str]:
-    """List the tasks that are registered in this process, because workers don't record their own."""
+    """Answer Celery's `inspect registered` command with the tasks registered in the calling process.
+
+    Workers don't store their lists of tasks in the database, so every node gives the same answer.
+    """
     return list(registered(SimpleNamespace(app=get_app()), **arguments))
 
 
