@@ -1,9 +1,10 @@
 """Base classes for the admin pages, and helpers for permissions, logging and choosing a database.
 
-If there are several databases, the URL of each page and of each form's target names the one to use. A POST
-relies on its URL alone, so nothing that happens in another tab can send it to another database.
+If queues are stored in several databases, every page and form URL has a `database` parameter. A POST uses
+only that parameter, never the session, so switching databases in another browser tab can't affect it.
 
-Permissions apply to all databases alike, and rows with the same primary key share their history entries.
+Permissions and the admin history are not kept per database. Rows in different databases that have the same
+primary key therefore share their history entries.
 """
 
 from __future__ import annotations
@@ -52,7 +53,10 @@ LAST_SHOWN = "durable_database"  # the session key for the database that was las
 
 
 def requested_database(request: HttpRequest) -> str:
-    """Return the database alias from the URL, falling back to the referring page and then the session."""
+    """Return the database alias from the URL, falling back to the referring page and then the session.
+
+    The alias is also saved in the session. Raise Http404 if that database has no queues.
+    """
     known, session = routing.aliases(), getattr(request, "session", {})
     alias = request.GET.get(DATABASE)
     if alias is None:

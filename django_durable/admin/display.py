@@ -131,7 +131,10 @@ def _parts(seconds: int) -> list[str]:
 
 @lru_cache(maxsize=1024)
 def render_name(name: str) -> SafeString:
-    """Let a name wrap after its dots, and within a part that is still too long, between its words."""
+    """Render a dotted name as HTML that can wrap across lines.
+
+    Lines break after a dot if possible, and otherwise between the words of a snake_case or CamelCase part.
+    """
     parts = (
         re.sub("(?<=_)|(?<=[a-z])(?=[A-Z])", "<wbr>", escape(part)) for part in re.split(r"(?<=\.)", name)
     )
@@ -310,7 +313,11 @@ class Links:
         return self.to("queue", queue, page="unpause") if cause == Cause.PAUSED else ""
 
     def build_path(self, model: str, page: str, *keys: object) -> str:
-        """Return the path of a page. Each route is reversed only once, with placeholders for its keys."""
+        """Return the URL path of a model's admin page, with `keys` as the URL's arguments.
+
+        For speed, reverse() is called only once per URL pattern, and the keys are substituted into its
+        result.
+        """
         if (model, page) not in self._routes:
             name = f"admin:{WorkflowStatus._meta.app_label}_{model}_{page}"
             route = reverse(name, args=["\0"] * len(keys), current_app=self.site)
@@ -385,7 +392,10 @@ class ShownReason:
 
 
 class ReasonsOnPage:
-    """Prepares the reasons why runs wait for display, adding links and, if permitted, an unpause button."""
+    """Turns each `Reason` why a run is waiting into a `ShownReason` for a template.
+
+    It adds links to the related admin pages, and an unpause button if `may_pause` is true.
+    """
 
     def __init__(self, links: Links, *, may_pause: bool) -> None:
         self.links = links

@@ -36,7 +36,7 @@ from django_durable.models.limit import (
 )
 from django_durable.registry import workflows
 
-MAX_QUEUED = 100_000  # the maximum number of queued runs among which those of each limit key are counted
+MAX_QUEUED = 100_000  # At most this many queued runs are read to count the backlog of each limit key.
 
 
 class HoldRow(NamedTuple):
@@ -160,7 +160,8 @@ class LimitAdmin(DurableAdmin):
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
         """Set `backlog` (queued runs) and `steps` (waiting steps) on each limit.
 
-        A limit whose key is a pattern shows the usage of its busiest key.
+        For a wildcard limit such as "customer:*", also set `running` and `starts` from the busiest matching
+        key.
         """
         (counts, is_partial), steps = self._count_queued(), count_waiting_steps(self.using, by_limit=True)
         of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)

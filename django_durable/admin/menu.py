@@ -1,4 +1,4 @@
-"""The overview's entry in the admin's menu."""
+"""Adds a link to the overview page to the admin's menu."""
 
 from __future__ import annotations
 

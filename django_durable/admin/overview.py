@@ -119,7 +119,11 @@ class Tick(NamedTuple):
 
 
 class Histogram(NamedTuple):
-    """A bar chart with axes. The first `uncounted` periods were not counted completely."""
+    """The template data for a bar chart of runs over time.
+
+    Counting stops after the newest MAX_CHARTED runs. `uncounted` is how many of the oldest bars are
+    incomplete as a result.
+    """
 
     title: str
     unit: str
@@ -132,7 +136,7 @@ class Histogram(NamedTuple):
 
 
 def overview(request: HttpRequest) -> dict[str, Any]:
-    """Build the page's context from the parts that the user has permission to view."""
+    """Return the template context for the overview page, omitting the sections that the user may not view."""
     links = Links(getattr(request, "current_app", None) or "admin")
     if not may(request, "view_workflowstatus"):
         return {}
@@ -167,7 +171,7 @@ def overview(request: HttpRequest) -> dict[str, Any]:
 
 
 class Overview:
-    """Loads the data for the page in a few statements, regardless of the number of queues."""
+    """Loads the data for the overview page in a few queries, regardless of the number of queues."""
 
     def __init__(self, links: Links, using: str) -> None:
         self.links = links
@@ -264,7 +268,10 @@ class Overview:
         return None in find_refusals("retry", ids, self.using).values()
 
     def draw_charts(self, span: str) -> list[Histogram]:
-        """Count the runs that finished and those that failed, in periods that begin at round times."""
+        """Return the throughput chart and the failures chart for `span`: "hour", "day" or "week".
+
+        The bars are aligned to the clock, so a 30-minute bar starts on the hour or the half hour.
+        """
         period, unit = PERIODS[span]
         size = SPANS[span][0] // period
         midnight = localtime(self.now).replace(hour=0, minute=0, second=0, microsecond=0).astimezone(UTC)

@@ -23,7 +23,10 @@ from django_durable.registry import task_paths, workflows
 
 
 def pauses_view(request: HttpRequest, site: AdminSite) -> HttpResponse:
-    """List the pauses. A POST adds one, or ends the one that the query parameter `resume` names."""
+    """List the paused workflows and tasks, or pause or resume one on POST.
+
+    A POST to `?resume=<name>` resumes that workflow. Any other POST pauses the one named in the form.
+    """
     require(request, "pause_queue")
     discovery.import_available()
     links = Links(site.name)

@@ -103,7 +103,10 @@ class QueueAdmin(DurableAdmin):
         return redirect(back(request, Links(self.admin_site.name).to("queue", queue.pk)))
 
     def switch(self, request: HttpRequest, name: str, queues: QuerySet[Queue]) -> None:
-        """Pause or unpause the queues, show a message and add to each queue's history."""
+        """Pause or unpause the queues, log the change in the admin history, and show a message.
+
+        `name` is "pause" or "unpause".
+        """
         from django_durable import control
 
         verb = control.pause if name == "pause" else control.unpause

@@ -122,7 +122,10 @@ class ScheduleForm(Form):
 
 
 def _action(description: Any, done: str, name: str) -> Any:
-    """Build an admin action that calls the function `name` of `schedules` for each row."""
+    """Build an admin action that calls a function such as `schedules.pause()` on each selected schedule.
+
+    `name` is the function's name, and `done` is the word for the success message, such as "paused".
+    """
 
     @admin.action(description=description, permissions=["change_any"])
     def action(model_admin: Any, request: HttpRequest, rows: QuerySet[Schedule]) -> None:

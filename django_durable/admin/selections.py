@@ -1,6 +1,7 @@
-"""Admin actions that hand any number of selected rows to a workflow.
+"""Admin actions that pass the selected rows, however many there are, to a workflow.
 
-The primary keys are stored as a stream of the run, so a fork copies them and they are deleted with the run.
+The rows' primary keys are stored as StreamEntry rows that belong to the run. They are therefore copied when
+the run is forked, and deleted when it is deleted.
 """
 
 from __future__ import annotations
@@ -96,9 +97,9 @@ def batch_action(
 ) -> Callable[[Any, HttpRequest, QuerySet[Any]], None]:
     """Return an admin action that enqueues `workflow` with the selected rows, and links to the run.
 
-    The workflow gets a `Selection`. Its batches have the class of the list's queryset, so a soft `delete()`
-    stays soft, but none of its filters or annotations. If a deploy renames that class, the run waits until
-    the old name is back.
+    The workflow receives a `Selection`. Each batch of it uses the same QuerySet class as the change list, so
+    custom methods such as a soft `delete()` still apply. The list's filters and annotations are not kept. If
+    a deploy renames that class, the run waits until the old name is restored.
     """
     name = workflow.declaration.name
     title = description or capfirst(name.rpartition(".")[2].replace("_", " "))

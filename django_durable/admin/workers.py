@@ -69,7 +69,7 @@ class ExecutorAdmin(ReadOnlyAdmin):
     def get_search_results(
         self, request: HttpRequest, queryset: QuerySet[Any], search_term: str
     ) -> tuple[QuerySet[Any], bool]:
-        """Search in the process name as the list shows it, and in the queues."""
+        """Annotate workers with `process_name` ("hostname:pid"), so that `search_fields` can include it."""
         process = Concat("hostname", Value(":"), Cast("pid", TextField()), output_field=TextField())
         return super().get_search_results(request, queryset.annotate(process_name=process), search_term)
 
@@ -82,7 +82,10 @@ class ExecutorAdmin(ReadOnlyAdmin):
 
     @admin.display(description=_("running"))
     def running(self, executor: Any) -> SafeString:
-        """Show the number of runs beside the capacity, which workers of earlier releases do not report."""
+        """Show how many runs the worker is executing, such as "3 of 10 slots".
+
+        Workers of earlier releases don't report their slots, so only the count is shown for them.
+        """
         address = Links(self.admin_site.name).runs(executor=executor.pk, status=Status.PENDING)
         link = format_html('<a href="{}">{}</a>', address, executor.runs_now)
         if executor.slots is None:

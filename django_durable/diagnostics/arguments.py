@@ -63,13 +63,13 @@ def is_redacted(stored: Any, workflow: str) -> bool:
 
 
 def redact_arguments(stored: Any, workflow: str) -> list[tuple[str, Any]]:
-    """Return the name and the redacted value of each argument in a run's stored input.
+    """Return a (name, redacted value) pair for each argument in a run's stored input.
 
-    Input that can't be read as a call is returned as one item with an empty name.
+    Input that doesn't consist of `args` and `kwargs` is returned as one pair with an empty name.
 
-    The project's redaction function sees the call as it is stored. If that lacks the names of some arguments,
-    it also sees the call with those names. An argument is shown in full only if it stays unchanged both
-    times.
+    The project's redaction function is first called with the input as it is stored. If the arguments are
+    positional or wrapped in a task message, it is called again with them as keyword arguments. A value is
+    shown in full only if neither call changes it.
     """
     message = _unwrap(stored)
     call = message or _read_plain_call(stored)
@@ -99,7 +99,7 @@ def _read_plain_call(value: Any) -> PlainCall | None:
     if not (isinstance(value, dict) and value.keys() & {"args", "kwargs"}):
         return None
     args, kwargs = value.get("args", []), value.get("kwargs", {})
-    if isinstance(kwargs, dict) and kwargs.get(MARK) == "dict":  # One of the names is the mark itself.
+    if isinstance(kwargs, dict) and kwargs.get(MARK) == "dict":  # A keyword is named "$", like a type tag.
         kwargs = str(kwargs)
     return (
         PlainCall(args, kwargs) if isinstance(args, list | str) and isinstance(kwargs, dict | str) else None
@@ -114,8 +114,9 @@ def _unwrap(stored: Any) -> PlainCall | None:
 def _read_message(result: Any, stored: Any, message: PlainCall) -> PlainCall | None:
     """Return the redacted arguments to display for a task of another library, such as Celery.
 
-    `stored` is the run's input, and `result` is that input after redaction. Return None if `result` is just a
-    string. If it has any other unexpected shape, hide all arguments.
+    `stored` is the run's input, `result` is what the project's redaction function returned for it, and
+    `message` holds the arguments as the library would display them. Return None if the function replaced the
+    input with a string. If it returned anything else unexpected, hide all arguments.
     """
     if isinstance(result, str):
         return None
@@ -137,14 +138,14 @@ def _name(call: PlainCall, workflow: str) -> list[tuple[str, Any]]:
 
 
 def _redact_by_name(call: PlainCall, workflow: str, *, is_message: bool) -> dict[str, Any]:
-    """Pass a call's arguments to the project's redaction function by name; return {name: redacted value}.
+    """Redact a call as if all of its arguments were keyword arguments, and return {name: redacted value}.
 
-    This lets a function that hides keyword arguments also hide those that were passed by position. Positional
-    arguments are left out if the workflow's parameters are unknown.
+    This way, a redaction function that hides `password=...` also hides a password that was passed by
+    position. Positional arguments are left out if the workflow's parameter names are unknown.
     """
     args = call.args if isinstance(call.args, list) and list_parameters(workflow) is not None else []
     named = dict(_name(PlainCall(args, call.kwargs if isinstance(call.kwargs, dict) else {}), workflow))
-    # A function may index the positional arguments, or it may reject a call that passes them twice.
+    # Try with and without `args`: the redaction function may index it, or may reject duplicated arguments.
     for positional in (args, []):
         try:
             result = call_redaction(

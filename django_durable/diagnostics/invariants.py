@@ -45,7 +45,10 @@ def violations(using: str) -> list[Violation]:
 
 
 def unrecovered_runs(using: str) -> list[Violation]:
-    """Check only that the runs of lost workers were recovered. This is cheap enough for a health probe."""
+    """Return the violations of a single invariant: the runs of a lost worker must be recovered in time.
+
+    Unlike `violations()`, this is cheap enough for a health probe.
+    """
     rows = statements.fetch("select_unrecovered_runs", parameters(), using)
     return [Violation("lost_worker", *row) for row in rows]
 

@@ -32,7 +32,7 @@ NOTHING_STOPPED = StoppedBy(queue_ended=False, slots=False, queue=False, partiti
 
 
 class Scope(NamedTuple):
-    """A queue, partition or limit key whose limits are being explained, with its display name and runs."""
+    """The runs that share a set of limits: those of one queue, one queue partition or one limit key."""
 
     name: str
     limits: ScopeLimits
@@ -47,7 +47,10 @@ class FullLimits:
     """
 
     def __init__(self, queue: Queue, runs: Sequence[Any], using: str) -> None:
-        """Count the usage of every limit that applies to these runs, as an idle worker's claim would."""
+        """Load the current usage and remaining capacity of every limit that applies to `runs`.
+
+        The numbers are the ones that an idle worker would see if it tried to claim the runs.
+        """
         self.queue = queue
         self.using = using
         self.limits = queue.as_limits
@@ -184,7 +187,10 @@ class FullLimits:
 
 
 def explain_waiting_steps(ids: Sequence[str], using: str) -> dict[str, list[Reason]]:
-    """Return why steps of these runs wait for their limit keys, with one reason per run and key."""
+    """Return {run id: reasons} for the runs that have a step waiting on a rate-limited or paused limit key.
+
+    Each run gets one reason per key, even if several of its steps wait for that key.
+    """
     waiters = RateWaiter.objects.using(using).filter(workflow_id__in=ids)
     first = list(waiters.order_by("workflow_id", "key", "id").distinct("workflow_id", "key"))
     limits = read_limits({waiter.key for waiter in first}, using) if first else {}

@@ -1,6 +1,7 @@
 """Formats stored arguments, results and errors for display, and validates arguments that a user edited.
 
-JSON is never decoded into objects. What the project's own serializer wrote is converted to JSON first.
+Values are formatted straight from their JSON, without rebuilding the Python objects that they represent.
+Values stored by a project's custom serializer are converted to JSON first.
 """
 
 from __future__ import annotations
@@ -59,7 +60,10 @@ class Payload(NamedTuple):
         return self.size == len(self.beginning)
 
     def decode(self) -> Payload:
-        """Convert the payload to JSON, or to a note that says why that is impossible."""
+        """Return the payload as JSON, converting it if a custom serializer stored it.
+
+        If it can't be converted, the returned Payload holds a message for the user that explains why.
+        """
         if self.serialization == NATIVE:
             return self
         if not self.is_whole:
@@ -138,7 +142,10 @@ def parse_failure(record: str, workflow: str, step: str | None = None) -> Failur
 
 
 class Retries(NamedTuple):
-    """The failed attempts of a step. Records of earlier releases lack its name and `max_attempts`."""
+    """A summary of a step's failed attempts.
+
+    `step` (the step's name) and `max_attempts` may be None, because earlier releases didn't store them.
+    """
 
     step: str | None
     failures: int
@@ -232,10 +239,10 @@ def check_edited(edited: Any, stored: Any) -> None:
 
 
 def _find_special_types(value: Any) -> Iterator[tuple[str, str]]:
-    """Yield (type tag, fixed part) for each serialized object in this JSON that an edit may not introduce.
+    """Yield (type tag, identity) for each serialized object in `value` whose tag isn't in PLAIN_TAGS.
 
-    Those are the objects whose tag is not in PLAIN_TAGS. The fixed part is what a user who edits a run's
-    arguments must not change, such as a dataclass's import path.
+    The identity is the part of the object that users may not edit, such as a dataclass's import path.
+    `check_edited()` compares these pairs before and after an edit.
     """
     waiting = [value]
     while waiting:

@@ -58,11 +58,13 @@ class Cause(StrEnum):
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class Reason:
-    """One reason why a run is not running, as a sentence and as separate fields.
+    """One reason why a run is waiting. `text` states it as a sentence, and the other fields hold details.
 
-    `todo` says what a person has to do. Otherwise the wait can end by itself, at `until` if that is known.
-    `holders` are the ids of the runs that hold the limit, oldest first. `runs` are the ids of the runs that
-    this one waits for, and `because` says why the first of them is waiting.
+    If the run can't continue without manual action, `todo` says what to do. Otherwise, `until` is when the
+    wait ends, if that is known.
+
+    `holders` lists the ids of the runs that use up a concurrency limit, oldest first. `runs` lists the ids of
+    the runs that this one waits for, and `because` says why the first of those is waiting.
     """
 
     cause: Cause
@@ -138,7 +140,7 @@ def format_rate(count: int, period: timedelta) -> str:
 
 
 def format_error_type(path: str | None) -> str:
-    """Return the class name in the path of an exception."""
+    """Return the class name from an exception's import path, such as "Declined" for "shop:Declined"."""
     return (path or "").rpartition(":")[2].rpartition(".")[2]
 
 

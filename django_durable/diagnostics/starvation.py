@@ -1,4 +1,4 @@
-"""Warns of a deadlock in which runs fill a concurrency limit while they wait for children under it."""
+"""Warns about deadlocks in which parent runs hold all the concurrency slots that their children need."""
 
 from __future__ import annotations
 
@@ -17,14 +17,18 @@ _logged: set[tuple[str, str]] = set()  # the (database, limit) pairs that were a
 
 
 def warn_about_starvation(run: Run, awaited: Sequence[str], using: str) -> None:
-    """Warn, once per limit, if a run holds a slot of a limit while it waits for runs that need one."""
+    """Log a warning if `run` could deadlock by waiting for the runs in `awaited`.
+
+    That can happen if they share a concurrency limit, and `run` keeps its slot while it waits. A process
+    reports each limit only once.
+    """
     if awaited:
         _warn_about_queue(run.queue, awaited, using)
         _warn_about_limit(run, awaited, using)
 
 
 def _warn_about_limit(run: Run, awaited: Sequence[str], using: str) -> None:
-    """Warn if waiting runs, including this one, fill a key's limit, so that none can continue."""
+    """Log a warning if an awaited run can't start because waiting runs hold all slots of its limit key."""
     if run.limit_key is None or (using, f"limit {run.limit_key}") in _logged:
         return
     same_key = WorkflowStatus.objects.using(using).filter(unindexed(limit_key=run.limit_key), pk__in=awaited)
@@ -64,6 +68,9 @@ def _warn_about_queue(queue: str, awaited: Sequence[str], using: str) -> None:
 
 @lru_cache(maxsize=1000)
 def _get_concurrency_with_waiting(queue: str, using: str) -> int | None:
-    """Return the queue's concurrency if waiting runs count toward it. The first result is cached."""
+    """Return the queue's concurrency limit, or None if it has none or suspended runs don't count toward it.
+
+    The result is cached, so later changes to the queue are not seen.
+    """
     counting = Queue.objects.using(using).filter(pk=queue, waiting_holds_slot=True)
     return counting.values_list("concurrency", flat=True).first()

@@ -27,7 +27,6 @@ MAX_EXPLAINED = 25  # the maximum number of queues whose first run is explained
 
 HOUR = timedelta(hours=1)
 
-# Labels select some of the runs of one or more statuses.
 # The table's constraints guarantee these conditions for each status. Adding them to a query lets PostgreSQL
 # use a small partial index. The failure statuses have their own index.
 INDEX_HINTS = {
@@ -88,7 +87,10 @@ def count_statuses(using: str, most: int) -> dict[str, Tally]:
 
 
 def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
-    """Count up to `most` runs that wait for an approval, and the workers that were lost in the last hour."""
+    """Return (number of runs waiting for approval, number of workers lost in the last hour).
+
+    Counting the runs stops at `most`.
+    """
     topics = {"topic": APPROVAL_TOPIC, "after_topic": APPROVAL_TOPIC + statements.LAST_LETTER}
     params = {**topics, "event": APPROVAL_EVENT, "most": most}
     ((runs, workers),) = statements.fetch("select_attention_counts", params, using)
@@ -96,7 +98,7 @@ def count_approvals_and_lost_workers(using: str, most: int) -> tuple[int, int]:
 
 
 class QueueAtWork(NamedTuple):
-    """How many runs of a queue are waiting and running, and for how long the oldest has waited.
+    """How many runs of a queue are queued (`waiting`) and running, and how long the oldest has waited.
 
     `first` is the id of its next run, and `oldest` is the id of the run that has waited longest. A run of a
     paused workflow is never the oldest, and is the first only if no other run is queued.
@@ -116,9 +118,9 @@ class QueueAtWork(NamedTuple):
 def queues_at_work(
     using: str, most: int = MAX_COUNTED, *, queues: int = MAX_QUEUES, names: list[str] | None = None
 ) -> list[QueueAtWork]:
-    """Return the counts of waiting and running runs for each queue, capped at `most`.
+    """Return a QueueAtWork for each queue, with its counts of queued and running runs.
 
-    This covers the queues in `names`, or else as many queues as `queues` allows.
+    Each count stops at `most`. `names` selects specific queues, and `queues` is the maximum number to return.
     """
     from django_durable.models.pause import list_paused_names, read_pauses
 
@@ -141,14 +143,21 @@ class FailureGroup(NamedTuple):
 
 
 class FailureSummary(NamedTuple):
-    """Groups of similar failures, the latest first, and the number of failures per queue name."""
+    """A summary of recently failed runs.
+
+    `groups` has an entry for each workflow and error, latest first. `in_queue` maps each queue's name to its
+    number of failures.
+    """
 
     groups: list[FailureGroup]
     in_queue: dict[str, int]
 
 
 def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureSummary:
-    """Group the failed runs of the last `within` by workflow and error, reading at most the newest `most`."""
+    """Summarize the runs that failed recently, grouped by workflow and error.
+
+    `within` is how far to look back, and `most` is the maximum number of runs to read, newest first.
+    """
     params = {"seconds": within.total_seconds(), "most": most}
     rows = statements.fetch("select_recent_failures", params, using)
     return FailureSummary(
@@ -158,18 +167,21 @@ def recent_failures(using: str, most: int, within: timedelta = HOUR) -> FailureS
 
 
 def list_failure_causes(using: str, most: int) -> list[str]:
-    """Return the class names of the errors that made runs fail."""
+    """Return up to `most` distinct class names of the exceptions that caused runs to fail."""
     return [cause for (cause,) in statements.fetch("select_failure_causes", {"most": most}, using)]
 
 
 def select_last_outcome(column: str) -> Subquery:
-    """Build a subquery for a schedule, which selects a column of its newest finished run."""
+    """Build a subquery that annotates each schedule with `column` from its newest finished run."""
     finished = WorkflowStatus.objects.filter(schedule_name=OuterRef("pk"), completed_at__isnull=False)
     return Subquery(finished.order_by("-created_at", "-id").values(column)[:1])
 
 
 def explain_queues(queues: Sequence[QueueAtWork], workers: AbleWorkers) -> dict[str, tuple[Reason, ...]]:
-    """Return why the first run of each queue is waiting, by queue name. Idle queues are left out."""
+    """Return {queue name: reasons why its next run hasn't started}.
+
+    Only the first MAX_EXPLAINED queues that have queued runs are included.
+    """
     from django_durable.diagnostics.waiting import reasons_in_brief
 
     firsts = [(queue.name, queue.first) for queue in queues if queue.first][:MAX_EXPLAINED]

@@ -63,8 +63,8 @@ EXPLAINING_FIELDS = (
 def _is_deferred_for_code(run: Any) -> bool:
     """Return whether a worker delayed the run because its workflow's code was missing or incompatible.
 
-    Such a run is recognized by having kept its queue position, and by an error that doesn't come from a
-    failed attempt.
+    No flag records this. Such a run still has its queue position (`seq`), and has a stored error that doesn't
+    come from a failed attempt.
     """
     if run.seq is None or not run.error:
         return False
@@ -72,9 +72,9 @@ def _is_deferred_for_code(run: Any) -> bool:
 
 
 def _is_skipped(run: Any, workers: AbleWorkers) -> bool:
-    """Return whether a worker that is still alive gave this run back because it doesn't know its workflow.
+    """Return whether a live worker returned this run to the queue because it lacks the workflow's code.
 
-    After many such runs, that worker stops claiming the workflow, so they stay queued.
+    After returning many runs of a workflow, a worker stops claiming them, so they stay queued.
     """
     is_unknown = bool(run.error) and format_error_type(summary(run.error).type) == UnknownWorkflow.__name__
     return is_unknown and not run.attempt and workers.registered.get(run.last_executor) in workers.alive
@@ -120,7 +120,10 @@ def is_held(run: Any) -> bool:
 
 
 def why_held(run: Any, using: str) -> Reason:
-    """Explain which earlier run with the same key has to stop before this one can start."""
+    """Return the `Reason` for a run that is waiting for its turn, naming the run that goes first.
+
+    This applies to runs that share a key and must execute one at a time.
+    """
     places = Turn.objects.using(using).exclude(state="left")
     key = Turn.objects.filter(workflow_id=run.pk).order_by("-position").values("key")[:1]
     first = places.filter(key=key).order_by("state", "position").values_list("workflow_id", flat=True).first()
@@ -179,9 +182,9 @@ def why_suspended(run: Any, using: str) -> Reason:
 
 
 def _add_cursor(sleep: Reason, run: Any, using: str) -> Reason:
-    """Return `sleep`, the explanation of a sleeping run, with the progress of its in_batches() loop added.
+    """Return the reason `sleep` with batch progress added, if the run is pausing inside in_batches().
 
-    Return it unchanged unless the run is pausing between two batches.
+    For any other kind of sleep, return the reason unchanged.
     """
     records = StepOutput.objects.using(using).filter(workflow_id=run.pk, name__startswith=CURSOR)
     outcome = StepOutput.objects.filter(workflow_id=run.pk, step=OuterRef("step") + 1)
@@ -204,7 +207,7 @@ def has_missed_heartbeats(worker: Any, now: datetime) -> bool:
 
 
 def check_worker(run: Any, workers: AbleWorkers) -> Reason | None:
-    """Return a reason if the run's worker is gone or has missed its heartbeats, else None."""
+    """Return a `Reason` if the run's worker is gone or has missed its heartbeats, otherwise None."""
     worker = workers.registered.get(run.executor_id)
     if worker is None:
         text, since, until = _("Its worker no longer exists."), None, None
@@ -302,7 +305,10 @@ def reasons_in_brief(
 
 
 def _next_to_start(queue: str, paused: Sequence[str], using: str) -> list[str]:
-    """Return the ids that a worker with many free slots would claim now, without taking any."""
+    """Return the ids of the runs that an idle worker would claim from the queue now.
+
+    Nothing is actually claimed.
+    """
     ready = replace(IDLE_WORKER, paused=tuple(paused)).ready
     found = statements.fetch("select_queues_with_work", {"queues": [queue], **ready}, using)
     if not found or (limits := QueueLimits(*found[0][1:])).paused:
@@ -355,12 +361,12 @@ class WhyWaiting:
 
     @cached_property
     def retries(self) -> dict[str, str | None]:
-        """The latest retry record of each run that is retrying a step, by the id of the run."""
+        """Map the id of each run that is retrying a step to the latest JSON record of its failed attempts."""
         return dict(statements.fetch("select_open_retries", {"ids": text_array(self._begun)}, self.using))
 
     @cached_property
     def waiting_steps(self) -> dict[str, list[Reason]]:
-        """Why steps wait for their limit keys, by the id of the run."""
+        """Map run ids to the reasons why their steps are waiting on a rate-limited or paused limit key."""
         return explain_waiting_steps(self._begun, self.using)
 
     def _explain_steps(self, run: Any) -> list[Reason]:
@@ -397,7 +403,7 @@ class WhyWaiting:
                 yield wait
 
     def _obstacles(self, run: Any) -> Iterator[Reason]:
-        """Yield the reasons that need a person: a missing or paused queue, or no suitable worker."""
+        """Yield a `Reason` if the run's queue is missing or paused, and one if no worker can claim it."""
         queue = self.queues.get(run.queue)
         if queue is None:
             text = _("Queue '%(queue)s' does not exist.") % {"queue": run.queue}
@@ -437,7 +443,7 @@ class WhyWaiting:
     def _position(self, run: Any, *, is_held: bool) -> Iterator[Reason]:
         """Yield a `Reason` that says how many runs are queued ahead of this one, or that it starts next.
 
-        With `is_held`, something else blocks the run, so it is never reported as starting next.
+        Pass `is_held=True` if the run is blocked, for example by a limit, so that it isn't reported as next.
         """
         paused = list_paused_names(self.pauses)
         if not is_held and run.pk in _next_to_start(run.queue, paused, self.using):
@@ -466,9 +472,10 @@ class WhyWaiting:
         return Reason(cause=Cause.NEXT, text=text % words, queue=run.queue, used=count)
 
     def _add_cause(self, wait: Reason) -> Reason:
-        """Extend `wait`, a reason that says a run waits for other runs, with why one of those is waiting.
+        """Return the reason `wait`, extended with why an awaited run is itself waiting.
 
-        The oldest awaited run that is itself waiting is used. Return `wait` unchanged if there is none.
+        For example, a parent may wait for a child whose queue is paused. The oldest waiting run in
+        `wait.runs` is used. If there is none, return `wait` unchanged.
         """
         if not wait.runs or self.in_brief or self.depth >= DEEPEST:
             return wait
@@ -481,7 +488,10 @@ class WhyWaiting:
 
 
 def count_stranded_runs(queue: str, using: str) -> Counter[str]:
-    """Count, by version, the suspended runs that hold a slot of a limit but that no worker can continue."""
+    """Return {app version: count} for the queue's suspended runs whose version has no live worker.
+
+    Only runs that still occupy a concurrency slot are counted.
+    """
     waiting = WorkflowStatus.objects.using(using).filter(
         queue=queue, status=Status.WAITING, claim_seq__isnull=False, app_version__isnull=False
     )

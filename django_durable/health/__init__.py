@@ -15,13 +15,14 @@ from django_durable.health.survey import Problem, Severity, Survey
 def problems(
     max_age: timedelta | float | None = None, app_version: str | None = None, *, deep: bool = False
 ) -> list[str]:
-    """Return the problems that stop work, such as no live worker, an unserved queue or a missing trigger.
+    """Return a message for each problem that stops work, such as a queue with no worker.
 
-    With `max_age`, runs, timeouts and schedules must not be later than that. With `app_version`, all workers
-    must have that version, as they do once a deploy has finished. With `deep`, also report the single runs
-    that need a person, such as a failed undo, and check the invariants, which scans entire tables.
+    If `max_age` is given, also report runs, timeouts and schedules that are overdue by more than that. If
+    `app_version` is given, report workers of any other version, which shows whether a deploy has finished. If
+    `deep` is true, also report individual runs that need attention, such as a failed undo, and check the
+    consistency of the stored data, which scans entire tables.
 
-    If there are several databases, check them all and name the database in each problem.
+    If there are several databases, check them all and name the database in each message.
     """
     if not isinstance(max_age, timedelta):
         max_age = check_optional_duration("max_age", max_age)

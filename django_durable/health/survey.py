@@ -60,11 +60,11 @@ UNFINISHED = (Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED)
 
 
 class Severity(IntEnum):
-    """Determines which health checks a problem fails."""
+    """How serious a problem is, which determines whether it makes the health check fail."""
 
-    NOTICE = 0  # None. Someone has asked for it, or the workers deal with it.
-    STUCK = 1  # The deep check. Some work waits for a person, but the rest goes on.
-    OUTAGE = 2  # All of them.
+    NOTICE = 0  # Never fails the check. The state is intentional, or the workers will resolve it.
+    STUCK = 1  # Fails only the deep check. Some runs need manual action, but the rest continue.
+    OUTAGE = 2  # Always fails the check.
 
 
 @dataclass(frozen=True, slots=True)
@@ -89,10 +89,10 @@ class Problem:
 
 
 class Survey:
-    """Examines one database. Its cost doesn't grow with the number of runs, unless it is `deep`
-    or a workflow is paused.
+    """Runs the health checks against one database.
 
-    Anything that has been late for longer than `max_age` counts as an outage.
+    Work that is overdue by more than `max_age` counts as an outage. The queries read a bounded number of
+    runs, unless `deep` is true or a workflow is paused.
     """
 
     def __init__(
@@ -119,7 +119,7 @@ class Survey:
 
     @cached_property
     def reasons(self) -> dict[str, tuple[Reason, ...]]:
-        """Why the first run of each queue is waiting, by queue name."""
+        """Map each queue's name to the reasons why its next run hasn't started."""
         return explain_queues(self._busy_queues, self.workers)
 
     @cached_property
@@ -143,10 +143,10 @@ class Survey:
         return runs
 
     def find_problems(self, app_version: str | None = None, *, expects_worker: bool = False) -> list[Problem]:
-        """Return all problems, the most severe first.
+        """Run every check and return the problems found, the most severe first.
 
-        With `app_version`, workers of other versions are a problem. With `expects_worker`, so is the lack of
-        a worker while there is nothing to do.
+        If `app_version` is given, also report workers that run a different version. If `expects_worker` is
+        true, report that no worker is alive even when there are no unfinished runs.
         """
         found = [
             *self._find_missing_triggers(),
@@ -181,7 +181,10 @@ class Survey:
             yield Problem("trigger", Severity.OUTAGE, text, todo)
 
     def _find_missing_workers(self, *, is_expected: bool) -> Iterator[Problem]:
-        """Yield a single outage if no worker is alive, provided that runs are unfinished or `is_expected`."""
+        """Report an outage if no worker is alive.
+
+        If there are no unfinished runs, report it only if `is_expected` is true.
+        """
         status = next((status for status in UNFINISHED if self.counts[status].number), None)
         if self.workers.alive or not (status or is_expected):
             return
@@ -232,7 +235,11 @@ class Survey:
         return [replace(each, runs=counts[each.queue]) for each in found if each.queue in counts]
 
     def _examine(self, queue: QueueAtWork) -> Iterator[Problem]:
-        """Yield a queue's problems: a blocked first run, no worker, or a wait longer than `max_age`."""
+        """Yield the health problems of one queue.
+
+        Check whether its next run needs manual action, whether any worker serves it, and whether a run has
+        been queued for longer than `max_age`.
+        """
         reasons = [
             reason
             for reason in self.reasons.get(queue.name, ())
@@ -256,7 +263,7 @@ class Survey:
             yield Problem("backlog", Severity.OUTAGE, text, todo, queue=queue.name)
 
     def _find_overdue_runs(self) -> Iterator[Problem]:
-        """Report delayed and suspended runs that are due, but that no worker can or does pick up."""
+        """Report delayed and suspended runs that are past their wake-up time but haven't been picked up."""
         params = {"most": self.most, "paused": list_paused_names(self._pauses) or None}
         rows = statements.fetch("select_overdue_runs", params, self.using)
         rows = heapq.nlargest(MAX_EXPLAINED, rows, key=itemgetter(2))
@@ -276,10 +283,9 @@ class Survey:
             yield Problem("overdue", severity, text, todo, queue=queue, run=run)
 
     def _find_overdue_timeouts(self) -> Iterator[Problem]:
-        """Report runs that should have timed out by now, but haven't.
+        """Report runs that should have timed out or expired by now, but haven't.
 
-        Only two are reported: the one furthest past `deadline`, and the unstarted one furthest past
-        `expires_at`.
+        Only the most overdue run is reported for each of `deadline` and `expires_at`.
         """
         unfinished = self._runs.filter(status__in=sorted(UNFINISHED))
         unstarted = self._runs.filter(status__in=[Status.DELAYED, Status.ENQUEUED])
@@ -410,7 +416,10 @@ class Survey:
             yield Problem("clock", Severity.OUTAGE, text, _("check that a worker is running."))
 
     def _find_future_timers(self) -> Iterator[Problem]:
-        """With `deep`, report runs that began to wait before the clock was set back, and so may wake late."""
+        """Report sleeping or delayed runs that may wake late because the database's clock was set back.
+
+        This is checked only if `deep` is true.
+        """
         if not self.deep:
             return
         is_asleep = Q(status=Status.WAITING, wake_at__gt=Now())
@@ -452,7 +461,11 @@ def _sort(problems: list[Problem]) -> list[Problem]:
 
 
 def _measure_overdue(row: Any) -> timedelta:
-    """Return how late a schedule is. A new, edited or resumed one has no `next_at` until a worker sees it."""
+    """Return how long ago the schedule should have started its next run.
+
+    A new, edited or resumed schedule has no `next_at` until a worker processes it, so in that case the due
+    time is computed here.
+    """
     try:
         due = row.next_at or row.times.after(
             aware(max(row.starts_after, row.last_fired_at or row.starts_after))

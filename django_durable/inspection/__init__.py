@@ -1,1 +1,1 @@
-"""Looks at runs from outside: finds them, reads their history for display, and replays them in dry runs."""
+"""Tools for inspecting runs: searching for them, reading their history and replaying them as a dry run."""

@@ -61,7 +61,10 @@ class Divergence(NamedTuple):
 
 
 class Findings(NamedTuple):
-    """The result of checking one run: why the code doesn't fit it ("" if it does), and any warnings."""
+    """The result of checking whether the current code can continue a run.
+
+    `cause` describes the incompatibility, or is "" if there is none.
+    """
 
     cause: str = ""
     warnings: tuple[str, ...] = ()
@@ -123,9 +126,10 @@ def _format_error(error: BaseException, row: WorkflowStatus) -> str:
 
 
 class RejectedWrites:
-    """Notes the SQL writes that a workflow attempts in a read-only dry run, even if it catches the error.
+    """Records the SQL writes that the database rejects during a read-only dry run.
 
-    `statements` holds the first three words of each.
+    This detects a write even if the workflow catches the error. `statements` holds the first three words of
+    each rejected statement.
     """
 
     def __init__(self) -> None:
@@ -175,9 +179,9 @@ class Replay:
 
 
 class ReplayContext(WorkflowContext):
-    """The context of a dry run, which replays recorded calls and stops at the first unrecorded one.
+    """The workflow context for a dry run. It replays recorded calls and stops at the first new call.
 
-    An async workflow ends once each of its branches has reached an unrecorded call.
+    In an async workflow, each asyncio task continues until it reaches a new call of its own.
     """
 
     is_dry_run = True
@@ -243,9 +247,10 @@ def replay(workflow_id: str, using: str) -> Replay:
 
 
 def replay_all(runs: QuerySet[WorkflowStatus]) -> Iterator[tuple[WorkflowStatus, Findings]]:
-    """Check these unfinished runs against the current code, and yield each with its `Findings`.
+    """Check these unfinished runs against the current code, and yield (run, Findings) for each.
 
-    This code never executes a run of another app version, so only its undos and failure handler are checked.
+    A run that is bound to another app version won't be executed by the current code, so only its undo
+    functions and failure handler are checked.
     """
     is_known = cache(workflows.knows)  # Looking for an unknown name is slow.
     calls = StepOutput.objects.filter(workflow_id=OuterRef("pk"), step__gt=0)
@@ -264,7 +269,7 @@ def _check_run(row: Any, is_known: Callable[[str], bool], using: str) -> Finding
             return Findings(_check_follow_ups(row, using))
         if not is_known(row.name):
             return Findings("no workflow has this name")
-        # A body is called only if it has something to replay. A task without steps would do all its work.
+        # Call the function only if there are calls to replay. A task without steps would really execute.
         has_history = row.has_steps if find_task(row.name) else row.has_calls
         if has_history or row.status == Status.WAITING:
             found = replay(row.id, using)
@@ -293,7 +298,10 @@ def _decoding_as(row: WorkflowStatus) -> Iterator[None]:
 
 
 def _check_arguments(row: WorkflowStatus, using: str) -> str:
-    """Return why this code can't use the run's arguments or find its rows, or else an empty string."""
+    """Check that the current code accepts the run's stored arguments. Return an error message, or "".
+
+    The arguments must fit the workflow's signature, and the models that the run refers to must still exist.
+    """
     try:
         with _decoding_as(row):
             args, kwargs = decode_arguments(
@@ -314,12 +322,15 @@ def _check_arguments(row: WorkflowStatus, using: str) -> str:
 
 
 def _check_follow_ups(row: WorkflowStatus, using: str) -> str:
-    """Return why this code couldn't undo the run or handle its failure, or else an empty string."""
+    """Check that the current code can call the run's undo functions and its failure handler.
+
+    Return an error message, or "" if it can.
+    """
     return _check_undos(row, using) or _check_handler(row.headers, Handle(row.id, using))
 
 
 def _check_undos(row: WorkflowStatus, using: str) -> str:
-    """Return why this code can't load the run's stored undo calls, or "" if it can.
+    """Check that the current code can load the run's stored undo calls. Return an error message, or "".
 
     For a run that undoes another, check the undo calls of that other run.
     """
@@ -333,17 +344,17 @@ def _check_undos(row: WorkflowStatus, using: str) -> str:
 
 
 def _check_messages(row: WorkflowStatus, using: str) -> str:
-    """Return why the run couldn't receive the messages in its mailbox, or else an empty string."""
+    """Check that the current code can decode the run's unread messages. Return an error message, or ""."""
     unread = Message.objects.using(using).filter(workflow_id=row.id, consumed_step=None)
     payloads = unread.exclude(topic=DROPPED_ARGUMENTS).values_list("payload", "serialization")
     return _check_loading(row, [partial(serializer.decode, *payload) for payload in payloads])
 
 
 def _check_loading(row: WorkflowStatus, loaders: list[Callable[[], object]]) -> str:
-    """Call the `loaders`, which decode the run's stored data, and return "" if this code can read it all.
+    """Call each function in `loaders` to check that the current code can decode the run's stored data.
 
-    Otherwise, describe the first error that is due to changed code, such as a removed model. References to
-    deleted rows are ignored.
+    Return a message for the first error caused by a code change, such as a removed model, or "" if there is
+    none. References to deleted rows are ignored.
     """
     for load in loaders:
         with _decoding_as(row):
@@ -370,7 +381,7 @@ def _describe_deploy_error(error: BaseException) -> str:
 
 
 def _check_handler(headers: dict[str, Any], run: Handle) -> str:
-    """Return why the `on_failure` workflow named in a run's headers can't be called, or "" if all is well.
+    """Check that the `on_failure` workflow in a run's headers can be called. Return an error message, or "".
 
     If that workflow has an `on_failure` handler of its own, check that too.
     """

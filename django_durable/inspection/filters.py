@@ -1,4 +1,4 @@
-"""Finds and counts runs by status, name, queue, time, attributes and the rows that they are about."""
+"""Finds and counts runs by status, name, queue, time, attributes and related model instances."""
 
 from __future__ import annotations
 
@@ -116,7 +116,7 @@ def build_filters(filters: object, given: Mapping[str, Any]) -> Filters:
 
 
 def parse_status(name: str) -> str:
-    """Return the status or label that has this value or name, such as "ERROR", "failed" or "Timed out"."""
+    """Convert a name such as "ERROR", "failed" or "Timed out" to a status value, or raise InvalidOption."""
     if name in set(Status):
         return name
     if (status := find_status(name)) is None:
@@ -165,7 +165,10 @@ def find(filters: Filters, using: str) -> list[WorkflowStatus]:
 
 
 def count(filters: Filters, by: tuple[str, ...], using: str) -> Counts:
-    """Count runs per group. A key is a value if `by` has one column, and a tuple if it has several."""
+    """Return the number of matching runs, grouped by the columns in `by`.
+
+    The dict's keys are plain values when grouping by one column, and tuples when grouping by several.
+    """
     if not by:
         raise InvalidOption(f"specify what to count by: one or more of {', '.join(GROUPS)}")
     for column in by:

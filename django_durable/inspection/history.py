@@ -1,8 +1,10 @@
-"""Works out what a run did, and when, from the records that the engine keeps for replays.
+"""Reconstructs what a run did, and when, from the records that the engine keeps for replays.
 
-The records do not map one to one to calls. A child has one record for its start and one for its result, a
-wait may have a timer, and a step keeps its failed attempts under its negated number. A sleep is recorded when
-it begins and any other wait when it ends, so neither has its length in the columns of its record.
+One call can have several records. A child run has one for its start and one for its result, and a wait may
+have an extra one for its timeout. The failed attempts of step N are stored under the step number -N.
+
+A sleep is recorded when it begins, and any other wait when it ends. Their durations therefore can't be read
+from the timestamps of their records.
 """
 
 from __future__ import annotations
@@ -136,10 +138,10 @@ class Record(NamedTuple):
 
 @dataclass(slots=True, kw_only=True)
 class RunCall:
-    """One call that the workflow made. `end` is None if it never finished or is still in progress.
+    """A step, sleep, wait or child run in a run's history. `end` is None if it hasn't finished.
 
-    `record` holds its outcome, which for a child is the record of its result. `name` is the recorded name,
-    and is RETRIES for a step that has only failed attempts so far. A step in its first attempt has no record.
+    `record` is the stored outcome; for a child run, it is the record of the child's result. An unfinished
+    step has no `record`, and if it is being retried, its `name` is the placeholder RETRIES.
     """
 
     number: int
@@ -169,10 +171,11 @@ class RunCall:
 
 
 class Durations(NamedTuple):
-    """How a run has spent its time. `working` and `waiting` are None if its history is too long to read.
+    """How long a run has spent queued, working and waiting.
 
-    `unknown` covers the time before its last continue_as_new(), from its last record to a cancellation, and
-    from the last sign of life of a lost worker to the recovery.
+    `working` and `waiting` are None if the history is too long to load. `unknown` is the time that no record
+    accounts for: before the last continue_as_new(), between the last record and a cancellation, and between
+    the loss of a worker and the run's recovery.
     """
 
     queued: timedelta | None
@@ -283,9 +286,9 @@ class History:
                 self._periods.append(Period(begin, self.end, State.WORKING))
 
     def _find_silence(self, heartbeat_at: datetime | None, end: datetime) -> Period:
-        """Return the period before `end` in which the worker gave no sign of life.
+        """Return the period from the worker's last known activity until `end`, with the state UNKNOWN.
 
-        It begins at the last heartbeat, claim or recorded step.
+        A heartbeat, a claim of the run and a recorded step all count as activity.
         """
         signs = [heartbeat_at or end, *self._claims, *(record.completed_at for record in self.records)]
         return Period(max((sign for sign in signs if sign < end), default=end), end, State.UNKNOWN)
@@ -353,9 +356,9 @@ class History:
         return call
 
     def _add_batches(self, cursor: Record) -> None:
-        """Add a call of in_batches() to the history.
+        """Add an in_batches() loop to `self.calls`, given the record of its progress.
 
-        The duration of its record counts as work, and the rest of the call's time as waiting.
+        The time between the record's `started_at` and `completed_at` counts as work, and the rest as waiting.
         """
         begin, end = self._find_first_attempt(cursor), cursor.completed_at
         call = RunCall(number=cursor.step, name=cursor.name, begin=begin, end=end, record=cursor)
@@ -563,7 +566,7 @@ def describe_call(name: str) -> tuple[str, str]:
 
 
 def parse_cursor(output: Payload | None) -> Cursor | None:
-    """Return how far an `in_batches()` call has got, from its stored output, or None if it is unreadable."""
+    """Parse the stored progress of an `in_batches()` call into a Cursor. Return None if it is invalid."""
     state = output.parse() if output else None
     return Cursor(**state) if isinstance(state, dict) and state.keys() == set(Cursor._fields) else None
 

@@ -114,7 +114,7 @@ def _parse_clock(text: str) -> time | None:
 
 
 def parse_statuses(text: str) -> list[str]:
-    """Parse one or more statuses or labels, separated by commas."""
+    """Parse a comma-separated list of status names, such as "failed,timed-out"."""
     known, found = STATUSES | OTHER_STATUS_NAMES, []
     for name in text.split(","):
         if (status := find_status(name, known)) is None:
@@ -204,10 +204,11 @@ def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
 
 
 class SelectedRuns:
-    """The runs that a subcommand such as `durable_runs cancel` acts on, and how many it would change or skip.
+    """The runs selected on the command line for a subcommand such as `durable_runs cancel`.
 
-    The selection is fixed at the start, so it never includes runs that the subcommand itself creates. Raises
-    CommandError unless the command line has either ids or filters, but not both.
+    It also counts how many runs would be changed or skipped. The selection is fixed at the start, so it never
+    includes runs that the subcommand itself creates. The user must give either ids or filters; giving both or
+    neither raises CommandError.
     """
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:

@@ -104,7 +104,10 @@ def _put_django_options_first(arguments: Sequence[str]) -> list[str]:
 
 
 class EscapedOutput(OutputWrapper):
-    """Escapes control characters, which stored text may contain. Colours and `ending` are not escaped."""
+    """A wrapper for stdout or stderr that escapes control characters, which stored data may contain.
+
+    Colour codes added by `style_func` and the `ending` argument are written unescaped.
+    """
 
     def __init__(self, output: OutputWrapper) -> None:
         super().__init__(compat.get_stream(output), output.ending)
@@ -145,7 +148,10 @@ class DurableCommand(BaseCommand):
         return self._has_terminal and bool(options["interactive"])
 
     def confirm(self, question: str, options: dict[str, Any]) -> None:
-        """Ask a person at a terminal, and raise CommandError unless the answer is yes."""
+        """Ask the user for confirmation, and raise CommandError unless the answer is yes.
+
+        Do nothing if there is no terminal, or if --noinput was given.
+        """
         if not self.can_ask(options):
             return
         try:

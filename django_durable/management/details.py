@@ -162,7 +162,7 @@ def _format_occurrence(stored: Any) -> str | None:
 
 
 def _read_retries(history: History) -> dict[int, Retries]:
-    """Return the failed attempts of each step that has no outcome yet, by its number."""
+    """Return {step number: its failed attempts} for the steps that are still being retried."""
     numbers = [-call.number for call in history.calls[-MAX_STEPS:] if call.name == RETRIES]
     records = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=numbers)
     return {

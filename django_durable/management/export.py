@@ -88,9 +88,11 @@ def read_document(path: str) -> dict[str, Any]:
 
 
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
-    """Insert an exported run atomically. An unfinished run is imported as cancelled and can be resumed.
+    """Import an exported run and its history in one transaction, and return the new row.
 
-    If it has steps to undo, it is quarantined instead, because a cancelled run would count as undone.
+    An unfinished run is imported as cancelled, so it doesn't execute until someone resumes it. If it has
+    steps that can be undone, it is imported as quarantined instead, because cancelling implies that they were
+    undone.
     """
     document = {"undos": [], **document}  # Older releases don't export them.
     try:

@@ -29,7 +29,10 @@ __all__ = [
 
 
 def __getattr__(name: str) -> Any:
-    """Import the functions lazily, because the models may not be loaded when a schedule is declared."""
+    """Import `set()`, `pause()` and the other management functions on first use.
+
+    They need the models, which may not be loaded yet when a project imports `@schedule`.
+    """
     if name not in __all__:
         raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
     rows = import_module("django_durable.schedules.management")

@@ -32,7 +32,10 @@ class Schedulable(Protocol):
 
 
 class Source(Protocol):
-    """Identifies the scheduled workflow or task, even while its module is still being imported."""
+    """The name, import path and function of a scheduled workflow or task.
+
+    These are available to `@schedule` even while the function's module is still being imported.
+    """
 
     @property
     def name(self) -> str: ...

@@ -39,7 +39,7 @@ BATCH = 500  # schedules in one transaction
 MAX_CATCH_UP = 1000  # missed occurrences of one schedule that one transaction catches up on
 ON_TIME = timedelta(seconds=5)  # An occurrence that is later than this counts as missed.
 RETRY_DELAY = 60.0  # seconds until this worker retries a schedule that raised an error
-LOCKED_DELAY = 1.0  # the same for a schedule that needs a locked row, times the number that are put off
+LOCKED_DELAY = 1.0  # seconds until a retry after a lock timeout, multiplied by the number of pending retries
 NO_SCHEDULES: dict[str, list[str]] = {"declared": [], "opened": [], "put_off": []}
 
 logger = logging.getLogger("django_durable.schedules")
@@ -220,7 +220,10 @@ def _extend_expiry(row: DueSchedule, run: ScheduledRun) -> timedelta | None:
 
 
 def enqueue_extra_run(row: DueSchedule, using: str) -> str:
-    """Enqueue a run for `row.now`. Raise Deduplicated if an unfinished run has its deduplication id."""
+    """Enqueue an extra run of the schedule for the time `row.now`, and return the run's id.
+
+    Raise Deduplicated if an unfinished run has the same deduplication id.
+    """
     options = _merge_options(row.workflow, row.queue, row.options, row.serialization, None)
     rejecting, queue = options.changed(on_duplicate="reject"), options.queue or DEFAULT_QUEUE
     own_id = _build_run(row, row.now).id
@@ -243,7 +246,11 @@ def _build_run(row: DueSchedule, occurrence: datetime) -> ScheduledRun:
 def _merge_options(
     workflow: str, queue: str | None, given: str, serialization: str, call: str | None
 ) -> Options:
-    """Merge the schedule's options over those of its workflow, and fill key templates from `call`."""
+    """Return the options for a scheduled run: the workflow's own, overridden by the schedule's.
+
+    `given` is the schedule's options as JSON. `call` is its serialized arguments, which fill in any option
+    that depends on them, such as a limit key template. Pass None to skip that.
+    """
     own = workflows.get(workflow).options if workflow in workflows else Options()
     changes = json.loads(given) | ({} if queue is None else {"queue": queue})
     options = own.changed(**changes, on_duplicate="return_existing")

@@ -184,7 +184,10 @@ def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator
 
 
 def missed(row: Schedule, start: datetime, end: datetime) -> Iterator[datetime]:
-    """Return the occurrences in a range. Raise InvalidOption unless the whole range is in the past."""
+    """Return all of the schedule's times from `start` to `end`, whether or not they already have a run.
+
+    Raise InvalidOption unless the whole range is in the past.
+    """
     check_aware_datetime("start", start)
     check_aware_datetime("end", end)
     if not start < end <= datetime.now(UTC):
@@ -260,7 +263,10 @@ def _rows(name: str) -> QuerySet[Schedule]:
 
 
 def get_schedule(name: str) -> Schedule:
-    """Return the schedule with this name, or raise Schedule.DoesNotExist, suggesting a similar name."""
+    """Return the schedule with this name, or raise Schedule.DoesNotExist, suggesting a similar name.
+
+    If the schedule is declared with `@schedule` but has no row yet, create the row first.
+    """
     row = _rows(name).filter(pk=name).first()
     if row is None and name in declared and name not in declared_elsewhere(_find_database(name)):
         # The schedule was declared after the last migrate, and no worker has started since.

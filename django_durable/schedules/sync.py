@@ -74,7 +74,11 @@ def _inherit_pauses(new_rows: list[Schedule], using: str) -> None:
 
 
 def _is_renamed(old: Schedule, new: Schedule) -> bool:
-    """Return whether the declared schedule `new` is the undeclared schedule `old` under a new name."""
+    """Return whether the schedule `new` appears to be `old` under a new name.
+
+    Both must start the same workflow. In addition, either both are named after that workflow (or an alias of
+    it), or they have the same arguments and timing.
+    """
     declaration = declared[new.name].target.declaration
     names = {declaration.name, *declaration.aliases}
     has_default_names = {old.name, new.name} <= names
@@ -137,7 +141,7 @@ def declared_elsewhere(using: str) -> list[str]:
 
 
 def get_columns(schedule: DeclaredSchedule) -> dict[str, Any]:
-    """Return the column values of a declared schedule."""
+    """Return the field values for the Schedule row that stores a `@schedule` declaration."""
     target = schedule.target
     return {
         "workflow": target.declaration.name,
@@ -163,7 +167,7 @@ def encode_arguments(target: Schedulable, args: Iterable[Any], kwargs: dict[str,
 
 
 def get_changed_queue(target: Schedulable) -> str | None:
-    """Return the queue that `using()` chose for a scheduled workflow, or None if it is the declared one."""
+    """Return the queue set with `using(queue=...)`, or None if the schedule uses the workflow's own queue."""
     queue = target.options.queue
     return None if queue == target.declaration.options.queue else queue
 

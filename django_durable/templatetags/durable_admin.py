@@ -1,4 +1,7 @@
-"""Template tags for the admin pages: the data of the overview, for which Django has no hook, and the tabs.
+"""Template tags for the admin's overview page and navigation tabs.
+
+The overview loads its data through a tag because Django gives an app no hook for adding context to its admin
+index page.
 
 Django imports every tag library, even in a project that doesn't install the admin. The tags therefore import
 the admin's modules when they are called.
@@ -46,7 +49,7 @@ def durable_overview(context: dict[str, Any]) -> dict[str, Any]:
 
 @register.inclusion_tag("admin/durable/tabs.html", takes_context=True)
 def durable_tabs(context: dict[str, Any], current: str, database: str | None = None) -> dict[str, Any]:
-    """Render links to the pages that the user may view, and the choice of how often to refresh."""
+    """Render a navigation tab for each admin page that the user may view, and the auto-refresh control."""
     from django_durable.admin.base import may
     from django_durable.admin.display import DATABASE, Links, with_query
 

@@ -278,7 +278,7 @@ def describe_skipped(counts: Counter[str]) -> str:
 
 
 def describe_refusal(verb: str, run: refusals.RunFacts, from_step: int = 1) -> str:
-    """Return a sentence that says why `verb` may not be applied to the run, or "" if it may."""
+    """Explain why the operation `verb`, such as "retry", isn't allowed for the run. Return "" if it is."""
     refusal = refusals.find_refusal(verb, run, from_step)
     return f"{capfirst(refusals.explain(refusal, run, _))}." if refusal else ""
 
@@ -459,7 +459,8 @@ class RunCommands:
         call = serializer.decode_call(arguments, serializer.NATIVE)
         kept = {name: getattr(self.run, name) for name in list_options(Way.AGAIN, Storage.COLUMN)}
         options = Options(**kept, about=replace_row_keys(self.run, call))
-        # The new run takes its turn as a fork does. To follow or replace would discard another caller's run.
+        # Like a fork, the new run waits for its turn. The "follow" and "replace" deduplication modes are
+        # not copied, because they would discard another caller's run.
         headers = copy_turn_headers(self.run.headers)
         headers |= {name: value for name, value in self.run.headers.items() if name in KEPT_HEADERS}
         with inheriting_context(self.run.headers):
@@ -501,7 +502,10 @@ class RunCommands:
 
 
 def describe_event(entry: Mapping[str, Any]) -> str:
-    """Return the text for an entry of a run's activity. If the entry names another run, its id follows."""
+    """Return the display text for an entry in a run's activity log, such as "Retried".
+
+    Some texts, such as "Forked from step 3 as", expect the caller to append the id of another run.
+    """
     event = str(entry.get("event"))
     if event == "send" and not entry.get("topic"):
         return _("Sent a message")

@@ -132,7 +132,7 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
 def change_runs(
     command: str, filters: dict[str, str], at: datetime, by: str, from_step: int, reason: str = ""
 ) -> str:
-    """Apply a command to every run that an admin list showed."""
+    """Apply an admin command, in batches, to the runs that match `filters` and haven't changed since `at`."""
     so_far: dict[str, Any] = {"changed": 0, "left": {}, "after": None}
     while True:
         so_far = change_batch(command, [filters, at, by, from_step, reason], so_far)
@@ -157,7 +157,10 @@ def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> 
 
 
 def sort_oldest_first(rows: QuerySet[Any], after: list[Any] | None = None) -> QuerySet[Any]:
-    """Sort runs oldest first, so that they keep their order when they are queued again."""
+    """Sort runs oldest first, so that they keep their order when they are queued again.
+
+    If `after` is a [created_at, id] pair, return only the runs that come after it.
+    """
     if after is not None:
         created, pk = after
         rows = rows.filter(Q(created_at__gt=created) | Q(pk__gt=pk), created_at__gte=created)
@@ -165,7 +168,7 @@ def sort_oldest_first(rows: QuerySet[Any], after: list[Any] | None = None) -> Qu
 
 
 def read_progress(run: WorkflowStatus, using: str) -> BulkProgress | None:
-    """Return the progress of a bulk change, or None for any other run."""
+    """Return how far a bulk admin command has progressed, or None if `run` isn't a `change_runs()` run."""
     if run.name != NAME:
         return None
     steps = StepOutput.objects.using(using).filter(workflow_id=run.pk, output__isnull=False)
@@ -198,7 +201,10 @@ def _choose_queue(min_format: int, using: str) -> str:
 
 
 def _list_served_queues(min_format: int, using: str) -> list[str]:
-    """Return the unpaused queues in which a worker would execute a bulk change, the default one first."""
+    """Return the names of the queues that could execute a bulk change, with the default queue first.
+
+    Such a queue is not paused, and has a live worker that supports the data format version `min_format`.
+    """
     names = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True)
     workers = AbleWorkers(using)
     served = [name for name in names if any(worker.format >= min_format for worker in workers.serving(name))]
@@ -250,7 +256,10 @@ def render_question(
 
 
 class ConfirmPage:
-    """Confirms and applies a command to the runs that a list showed at one moment."""
+    """The view that asks for confirmation, then applies a command to all runs that match a list's filters.
+
+    Runs that change after the confirmation page is shown are left out.
+    """
 
     def __init__(self, admin: Any, request: HttpRequest, name: str) -> None:
         if name not in COMMANDS:
@@ -281,9 +290,10 @@ class ConfirmPage:
         return self._apply(given)
 
     def _has_counted_other_runs(self, from_step: int) -> bool:
-        """Return whether the user changed the step number so that the command affects different runs.
+        """Return whether the command would affect different runs than the confirmation page counted.
 
-        The confirmation page counted the runs for one step number. `from_step` is the number submitted.
+        That can happen with a fork or a rewind, if the user edits the step number before confirming.
+        `from_step` is the submitted number.
         """
         counted = FromStep(self.request.POST, prefix="counted")
         if not counted.is_valid() or counted.cleaned_data["from_step"] == from_step:

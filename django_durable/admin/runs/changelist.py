@@ -73,7 +73,7 @@ from django_durable.runs.refusals import STAND_IN, RunFacts, read_facts
 LONGEST_ERROR = 200_000  # A longer record is listed without its message.
 LONGEST_INPUT = 4000  # Longer arguments are not listed.
 SHOWN_CHARACTERS = 120  # of a message, or of the arguments
-# The fields that a row shows, and the parts that it shows of those that are too large to load whole.
+# The fields to load for each row. ROW_EXCERPTS adds computed values and excerpts of the large fields.
 ROW_FIELDS = (
     *("name", "status", "queue", "priority", "claims", "attempt", "wait_topic", "serialization", "parent"),
     *("created_at", "due_at", "started_at", "completed_at", "deadline", "timeout"),
@@ -91,7 +91,7 @@ ROW_EXCERPTS: dict[str, Any] = {
     "last_event": F("activity__-1__event"),
     "progress": REPORTED_PROGRESS,
 }
-MAX_LINKED = 2  # of the rows that a run is about
+MAX_LINKED = 2  # the maximum number of related model instances that a row links to
 TABS = (
     *(Status.ENQUEUED, Status.PENDING, Status.WAITING, Status.DELAYED, RETRYING),
     *(Status.SUCCESS, Status.ERROR, TIMED_OUT, Status.CANCELLED, PARKED),
@@ -212,9 +212,9 @@ class BoundedList(RowLinks):
 
     @property
     def scanned_back_to(self) -> SafeString | str:
-        """The rendered cutoff time of the search: finished runs created before it were not scanned.
+        """How far back the search looked for finished runs, as a `<time>` element.
 
-        This is "" if there is no cutoff, or if no run is older than it.
+        This is "" if the search has no cutoff time, or if no run is older than the cutoff.
         """
         runs = WorkflowStatus.objects.using(self.queryset.db)
         return moment(self.since) if self.since and runs.filter(created_at__lt=self.since).exists() else ""
@@ -233,7 +233,10 @@ def _list_dropped(status: str | None) -> list[str]:
 
 
 def format_message(error: str | None, workflow: str) -> str:
-    """Return the start of the redacted message of a failure's cause, or "" if the record is unreadable."""
+    """Return a short, redacted error message to show for a failed run in a list.
+
+    The message is that of the stored error's root cause. Return "" if `error` can't be parsed.
+    """
     failure = root_cause(error or "")
     message = "" if failure.type == "unknown" else redacted_failure(failure, workflow).message
     return _shorten(message)
@@ -246,7 +249,7 @@ def _shorten(text: str) -> str:
 
 
 class ListRows:
-    """Loads the extra data for all rows of a page at once."""
+    """Renders the cells of one page of the run list, loading the data for all of its rows together."""
 
     def __init__(self, request: HttpRequest, site: AdminSite, using: str) -> None:
         self.request, self.links, self.using = request, Links(site.name), using
@@ -351,10 +354,10 @@ class ListRows:
         return ""
 
     def _describe_execution(self, worker: str, running: list[Any] | None, last: list[Any] | None) -> str:
-        """Describe where a run is executing, such as "Step charge on <worker>" or "After charge on <worker>".
+        """Describe where a run is executing, as "Step <name> on <worker>" or "After <name> on <worker>".
 
-        `running` is the step that the last heartbeat reported, and `last` is the last recorded step. Each
-        begins with the step's number and name.
+        `running` is the step that the worker's last heartbeat reported, and `last` is the last recorded step.
+        Both have the form [number, name, ...].
         """
         if running and (last is None or running[0] > last[0]):
             return gettext("Step %(step)s on %(worker)s") % {

@@ -221,7 +221,7 @@ class RunPage:
         run, request, may_see = self.run, self.request, self.may_see_payloads
         run.reasons = () if run.status in FINAL else why_waiting(run.pk, self.using)
         problems = list(self._list_problems())
-        # A problem says more about a retry than its reason does.
+        # Omit the reasons about retries, because the failure notices describe those in more detail.
         reasons = [reason for reason in run.reasons if not (problems and reason.cause == Cause.RETRY)]
         values = PublishedValues(run, self.using, with_payloads=may_see)
         message, steps = self._build_message_form(), self._build_step_page()
@@ -232,7 +232,7 @@ class RunPage:
             "undo_status": undo_chip(self.facts),
             "follows": describe_follow_up(self.facts, self.links),
             "percent": None if run.status == Status.SUCCESS else read_percent(run),
-            # The headline continues the chip, so it doesn't repeat the chip's words.
+            # The headline is shown right after the status badge, so don't repeat the badge's text.
             "headline": self._write_headline().removeprefix(strip_tags(status)).lstrip(": "),
             "has_code": run.name in workflows,
             "problems": problems,
@@ -472,9 +472,10 @@ class RunPage:
         ]
 
     def _list_undos(self, undo_run: WorkflowStatus) -> list[str]:
-        """Return a sentence for each step to undo, up to MAX_SHOWN, that says whether it was undone.
+        """Return a line for each step that has an undo function, saying whether it has been undone.
 
-        `undo_run` records one step for each of them, in the same order.
+        At most MAX_SHOWN steps are listed. The outcomes come from `undo_run`, the run that performs the undo:
+        its first step undoes the last of these steps, and so on.
         """
         undos = Undo.objects.using(self.using).filter(workflow_id=self.run.pk).order_by("-id")
         records = StepOutput.objects.using(self.using).filter(workflow=undo_run, step__range=(1, MAX_SHOWN))

@@ -66,7 +66,7 @@ STATUS_NAMES: dict[str, Any] = {
     APPROVAL: gettext_lazy("Waiting for approval"),
     IN_FLIGHT: gettext_lazy("Counts toward limits"),
 }
-# The statuses that the runs of each label can have.
+# The stored statuses that each derived status, such as "retrying", can correspond to.
 STATUSES_OF_LABELS = {
     RETRYING: {Status.DELAYED, Status.PENDING, Status.WAITING},
     TIMED_OUT: {Status.CANCELLED},
@@ -98,18 +98,19 @@ MAX_SEARCHED = 5_000  # the same for text, which costs more per row
 
 
 class SearchResult(NamedTuple):
-    """A description of how a search term was understood, and the filter for its runs."""
+    """A parsed search term: `words` describes the search to the user, and `runs` is its query condition."""
 
     words: str
     runs: Q
 
 
 def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
-    """Return the search term as `kind:text`, so that its meaning does not change when the runs do.
+    """Return the search term with a prefix that says what to search, such as "queue:mail" for "mail".
 
-    If the term does not name a kind, use the first kind that currently matches. `id:` stands for either a
-    whole id or a prefix. Arguments and error messages are searched only if `payloads` is set, and
-    attributes only if `attributes` is.
+    A term without a prefix gets the first one that matches something now. This pins down its meaning, so that
+    repeating the search later can't interpret it differently. `id:` becomes `exact:` or `prefix:`. Arguments
+    and error messages may be searched only if `payloads` is true, and attributes only if `attributes` is
+    true.
     """
     term = term.strip()
     named, colon, rest = term.partition(":")
@@ -137,9 +138,9 @@ def _first_match(text: str, kinds: tuple[str, ...], using: str) -> str | None:
 
 
 def _guess_filter(text: str, using: str) -> str | None:
-    """Return a search term such as `queue:mail` if the text names a row, workflow, queue or error class.
+    """Guess the prefix for a bare search term, for example turning "mail" into "queue:mail".
 
-    Otherwise return None.
+    Return None unless the text names a model instance, a workflow, a queue or an exception class.
     """
     with contextlib.suppress(InvalidOption):
         return f"about:{build_row_keys(text)[0]}"
@@ -151,12 +152,12 @@ def _guess_filter(text: str, using: str) -> str | None:
 
 
 def parse_search(term: str, using: str) -> SearchResult:
-    """Build the filter for a search term, and describe it.
+    """Parse a search term into a query condition and a description for the user.
 
-    A term can begin with its kind: `id:`, `exact:`, `prefix:`, `key:`, `partition:`, `limit:`, `attribute:`,
-    `about:`, `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two match case.
-    `anywhere:` combines `attribute:`, `argument:` and `text:`. For the kinds that read payloads, see
-    `may_search_payloads()`.
+    A prefix says what to search: `id:`, `exact:`, `prefix:`, `key:`, `partition:`, `limit:`, `attribute:`,
+    `about:`, `name:`, `queue:`, `error:`, `argument:`, `contains:` or `text:`. The last two are
+    case-sensitive. `anywhere:` combines `attribute:`, `argument:` and `text:`. This function doesn't check
+    permissions; see `may_search_payloads()`.
     """
     kind, text = map(str.strip, with_kind(term, using, payloads=True).split(":", 1))
     words = {"term": text}
@@ -200,7 +201,11 @@ def _has_name_or_topic(text: str) -> Q:
 
 
 def _has_error(name: str) -> Q:
-    """Match failures by the class name of their cause, or by the `module:Class` of the stored error."""
+    """Build a filter for the runs that failed with the given exception.
+
+    A plain class name, such as "Declined", is compared with the error's root cause. A full path, such as
+    "shop:Declined", must match the type of the stored error itself.
+    """
     cause = Q(Exact(ErrorCause("error"), Value(format_error_type(name))))
     if ":" not in name:
         return cause & Q(status=Status.ERROR)
@@ -254,9 +259,10 @@ class OpenApproval(NamedTuple):
 
 
 def waits_for_approval() -> Q:
-    """Build a filter for runs that wait for approval.
+    """Build a filter for the runs that are waiting for someone to approve an agent's tool call.
 
-    It uses a range because the topic index cannot serve LIKE. A wait for several topics is stored as `any`.
+    The prefix of `wait_topic` is matched with a range, because its index cannot serve LIKE. A run that waits
+    for several things has the topic "any", so it is recognized by its published approval request instead.
     """
     topic = APPROVAL_TOPIC
     one = Q(wait_topic__gte=topic, wait_topic__lt=topic + LAST_LETTER, wait_topic__startswith=topic)
@@ -298,10 +304,10 @@ class ChosenRuns:
 
     @classmethod
     def from_request(cls, request: HttpRequest, at: datetime, using: str) -> ChosenRuns:
-        """Read the filters from URL parameters, ignoring empty ones.
+        """Build a ChosenRuns from the request's query parameters, ignoring empty ones.
 
-        A search term is prefixed with its kind and a time gets its zone, so that both mean the same when a
-        worker applies them later.
+        A worker may apply the filters later, so they are made unambiguous: the search term gets a prefix such
+        as `queue:`, and naive datetimes get the current time zone.
         """
         filters = {name: request.GET[name] for name in FILTERS if request.GET.get(name)}
         if "q" in filters and statements.is_storable(filters["q"]):
@@ -331,7 +337,11 @@ class ChosenRuns:
 
     @property
     def at_any_age(self) -> Q:
-        """The condition for the runs that are exempt from the `since` cutoff, because an index finds them."""
+        """A filter for the runs that are searched even if they are older than the `since` cutoff.
+
+        These are the ones that an index finds cheaply: unfinished runs and, in an `anywhere:` search, runs
+        with a matching attribute.
+        """
         if self.searches_anywhere:
             return NOT_ENDED | _has_attribute(self.filters["q"].removeprefix("anywhere:"))
         return NOT_ENDED
@@ -378,7 +388,10 @@ def may_search_payloads(request: HttpRequest) -> bool:
 
 
 def is_sorted_by_end(filters: Mapping[str, str]) -> bool:
-    """Return whether a list with these filters has only finished runs, and can be sorted by their end."""
+    """Return whether to sort the run list by finish time instead of creation time.
+
+    That is the case if it is filtered by finish time, by error, or by an unsuccessful status (see BY_END).
+    """
     return filters.get("status") in BY_END or any(filters.get(name) for name in (*END_FILTERS, "error"))
 
 
@@ -405,7 +418,11 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
 
 @dataclass(frozen=True, slots=True)
 class Filter:
-    """One URL filter. `condition(value, at, using)` returns its condition, or None if nothing can match."""
+    """Defines how one query parameter filters the run list.
+
+    `condition(value, at, using)` returns the query condition for the parameter's value, or None if nothing
+    can match. `words(value, using)` describes the filter to the user.
+    """
 
     condition: Callable[[str, datetime, str], Any]
     words: Callable[[str, str], str]
@@ -443,7 +460,7 @@ def instant(text: str, *, assume_local: bool = False) -> datetime | None:
 
 
 def _bound(lookup: str, words: Any) -> Filter:
-    """Build a filter for one end of a time range."""
+    """Build a URL filter that compares a column with a datetime, using a lookup such as `created_at__gte`."""
 
     def build_condition(value: str, at: datetime, using: str) -> Q | None:
         moment = instant(value)

@@ -30,10 +30,11 @@ class BoundedPaginator(Pages):
         return ids
 
     def _split_by_age(self) -> list[QuerySet[Any]]:
-        """Return querysets for the runs after the `since` cutoff, and for older ones exempt from it.
+        """Split the list into two querysets, recent runs and older ones, so that each can use its own index.
 
-        In a single query, PostgreSQL might scan all runs by age. A list that has no cutoff, or isn't sorted
-        newest first, is not split.
+        A slow search is limited to the runs created after a `since` cutoff, plus some older ones, such as
+        unfinished runs. In a single query, PostgreSQL might scan all runs by age to find those. A list that
+        has no cutoff, or isn't sorted newest first, is not split.
         """
         rows: Any = self.object_list
         if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):

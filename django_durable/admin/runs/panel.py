@@ -1,4 +1,4 @@
-"""Adds links between the admin page of a project's model instance and the pages of the runs about it."""
+"""Shows a model instance's related runs on its admin page, and links from runs back to their instances."""
 
 from __future__ import annotations
 

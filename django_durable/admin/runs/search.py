@@ -22,7 +22,7 @@ from django_durable.diagnostics.arguments import list_parameters, name_positions
 SEARCHED_CHARACTERS = 1000  # how much of the arguments and of the error a search reads
 JSON_STRING = r'"(?:[^"\\]|\\.)*"'
 PYTHON_STRING = r"'(?:[^'\\]|\\\\'|\\.)*'"  # inside a JSON string
-# What precedes a value that JSON lacks, such as a decimal or the primary key of an instance.
+# Matches the serializer's type tags before a non-JSON value, such as a Decimal or a model instance.
 TYPE_TAGS = r'(?:\{"\$": ?"[a-z.]+", ?"v": ?(?:\["[^"]*", ?)?)*'
 SHOWN_INSTANCE = re.compile(r"^\w+\.\w+\(pk=(.+)\)$")  # as the list shows it: shop.Order(pk=7)
 CONSTANTS = {"True": "true", "False": "false", "None": "null"}
@@ -45,7 +45,10 @@ def has_text(text: str) -> Q:
 
 
 def has_argument(name: str, value: str) -> Q:
-    """Match an argument that is a scalar or an instance, whether it was passed by name or by position."""
+    """Build a filter for the runs whose argument `name` equals `value`, passed by keyword or by position.
+
+    This works for scalar values, and for model instances, which are matched by primary key.
+    """
     value = SHOWN_INSTANCE.sub(r"\1", value).strip("'\"")
     value = CONSTANTS.get(value, value)
     stored, key, positions = re.escape(_escape(value)), re.escape(name), _find_positions(name)
@@ -69,8 +72,9 @@ def has_argument(name: str, value: str) -> Q:
 def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
     """Build a query condition that searches the stored arguments of runs.
 
-    For the tasks of an adapter such as Celery's, `in_message(args, kwargs)` builds the condition. Other runs
-    must match `in_call`. The arguments must also contain `text`, a cheap test that rules out most runs.
+    `in_call` is the condition for ordinary runs. Tasks of a library such as Celery store their arguments
+    inside a message, so their condition is built by calling `in_message(args, kwargs)`. In both cases the
+    input must also contain `text`, a cheap test that rules out most runs.
     """
     messages = [
         When(

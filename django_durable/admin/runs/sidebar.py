@@ -28,7 +28,7 @@ class RunFilter(admin.SimpleListFilter):
     offered: Callable[[HttpRequest], Iterable[tuple[str, Any]]] | None = None
 
     def lookups(self, request: HttpRequest, model_admin: Any) -> list[tuple[str, Any]]:
-        """Return the choices that are offered, and the current value if it is not among them."""
+        """Return the filter's choices, adding the value from the URL if it isn't one of them."""
         choices = [] if self.offered is None else list(islice(self.offered(request), MAX_CHOICES))
         value = self.value()
         return choices if value is None or value in dict(choices) else [*choices, (value, value)]

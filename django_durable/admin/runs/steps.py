@@ -60,7 +60,10 @@ CHILD_COLUMNS = (
 
 @dataclass(slots=True, kw_only=True)
 class StepRow:
-    """One row of the timeline. `number` is None for a row about something that has no record yet."""
+    """One row of a run's timeline table: a step, sleep, wait or child run.
+
+    `number` is the step number. It is None for a final row that shows the run's state, such as "Queued".
+    """
 
     number: int | None
     title: str
@@ -147,7 +150,10 @@ class Steps:
         self.links, self.with_payloads = links, with_payloads
 
     def build_page(self, start: int, *, only_failed: bool = False) -> StepPage:
-        """Return the page that begins at index `start` of the calls, or the last page if that is too high."""
+        """Return a page of timeline rows, beginning with the call at index `start`.
+
+        If `start` is past the end, return the last page.
+        """
         history = self.history
         calls = [call for call in history.calls if call.failed] if only_failed else history.calls
         if start >= len(calls):

@@ -13,7 +13,8 @@ from django.utils.safestring import SafeString
 FULL_WIDTH = 1000.0
 HEIGHT = 12
 MIN_BAR_WIDTH = 5.0  # keeps short steps visible
-# Idle periods up to this length are never shortened, and less work than this does not fill its share.
+# Idle periods up to this length are never shortened. If the rest of the timeline is shorter than this, it
+# gets proportionally less than WORK_SHARE of the width.
 SHORT = timedelta(seconds=2)
 WORK_SHARE = 0.7  # the fraction of the width that work may take if idle periods are shortened
 

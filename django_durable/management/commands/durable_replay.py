@@ -149,10 +149,10 @@ class Command(DurableCommand):
 
 
 def _filter_by_version(runs: QuerySet[WorkflowStatus]) -> QuerySet[WorkflowStatus]:
-    """Narrow `runs` to those for which a worker of this process's app version might execute code.
+    """Exclude the runs that workers of the current app version would never handle.
 
-    A run of another version is included only if that version has no live worker left, and the run may need an
-    undo or a failure handler. If no app version is set, return all of `runs`.
+    A run of another version is kept only if that version has no live worker left and the run may need an undo
+    or a failure handler. If no app version is set, return all of `runs`.
     """
     if not (version := settings().app_version):
         return runs

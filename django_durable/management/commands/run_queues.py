@@ -194,10 +194,10 @@ class Command(BaseCommand):
         return ExitStatus(parent.run(), is_hung=False)
 
     def _run_forked(self, arguments: list[str], options: WorkerOptions, number: int) -> None:
-        """Run a worker in the forked child process `number`.
+        """Run a worker in a forked child process. `number` is the child's number, starting at 1.
 
-        Start the fork server for isolated steps first: before there are threads, it can be forked from this
-        process and share its memory.
+        First start the fork server, which creates the processes for isolated steps. This process has no
+        threads yet, so the server can safely be forked from it and share its memory.
         """
         if options.core is not None:
             pin_to_core(options.core + number - 1)
