@@ -29,7 +29,10 @@ _lock = threading.Lock()  # Runs that go to sleep at the same time share one que
 
 
 def now(using: str) -> float:
-    """Estimate the database's Unix time. The estimate errs on the late side, so no sleep is too short."""
+    """Estimate the database's current Unix time from a cached reading of its clock.
+
+    The estimate may be slightly ahead of that clock, so that a wake-up time based on it is never too early.
+    """
     reading = _readings.get(using, NEVER)
     if reading.is_stale:
         with _lock:

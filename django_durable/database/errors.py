@@ -171,7 +171,10 @@ def is_misconfigured(error: BaseException) -> bool:
 
 
 def _list_refusals(error: BaseException | None) -> list[str]:
-    """Return a message for each host that the driver has tried to connect to."""
+    """Split psycopg's error for a failed connection attempt into one message for each host that it tried.
+
+    Return an empty list for a connection timeout, or for anything but an OperationalError.
+    """
     import psycopg
 
     if not isinstance(error, psycopg.OperationalError) or isinstance(error, psycopg.errors.ConnectionTimeout):

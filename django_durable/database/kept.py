@@ -1,10 +1,11 @@
-"""Keeps a thread's connections from one run to the next.
+"""Lets a worker's threads reuse their database connections from one run to the next.
 
-A thread that executes runs keeps one connection to each database, because starting a server process costs
-more than a short run. `refresh_connections()` precedes each run, and `reset_connections()` follows it.
+Each thread that executes runs keeps one connection to each database, because connecting takes longer than a
+short run. It calls `refresh_connections()` before each run, and `reset_connections()` after it.
 
-With CONN_MAX_AGE = 0, a run expects a new connection, so `connection_created` is sent again when it first
-uses a kept one. With other values, the signal is only repeated after a reset has undone its receivers' work.
+With CONN_MAX_AGE = 0, a reused connection has to behave like a new one, so `connection_created` is sent again
+before each run's first query. With other values, the signal is sent again only if resetting the session has
+undone what its receivers did.
 """
 
 from __future__ import annotations
@@ -61,7 +62,7 @@ class _ThreadConnections(threading.local):
         self.guard: WaitGuard | None = None  # None unless the thread keeps its connections
         self.kept: dict[str, _KeptConnection] = {}
         self.open: set[_KeptConnection] = set()  # those that may be open
-        # Connection objects that Django has created for one context, because a run started an event loop.
+        # Extra connection objects that Django created because a run started its own event loop.
         self.strays: list[BaseDatabaseWrapper] = []
 
 
@@ -303,10 +304,10 @@ class _KeptConnection:
         except Error as error:
             note_hang_up(error, self.connection)
             if is_first_use and is_connection_lost(error):
-                # It died silently while the worker kept it. That is not the run's fault, on any database.
+                # The connection died while it was idle, so don't blame the run, whichever database it is.
                 mark_stale(error)
                 self.has_queried = False  # If the error is ignored, the next one is an outage too.
-                if not self.connection.in_atomic_block:  # A block discards it, when its rollback fails.
+                if not self.connection.in_atomic_block:  # atomic() discards it when the rollback fails.
                     discard(self.connection)
             raise
 
@@ -328,9 +329,10 @@ def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
 
 
 def keep_connections(guard: WaitGuard) -> None:
-    """Keep this thread's connections open between runs from now on.
+    """Make this thread reuse its database connections from one run to the next.
 
-    If the database has no free connection, the thread's queries wait for one instead of failing.
+    From now on, its queries also wait instead of failing if the database has no free connection. Each wait
+    happens inside the context manager `guard()`, which can abort it.
     """
     _here.guard = guard
     for alias in connections:
@@ -340,7 +342,7 @@ def keep_connections(guard: WaitGuard) -> None:
 
 
 def keeps_connections() -> bool:
-    """Return whether this thread executes the runs of a worker."""
+    """Return whether this thread reuses its connections between runs, as a worker's slot threads do."""
     return _here.guard is not None
 
 
@@ -381,9 +383,11 @@ def refresh_connections() -> None:
 def expire_set_up() -> None:
     """Make this thread's next query send Django's `connection_created` signal again.
 
-    Receivers may depend on context that is restored for the run, such as its tenant, and the package may have
-    used the connection before that was restored. This affects only connections that are pooled or have
-    CONN_MAX_AGE = 0, and that hold no state that the run needs.
+    The signal's receivers may depend on the run's context, such as its tenant. If the package made a query
+    before it restored that context, they were called too early.
+
+    This affects only connections that are pooled or have CONN_MAX_AGE = 0. It skips any with an open
+    transaction, an open cursor or changed session state.
     """
     for kept in _list_open():
         if kept.is_short_lived and kept.is_spare:
@@ -424,8 +428,8 @@ def reset_connections() -> None:
 def close_idle_connections(*, expects_run: bool) -> None:
     """Close this idle thread's connections if another thread needs one, or if CONN_MAX_AGE is 0.
 
-    `expects_run` means that this thread will get the next run. It then ignores CONN_MAX_AGE = 0 until it has
-    been idle for MAX_IDLE seconds.
+    Pass `expects_run=True` if this thread is next in line for a run. CONN_MAX_AGE = 0 then closes its
+    connections only after they have been idle for MAX_IDLE seconds.
     """
     refresh_connections()
     for kept in _list_open():
@@ -442,9 +446,9 @@ def lend_connections() -> None:
 
 
 def close_spare_connections() -> bool:
-    """Close all of this thread's connections and return True, unless the run depends on the state of one.
+    """Close all of this thread's connections if the current run can do without them. Return whether it can.
 
-    In that case, as inside a transaction, close none and return False.
+    Nothing is closed if any connection has an open transaction, an open cursor or changed session state.
     """
     opened = _list_open()
     if not all(kept.is_spare for kept in opened):

@@ -1,11 +1,11 @@
-"""Keeps a worker going while the application's transactions hold locks.
+"""Keeps a worker from stalling on rows that the application's transactions have locked.
 
-No thread of a worker waits long for a locked row. A statement either skips the row, or gives up after
-PATIENCE (`short_lock_waits`), and only the run or schedule that needs the row is tried again later. A run
-*steps aside* meanwhile: its thread closes its connections, and another thread takes over its slot.
-`report_lock` names the transaction in the log.
+The worker's SQL either skips a locked row, or gives up after PATIENCE seconds (see `short_lock_waits()`).
+Only the run or schedule that needs the row is retried later, and `report_lock()` logs the blocking
+transaction.
 
-A run keeps its slot if it can't close its connections, for example inside an atomic step.
+While a run waits, it *steps aside*: it closes its database connections and frees its worker slot for another
+run. A run that can't close its connections, for example inside an atomic step, keeps its slot.
 """
 
 from __future__ import annotations
@@ -26,7 +26,7 @@ from django_durable.database.errors import ErrorKind, classify_error, is_own_tim
 
 R = TypeVar("R")
 
-PATIENCE = 0.1  # seconds. Workers hold their locks for less, so a longer wait is for the application.
+PATIENCE = 0.1  # seconds. Workers release locks sooner, so a longer lock must be the application's.
 LONG_LOCK = 2.0  # seconds after which a lock is logged
 MAX_BLOCKED = 1000  # How many runs of a worker may wait without a slot. Each may need a thread.
 BACKOFF = Backoff(PATIENCE, 2.0, jitter=0.5)
@@ -77,11 +77,12 @@ def get_slot_pool() -> Pool | None:
 
 
 def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
-    """Return a context manager that lets another run use this thread's worker slot while the block waits.
+    """Return a context manager that frees this thread's worker slot for another run during the block.
 
-    It does nothing if the thread has no slot. `keeps_process` means that the waiting run occupies a task
-    process. To limit such processes, the run then keeps its slot if as many runs are already waiting as there
-    are slots.
+    Use it around a long wait. It does nothing if the thread has no slot.
+
+    Pass `keeps_process=True` if the run holds on to a child process while it waits. To bound the number of
+    such processes, the slot is then freed only if fewer runs are waiting than the worker has slots.
     """
     pool = get_slot_pool()
     if pool is None or (keeps_process and pool.aside >= pool.size):
@@ -104,7 +105,7 @@ def short_lock_waits(using: str | None) -> Iterator[None]:
 
 
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
-    """Wait for a write to finish, and give up this thread's slot while a lock blocks it.
+    """Wait for a database write to finish, freeing this thread's worker slot if a lock blocks the write.
 
     `wait(seconds)` returns true once the write has finished.
     """

@@ -1,7 +1,8 @@
-"""Tracks for how long a database has been rejecting this process's password or role.
+"""Tracks how long a database has been rejecting this process's credentials.
 
-A short rejection is waited out like an outage. After a lease, the process counts as locked out: a worker
-that was started with newer credentials can probably do the work that this one can't.
+At first, a rejected login is retried as if the database were down. Once the rejections have lasted for
+DURABLE["LEASE"] seconds, the process is *locked out*. It then leaves its work to other workers, which may
+have been started with newer credentials.
 """
 
 from __future__ import annotations
@@ -20,7 +21,7 @@ from django_durable.exceptions.messages import first_line
 
 
 class LockedOut(WorkerStopping):
-    """The run needs a connection that its worker can't open, so it is left to another worker."""
+    """Raised in a run when the database keeps rejecting its worker's login. Another worker gets the run."""
 
     def __init__(self, using: str, rejection: Rejection) -> None:
         super().__init__()

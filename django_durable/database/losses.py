@@ -1,7 +1,8 @@
-"""Recognizes that a thread has lost its database connection.
+"""Detects whether a thread has lost its database connection.
 
-Django reconnects by itself when an atomic block loses its connection. A loss is therefore recognized by
-counting: the thread has connected more often than the package's deliberate closes account for.
+Testing the connection isn't enough, because Django reconnects by itself after an atomic block loses one. So
+this module also counts how often each thread connects. If a thread has reconnected although the package
+didn't close its connection, the old one was lost.
 """
 
 from __future__ import annotations
@@ -81,9 +82,9 @@ def is_stale(error: BaseException) -> bool:
 
 
 def record_disruption(using: str, moment: float | None = None) -> None:
-    """Record the monotonic time at which one of the worker's own database connections failed.
+    """Record that the worker itself lost a database connection at the monotonic `moment`, by default now.
 
-    That shows a general outage, so steps that lose their connections then don't use up their retries.
+    A step that loses its connection at about the same time isn't to blame, so it doesn't use up its retries.
     """
     _disrupted_at[using] = time.monotonic() if moment is None else moment
 

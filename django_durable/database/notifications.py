@@ -1,16 +1,16 @@
-"""Notifies listening workers that there may be work. Without a notification, their next poll finds it.
+"""Uses PostgreSQL's NOTIFY to tell workers about new work, which they would otherwise find by polling.
 
-The payload is a *subject*, which tells workers what to read. Workers of releases before 0.4 react only to an
-empty payload, so one follows each subject. An empty payload without a subject comes from such a release,
-and may mean anything.
+The payload is a *subject*, which tells workers what to check. Each subject is followed by an empty payload,
+the only kind that releases before 0.4 understand. An empty payload on its own comes from such a release, and
+makes workers check everything.
 
-PostgreSQL takes one lock for the whole commit of every transaction that has sent a notification, including
-the wait for the disk and for replicas. If all transactions notified, they would commit one at a time. So a
-notification is sent after the commit, in a transaction of its own that has nothing to flush.
+Notifications are sent after the caller's commit, in a separate transaction that writes nothing. That is
+because a transaction that has notified holds a global lock while it commits, even while it waits for the disk
+and for replicas. Such transactions can commit only one at a time.
 
-A process sends about PER_SECOND notifications a second and drops the rest. It decides at the commit, so a
-dropped notification always follows closely on a burst of delivered ones. Listeners measure the same rate,
-and poll once more when a burst has ended.
+Each process sends at most about PER_SECOND notifications a second, and drops the rest. The throttle applies
+at commit time, so a notification is only ever dropped right after a burst of delivered ones. Listeners
+recognize such a burst, and poll once more when it has ended.
 """
 
 from __future__ import annotations
@@ -70,9 +70,10 @@ def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
 
 
 def parse_subjects(payloads: Sequence[str]) -> set[str]:
-    """Return the subjects, such as RUNS or TIMERS, in a sequence of notification payloads.
+    """Return what these notification payloads ask a worker to check, as a set of subjects such as TIMERS.
 
-    An empty payload that follows no subject counts as ANYTHING. Unknown payloads are ignored.
+    Senders follow each subject with an empty payload. An empty payload on its own comes from a release before
+    0.4, and counts as ANYTHING. Unknown payloads are ignored.
     """
     subjects = set()
     follows_subject = False

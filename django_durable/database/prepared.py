@@ -1,13 +1,13 @@
-"""Prepares the statements that a connection sends repeatedly, so that PostgreSQL keeps their plans.
+"""Turns frequently used SQL into prepared statements, so that PostgreSQL doesn't plan it every time.
 
-For a few rows, planning takes as long as executing. A statement that is repeated soon is therefore prepared
-with a generic plan. This works because each statement in sql/ has one suitable index, whatever its
-parameters. Plans expire, because tables grow. They never use a sequential scan, because the table may have
-been nearly empty when they were made.
+For a query of a few rows, planning takes as long as executing. So a statement that a connection sends twice
+in a short time is prepared with a generic plan. One plan is enough, because each statement in sql/ uses the
+same index whatever its parameters. Since tables grow, plans expire. They also never use a sequential scan,
+which PostgreSQL would choose while a table is nearly empty.
 
-Nothing is prepared if the next transaction may get a session without the plan. That can happen behind a
-pooler, or in a psycopg pool that resets its sessions. A pooler is detected because it reports a different
-process id than the server does.
+Nothing is prepared behind a pooler such as PgBouncer, or in a psycopg pool that resets its sessions, because
+the next transaction might not find the prepared statement. To detect a pooler, the process id that was
+reported on connecting is compared with the server's.
 """
 
 from __future__ import annotations
@@ -74,7 +74,10 @@ class PreparedStatements:
         self._is_direct: bool | None = None if may_keep else False
 
     def get_texts(self, names: Iterable[str]) -> dict[str, str]:
-        """Return the SQL to send for each statement, after preparing those that are being repeated."""
+        """Return {statement name: SQL to send}, where the SQL is an EXECUTE if the statement is prepared.
+
+        First prepare any of these statements that the connection has already sent recently.
+        """
         texts = {name: sql.load(name) for name in names}
         if self._is_direct is False or self._raw.pgconn.transaction_status == IN_ERROR:
             return texts  # A failed transaction rejects PREPARE and DEALLOCATE too.

@@ -48,7 +48,11 @@ def filter_by_keys(queryset: QuerySet[Any], keys: list[Any]) -> QuerySet[Any]:
 
 
 class CompositeKeyIn(Func):
-    """Like `pk__in`, but with an array for each column. Thousands of tuples exhaust PostgreSQL's stack."""
+    """The equivalent of `pk__in` for a composite primary key, which sends one array for each key column.
+
+    Django's lookup sends one tuple for each key, and thousands of those exceed PostgreSQL's stack depth
+    limit.
+    """
 
     output_field = BooleanField()
     template = "((%(expressions)s) IN (SELECT * FROM unnest(%(arrays)s)))"

@@ -61,7 +61,7 @@ _outages: WeakKeyDictionary[BaseException, bool] = WeakKeyDictionary()
 
 
 def is_in_transaction(using: str) -> bool:
-    """Return whether the caller has a transaction open. With autocommit off, it always has."""
+    """Return whether the caller is in a transaction: inside an atomic block, or with autocommit off."""
     connection = connections[using]
     return connection.in_atomic_block or not connection.get_autocommit()
 
@@ -153,15 +153,15 @@ class RetryState:
 
 
 class UserCodeRetryState(RetryState):
-    """Decides whether and when to retry a step or a workflow function after a database outage.
+    """Decides whether and when to retry a step or a workflow function that a database outage interrupted.
 
-    `subject` names that code in the log.
+    If the database is down, the code is retried when it comes back, however long that takes. If the database
+    is up, the code may have caused the error, for example by killing its own connection or exhausting the
+    server's memory. Such failures are limited to MAX_LOSSES. That count starts over whenever the worker's own
+    queries fail too, as when a connection pooler restarts.
 
-    A real outage is waited out, however long it takes. Failures while the database is up are limited to
-    MAX_LOSSES, or a step that kills its own connection or exhausts the server's memory would be retried
-    forever. They don't count while the worker's own statements fail too, as they do when a pooler restarts.
-
-    This only counts and waits. `workflows.faults` decides whether an error is an outage or a conflict.
+    `subject` names the step or workflow in log messages. The caller uses `workflows.faults` to decide whether
+    an error is an outage or a transaction conflict.
     """
 
     def __init__(self, using: str, subject: str) -> None:
@@ -227,7 +227,7 @@ def is_conflict(error: BaseException) -> bool:
 
 
 def is_locked(error: BaseException) -> bool:
-    """Return whether a timeout ended the wait for a lock that another transaction holds."""
+    """Return whether a statement timed out or was cancelled, typically while it waited for a lock."""
     return classify_error(error) is ErrorKind.TIME_LIMIT
 
 
@@ -238,10 +238,11 @@ def is_transient(error: BaseException) -> bool:
 
 
 def is_outage(error: BaseException, using: str) -> bool:
-    """Return whether the server is full or read-only, or this thread lost its connection to `using`.
+    """Return whether `error` was caused by an outage of the database `using`.
 
-    An error that user code created has no driver error as its cause and does not count. Django reconnects
-    when an atomic block loses its connection, so a replaced connection counts as lost.
+    An outage means that the server is read-only or out of resources, or that this thread lost its connection
+    (even if Django has since reconnected). A database exception that user code raised itself doesn't count,
+    because it has no psycopg error as its cause.
     """
     if is_stale(error):
         return True
@@ -280,7 +281,10 @@ def _is_from_another_database(error: BaseException, using: str) -> bool:
 
 
 def _is_read_only(using: str) -> bool:
-    """Return whether the server is read-only, or was when this session began. False in a transaction."""
+    """Return whether the server is read-only now, or was when this session began.
+
+    Inside an atomic block, return False without checking. Return True if the check finds the connection lost.
+    """
     if connections[using].in_atomic_block:
         return False
     try:

@@ -101,7 +101,10 @@ def is_executing_in(alias: str) -> bool:
 
 
 def visible() -> list[str]:
-    """Return the aliases of the databases to search, for example for a run's id, the current one first."""
+    """Return the aliases of the databases in which to look up a run, starting with the current database.
+
+    Inside a `DatabaseScope(pinned=True)`, return only the current one.
+    """
     if not has_several() or pinned():
         return [current()]
     return list(dict.fromkeys((current(), *aliases())))
@@ -142,13 +145,19 @@ def holds_queue(using: str, queue: str | None) -> bool:
 
 
 def require_queue_in(using: str, queue: str | None, advice: str) -> None:
-    """Raise WrongDatabase, with the advice, if the queue belongs in another database."""
+    """Raise WrongDatabase unless the queue is stored in the database `using`.
+
+    `advice` is added to the error message.
+    """
     if not holds_queue(using, queue):
         raise WrongDatabase(queue or "default", str(routed(queue)), using, advice)
 
 
 def find_rows(model: type[models.Model], keys: Iterable[str], among: Iterable[str]) -> dict[str, str]:
-    """Map each primary key to the first database that has it. Omit keys that no database has."""
+    """Return {primary key: alias of the database that contains the row} for these `keys` of `model`.
+
+    The databases in `among` are searched in order. Keys that aren't found are omitted.
+    """
     found: dict[str, str] = {}
     missing = set(keys)
     for alias in among:

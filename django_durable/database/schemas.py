@@ -1,8 +1,9 @@
-"""Keeps the queries of a deleted tenant out of the public schema.
+"""Keeps a deleted tenant's queries from falling through to the public schema, under django-tenants.
 
-django-tenants searches the tenant's schema and then the public one, and PostgreSQL skips a schema that
-doesn't exist. Checking before a query isn't enough: a query that waits for the locks of DROP SCHEMA looks up
-its tables again afterwards. So the check follows the query, before its rows are used or committed.
+django-tenants puts the tenant's schema and then the public one on the search path, and PostgreSQL silently
+skips a schema that doesn't exist. This module therefore checks that the schema exists after each query,
+before the results are used or committed. A check before the query would miss a concurrent DROP SCHEMA,
+because a query that has waited for its locks looks up its tables again.
 """
 
 from __future__ import annotations

@@ -1,11 +1,13 @@
-"""Sets up PostgreSQL sessions, and undoes what the project's code does to one that the worker keeps.
+"""Resets a reused PostgreSQL session between runs, so that one run's changes don't affect the next.
 
-After a run has used a session, one round trip resets it. That does what DISCARD ALL would, but keeps the
-prepared statements, and restores the time zone and role of the Django settings. It also undoes the work of
-the receivers of `connection_created`, so the owner of the connection has to call those again.
+The reset takes one round trip. It is like DISCARD ALL, except that it keeps prepared statements and restores
+the time zone and role from Django's settings. It also undoes whatever the receivers of `connection_created`
+did, so the caller has to send that signal again.
 
-Behind a pooler, other clients may share the session. Only its settings are reset there. If it has locks or
-temporary tables, the connection is closed, which leaves them to the pooler.
+Behind a pooler such as PgBouncer, other clients may share the session, so only its settings are reset. If it
+has advisory locks or temporary tables, the connection is closed, and cleaning up is left to the pooler.
+
+This module also applies the settings that the package needs to new connections.
 """
 
 from __future__ import annotations
@@ -80,7 +82,10 @@ _sessions: WeakKeyDictionary[Connection[Any], Session] = WeakKeyDictionary()
 
 
 def changes_session(statement: str) -> bool:
-    """Guess from its text whether a statement changes the session. This misses stored functions."""
+    """Guess from its text whether an SQL statement changes session state, as SET and LISTEN do.
+
+    Changes that are made inside stored functions aren't detected.
+    """
     lowered = statement.lower()
     if any(marker in lowered for marker in _CHANGE_MARKERS):
         return _SESSION_CHANGE.search(statement) is not None
@@ -115,7 +120,7 @@ class SessionActivity:
 
 
 class Session:
-    """Observes the statements on one psycopg connection, and undoes their changes to its session."""
+    """Watches the SQL that is sent on one psycopg connection, and resets the session state afterwards."""
 
     def __init__(self, raw: Connection[Any], *, has_tenants: bool, is_short_lived: bool) -> None:
         self.opened_at = time.monotonic()
@@ -132,14 +137,17 @@ class Session:
         self._is_setting_up = False
         self._may_set_up_access = False  # whether the receivers may have changed the role or the path
         self._found_access: Access | None = None  # as it was when the connection was opened
-        self._default_access: Access | None = None  # the same, unless that may be another client's
+        self._default_access: Access | None = None  # the same, but the client's defaults behind a pooler
         self._access: Access | None = None  # as the receivers have left it
         self._django_statements: set[str] = set()
         self._reset_statements: list[str] = []
 
     @classmethod
     def of(cls, raw: Connection[Any], *, has_tenants: bool, is_short_lived: bool) -> Session:
-        """Return the session of a connection. A pool hands out the same connection many times."""
+        """Return the `Session` of the psycopg connection `raw`, creating it if necessary.
+
+        It already exists if a connection pool has handed out this connection before.
+        """
         if raw not in _sessions:
             _sessions[raw] = cls(raw, has_tenants=has_tenants, is_short_lived=is_short_lived)
         return _sessions[raw]
@@ -159,7 +167,7 @@ class Session:
         self._may_set_up_access = False
 
     def prepare_reset(self, connection: Any) -> None:
-        """Build the statements that `reset()` sends.
+        """Read the session's initial settings, and build the SQL with which `reset()` will restore them.
 
         Call this before Django initializes the connection and sends `connection_created`.
         """
@@ -190,7 +198,7 @@ class Session:
         else:
             resetting = [sql.load(name) for name in RESET_SETTINGS + RELEASE_OBJECTS]
             if description.restoring:
-                resetting.append(description.restoring)  # A pool or a custom backend has made settings.
+                resetting.append(description.restoring)  # Keep the settings of a pool or custom backend.
         self._reset_statements = resetting + restoring
 
     def _build_shared_reset(self, digests: dict[str, int], client_settings: dict[str, str]) -> list[str]:
@@ -210,7 +218,10 @@ class Session:
         return {name: value for name in names if (value := info.parameter_status(name))}
 
     def end_set_up(self) -> None:
-        """End the connection's set-up, and remember the role and search path that the run starts with."""
+        """Note that the connection is initialized, so that further statements count as the run's.
+
+        Also remember the session's role and search path, which the package's own SQL keeps using.
+        """
         self._is_setting_up = False
         self._access = self._default_access
         if self._may_set_up_access:
@@ -347,7 +358,7 @@ class Session:
 
 @lru_cache
 def _build_observed_cursor(base: Any) -> Any:
-    """Return a subclass of a psycopg cursor class that reports to the `Session` of its connection."""
+    """Return a subclass of the psycopg cursor class `base` that lets `Session` observe every statement."""
 
     class ObservedCursor(base):  # type: ignore[misc]
         def __init__(self, connection: Connection[Any], **options: Any) -> None:
@@ -397,9 +408,10 @@ def abort_queries_on_disconnect(connection: Any, **_: object) -> None:
 
 
 def set_interval_style(get_aliases: Callable[[], Container[str]], connection: Any, **_: object) -> None:
-    """Set IntervalStyle to the one that psycopg can parse, on a new connection to one of `get_aliases()`.
+    """Set PostgreSQL's IntervalStyle to the one that psycopg can parse. A receiver of `connection_created`.
 
-    The server reports the style on connect, so no query is sent if it is already right.
+    This affects only the databases that `get_aliases()` returns. No query is sent if the style, which the
+    server reports on connecting, is already right.
     """
     if connection.vendor != "postgresql":
         return

@@ -28,7 +28,7 @@ from django_durable.database.errors import is_connection_shortage, is_pool_error
 from django_durable.exceptions.messages import first_line
 
 SHORTAGE_BACKOFF = Backoff(0.02, 0.5, jitter=0.5)
-LONG_WAIT = 2.0  # seconds after which a wait for a connection is logged, and precedes newer requests
+LONG_WAIT = 2.0  # seconds after which a wait for a connection is logged, and gets priority over newer ones
 SHORTAGE = "A run is waiting for a free connection to database %r: %s"
 
 # Surrounds a wait for a connection. It yields a function that raises an exception if the wait must end.
@@ -42,7 +42,10 @@ _unkept: WeakKeyDictionary[BaseDatabaseWrapper, threading.Thread] = WeakKeyDicti
 
 @contextmanager
 def requesting_connection(since: float | None = None) -> Iterator[None]:
-    """Ask the threads of this process to close their idle connections during the block."""
+    """Mark the caller as waiting for a database connection for the duration of the block.
+
+    The other threads of this process respond by closing their idle connections.
+    """
     waiter = object()
     _waiting_since[waiter] = time.monotonic() if since is None else since
     try:
@@ -92,7 +95,10 @@ if hasattr(os, "register_at_fork"):
 
 
 class ConnectionWait(ExitStack):
-    """One thread's wait for a connection. It doesn't begin until `check()` is first called."""
+    """A context manager that tracks a thread's wait for a free database connection.
+
+    Call `check()` after each failed attempt to connect. Until the first call, other threads aren't affected.
+    """
 
     def __init__(self, using: str, guard: WaitGuard, lend_connections: Callable[[], None]) -> None:
         super().__init__()
@@ -124,7 +130,7 @@ def connect_when_free(connect: Callable[[], Any], pool: Any, wait: ConnectionWai
     """Call `connect`, and repeat it for as long as the server or the pool has no free connection."""
     with wait:
         if pool is None and wait.began - (get_oldest_request() or wait.began) > LONG_WAIT:
-            time.sleep(SHORTAGE_BACKOFF.longest)  # Otherwise it would take back what it has just closed.
+            time.sleep(SHORTAGE_BACKOFF.longest)  # Let the thread that has waited longer connect first.
         for failures in count(1):
             try:
                 return connect() if pool is None else _take_from_pool(connect, pool, wait)

@@ -90,7 +90,7 @@ def aware(instant: datetime) -> datetime:
 
 
 def in_utc(value: Any) -> Any:
-    """Mark a naive datetime from a statement as UTC. Return any other value unchanged."""
+    """Set the time zone of a datetime from a query result to UTC. Return any other value unchanged."""
     return value.replace(tzinfo=UTC) if isinstance(value, datetime) else value
 
 
@@ -185,9 +185,10 @@ def _has_begun(connection: BaseDatabaseWrapper) -> bool:
 
 
 def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatient: bool) -> Script:
-    """Add the planner settings and timeouts that the statements need.
+    """Return the statements, together with the commands that set their planner options and timeouts.
 
-    If the caller's transaction `is_open`, the script restores the previous settings at its end.
+    `is_open` means that the caller has a transaction open, so commands that restore its settings are added at
+    the end. In that case, `is_impatient` also sets a short lock timeout.
     """
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
     is_impatient &= is_open

@@ -81,7 +81,7 @@ def override(tenants: Tenants) -> Iterator[None]:
 
 
 def bind(function: Callable[P, R]) -> Callable[P, R]:
-    """Make a function use the caller's tenants on whichever thread calls it."""
+    """Wrap a function so that it uses the currently active tenants, whichever thread calls it."""
     if not is_installed():
         return function
     tenants = get_active()
@@ -94,7 +94,7 @@ def bind(function: Callable[P, R]) -> Callable[P, R]:
 
 
 def bind_awaitable(awaitable: Awaitable[R]) -> Awaitable[R]:
-    """Make an awaitable use the caller's tenants in whichever task awaits it."""
+    """Wrap an awaitable so that it uses the currently active tenants, whichever asyncio task awaits it."""
     if not is_installed():
         return awaitable
     tenants = get_active()
@@ -114,7 +114,7 @@ def create_task_context() -> Context:
 
 
 class TenantThreadPool(ThreadPoolExecutor):
-    """Calls each function with the tenants of the task that submits it."""
+    """A thread pool that calls each function with the tenants that were active when it was submitted."""
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
         return super().submit(bind(function), *args, **kwargs)
@@ -145,9 +145,10 @@ def _reset_to(tenants: Tenants) -> None:
 
 
 def _replace_connections() -> None:
-    """Give a new async task its own connection objects, with the same tenants as those that it inherited.
+    """Give a new asyncio task its own Django connection objects, set to the tenants that it inherited.
 
-    They only hold the tenant. Async code never opens them.
+    django-tenants stores the active tenant on these objects, which is their only purpose here. They never
+    connect to the database.
     """
     tenants = get_active()
     for alias in tenants:

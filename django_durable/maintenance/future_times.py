@@ -1,6 +1,7 @@
-"""Corrects the leases, rates and schedules that lie in the future because the database's clock was set back.
+"""Corrects stored timestamps that lie in the future because the database's clock was set back.
 
-The timers of runs and the holds on limit keys stay as they are, since they may name a date on purpose.
+This covers workers' leases, the start times that rate limits count, and the due times of schedules. It leaves
+runs' timers and pauses of limit keys alone, since those may have been set to a specific date.
 """
 
 from __future__ import annotations
@@ -41,10 +42,10 @@ class ScheduleTimes(NamedTuple):
     now: datetime
 
     def is_ahead(self) -> bool:
-        """Return whether the schedule's next due time is too late, as after the clock was set back.
+        """Return whether `next_at` is too far in the future, as it is after the database's clock is set back.
 
-        That is so if waiting until `next_at` would skip an occurrence that is more than SMALL_CORRECTION from
-        now.
+        It is too far if the schedule would miss an occurrence by waiting until then. Occurrences within
+        SMALL_CORRECTION of the current time are ignored.
         """
         try:
             times = build_times(self.cron, self.interval, self.zone, self.origin)
@@ -55,9 +56,9 @@ class ScheduleTimes(NamedTuple):
 
 
 def correct_future_times(using: str) -> Iterator[int]:
-    """Correct the times of leases, rate-limit starts and schedules after the database's clock was set back.
+    """Correct leases, rate-limit records and schedules after the database's clock was set back.
 
-    Work in batches, and yield the number of corrections after each.
+    Work in batches, and yield the number of corrected timestamps after each.
     """
     total = 0
     for count in chain([_correct_leases(using)], _correct_starts(using), _correct_schedules(using)):

@@ -1,14 +1,14 @@
 """Requeues the runs of workers that have crashed or are stopping.
 
-An executor is lost when its lease has expired. Only one worker at a time recovers it: that worker locks the
-executor's row while it requeues a batch of runs, and deletes the row when no runs are left. An executor that
-owns runs but has no row is an *orphan*. It gets one lease period to prove that it is alive, and then counts
-as lost too. A frozen worker may still hold locks on its runs, so recovery terminates the sessions that hold
-them.
+Each process that executes runs has an `Executor` row, and counts as *lost* once the lease in that row
+expires. Another worker then locks the row, requeues the runs in batches, and finally deletes the row. If the
+lost worker is only frozen and still holds locks on its runs, its database sessions are terminated.
 
-No worker can renew its lease during a database outage. A worker that was disconnected therefore gives the
-others a grace period to renew their leases before it treats any of them as lost. So does a worker whose
-machine has slept, which the monotonic clock doesn't show.
+An executor that owns runs but has no row is an *orphan*. It counts as lost after one lease period.
+
+No worker can renew its lease during a database outage. So after a worker reconnects, it gives the others a
+grace period before it treats any of them as lost. It does the same after its machine wakes from sleep, which
+the monotonic clock doesn't count.
 """
 
 from __future__ import annotations
@@ -82,8 +82,8 @@ class Recovery:
     ) -> None:
         """Set up recovery. Durations are in seconds.
 
-        The database must have been reachable for `grace` seconds before any worker counts as lost.
-        `get_executor` returns the id of the calling worker, as long as it trusts its lease.
+        No worker counts as lost until the database has been reachable for `grace` seconds. `get_executor`
+        returns the calling worker's own id, or None if its lease may have expired.
         """
         self.using = using
         self.lease = lease
@@ -122,9 +122,9 @@ class Recovery:
         self._offset = offset
 
     def _is_grace_over(self) -> bool:
-        """Return whether the database has been reachable for `grace` seconds.
+        """Return whether the database has been reachable for the last `grace` seconds.
 
-        The count starts again if this process stalls.
+        That period starts over after a long gap between calls, as when this process has stalled.
         """
         now = self.clock()
         if now - self._reached_last > self.lease * LONGEST_GAP:

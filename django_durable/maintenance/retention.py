@@ -1,4 +1,7 @@
-"""Deletes finished runs after the retention period for their status, or that in their option `keep`."""
+"""Deletes finished runs once their retention period has passed.
+
+The period depends on the run's status, unless its `keep` option overrides it.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,7 @@ from django_durable.models import WorkflowStatus
 
 BATCH = 500
 BUCKETS = 1000  # rate buckets that one batch checks
-FULL_PASS_INTERVAL = 3600.0  # seconds between the passes that return to the old runs which were kept
+FULL_PASS_INTERVAL = 3600.0  # seconds between rechecks of the old runs that couldn't be deleted
 REFERENCED = (
     "Old runs are kept because the foreign key %s refers to them. To let them be deleted, give that field "
     "db_constraint=False and on_delete=models.DO_NOTHING."
@@ -31,7 +34,7 @@ logger = logging.getLogger("django_durable.maintenance")
 
 @dataclass(slots=True)
 class Pruned:
-    """How many runs of each status, and how many rate-limit starts, one pass deleted."""
+    """Counts what `Pruner.run_once()` deleted: runs by status, and expired rate-limit records (`starts`)."""
 
     runs: Counter[str] = field(default_factory=Counter)
     starts: int = 0
@@ -47,14 +50,15 @@ class Rule(NamedTuple):
 
     status: str
     age: timedelta
-    is_keep: bool = False  # whether it is for the runs that have this age as their option `keep`
+    is_keep: bool = False  # whether the rule applies to the runs whose `keep` option equals `age`
 
 
 class Pruner:
-    """Deletes old runs and rate-limit starts in batches.
+    """Deletes old finished runs, and the expired records of rate limits, in batches.
 
-    `retention` maps final statuses to retention periods in seconds. Other runs are kept forever. A successful
-    run with the option `keep` follows that instead, or is left alone if `applies_keep` is false.
+    `retention` maps a final status to the number of seconds for which to keep such runs. Runs with any other
+    status are kept forever. A run's `keep` option overrides the period if the run succeeded. With
+    `applies_keep=False`, those runs aren't deleted at all.
     """
 
     def __init__(
@@ -92,7 +96,7 @@ class Pruner:
         ]
 
     def run_once(self) -> Pruned:
-        """Delete one batch of old runs for each retention rule, and one batch of old rate-limit starts.
+        """Delete one batch of old runs for each retention rule, and one batch of expired rate-limit records.
 
         The result has `is_cut_short` set if more may be left.
         """
@@ -150,9 +154,10 @@ class Pruner:
         return referenced
 
     def _prune_starts(self) -> int:
-        """Delete a batch of old rate-limit starts, and return how many were deleted.
+        """Delete a batch of the recorded start times that rate limits no longer count, and return how many.
 
-        If the batch was full, the next call checks the same rate limits again. Otherwise it moves on.
+        Successive calls work through the rate limits in groups, and stay on a group until nothing is left to
+        delete in it.
         """
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
         with bounded_transaction(self.using):

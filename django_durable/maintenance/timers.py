@@ -1,6 +1,7 @@
-"""Queues the runs that are due, and cancels those that are overdue.
+"""Queues delayed and suspended runs when they are due, and cancels runs that have timed out or expired.
 
-A `lookback` leaves out the runs that were due more than that many seconds ago. See `TimerCursors`.
+The `lookback` arguments limit a search to the runs that became due in the last so many seconds, which lets
+PostgreSQL skip dead index entries. See `TimerCursors`.
 """
 
 from __future__ import annotations
@@ -84,9 +85,9 @@ def enqueue_woken(using: str, batch: int = BATCH, *, lookback: float | None = No
 
 
 def _enqueue(verb: str, statement: str, using: str, batch: int, lookback: float | None) -> Counter[str]:
-    """Move one batch of runs into their queues, earliest first.
+    """Queue up to `batch` due runs with the named SQL statement, and return the count for each queue.
 
-    All workers can do this concurrently, because each row goes to only one of them.
+    The earliest runs go first. Several workers can call this at once without moving the same run twice.
     """
 
     def move(refused: list[str]) -> list[tuple[str, str, str]]:

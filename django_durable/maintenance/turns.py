@@ -1,4 +1,7 @@
-"""Lets the next run start when a run stops, for keys whose runs execute one at a time. See ADR 0011."""
+"""Makes runs that share a key take turns, as with `ordered=True`: when one stops, the next may start.
+
+See ADR 0011.
+"""
 
 from __future__ import annotations
 
@@ -10,16 +13,16 @@ from django_durable.maintenance.timers import BATCH
 
 
 class OldestTurns:
-    """Remembers the lowest `Turn.position` in use for each key of ordered runs, so that reads skip dead rows.
+    """Remembers where each key's line of `ordered=True` runs begins, so that queries can skip dead rows.
 
-    An ordered run draws a new position whenever it joins its key, and keeps it until it leaves. So the proof
-    in `claims.usage` applies, with positions in place of claim numbers. It doesn't apply to the other kinds
-    of keys, which a run can join with the position that it already has.
+    A line begins at its lowest `Turn.position`. That number never decreases, because an ordered run takes a
+    new position from a sequence whenever it joins the line (`claims.usage` has the same proof for claim
+    numbers). Other kinds of keys aren't tracked, because their runs can join with an old position.
     """
 
     def __init__(self, using: str) -> None:
         self._numbers = ClaimNumbers(using, "durable_line_seq")
-        self.server: int | None = None  # The positions are void on another, which may have lost commits.
+        self.server: int | None = None  # where the positions were read; another server may have lost commits
 
     def read(self) -> dict[str, int]:
         """Return the lowest possible place in line (`Turn.position`) for each key of ordered runs.
@@ -33,12 +36,13 @@ class OldestTurns:
         return {key: numbers.oldest.get(key) for key in numbers.oldest.buckets}
 
     def record(self, firsts: dict[str, int | None], server: int) -> None:
-        """Remember the lowest `Turn.position` that `pass_turns()` found for each key, for its next search.
+        """Remember the position of each key's first ordered run, so that the next search can start there.
 
-        Earlier positions are forgotten if `server` is a different database server, as after a failover.
+        `firsts` maps keys to the lowest `Turn.position` that `pass_turns()` found. If `server` isn't the same
+        database server as last time, as after a failover, all previously stored positions are discarded.
         """
         if self.server not in (None, server) or len(self._numbers.oldest.buckets) > BATCH:
-            self._numbers.forget()  # Each pass sends all of them, so they must stay few.
+            self._numbers.forget()  # Every query includes all the positions, so keep their number small.
         self.server = server
         for key, first in firsts.items():
             self._numbers.oldest.record(key, first)
@@ -47,10 +51,11 @@ class OldestTurns:
 def pass_turns(
     using: str, batch: int = BATCH, *, first_change: int = 0, oldest: OldestTurns | None = None
 ) -> int:
-    """Let the next run start for each key whose runs execute one at a time and that has none executing.
+    """Let the next run start for each key whose previous run has stopped, as with `ordered=True`.
 
-    This checks up to `batch` changed `Turn` rows, and only makes the runs due. Return a count that is zero if
-    there was nothing to do. Otherwise, call `enqueue_delayed` next to queue the runs.
+    Runs that share such a key execute one at a time. Only keys whose `Turn` rows have changed are checked, up
+    to `batch` changes. Return the number of changes handled. If it isn't zero, call `enqueue_delayed()` next
+    to queue the runs, because this only marks them as due.
     """
     params = {
         "batch": batch,

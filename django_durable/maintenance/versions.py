@@ -1,4 +1,7 @@
-"""Keeps a run's undo and failure handler on that run's app version while the version has a worker."""
+"""Chooses the app version that undoes a run's steps or calls its failure handler.
+
+That is the run's own version as long as it has a live worker, and the latest version otherwise.
+"""
 
 from __future__ import annotations
 
@@ -9,10 +12,10 @@ from django_durable.models.workflow import UNDO_WORKFLOW
 
 
 def move_follow_ups(using: str) -> int:
-    """Change the app version of a batch of runs that undo steps or call failure handlers; return how many.
+    """Move a batch of undo and failure-handler runs to an app version that has a worker. Return how many.
 
-    Such a run belongs on the version of the run that caused it. It is moved off that version when no worker
-    has it, so that it isn't stuck, and moved back when a worker has it again.
+    These runs normally use the version of the run that they clean up after. While that version has no live
+    worker, they use the latest version instead. They move back if such a worker appears again.
     """
     moved = statements.change("update_follow_up_versions", {"undo": UNDO_WORKFLOW, "batch": BATCH}, using)
     if moved:

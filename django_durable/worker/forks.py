@@ -1,6 +1,6 @@
-"""Forks worker processes, and the server from which task processes are forked in turn.
+"""Forks worker processes, and starts the fork server, which creates the processes for isolated tasks.
 
-The forks share the memory of the loaded project.
+Forking lets all of these processes share the memory of the loaded Django project.
 """
 
 from __future__ import annotations
@@ -32,10 +32,11 @@ def expects_isolated_code(options: WorkerOptions) -> bool:
 
 
 def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
-    """Start the server that forks task processes. Call this before the worker starts its threads.
+    """Start the fork server, a helper process that forks a child for each task that needs its own process.
 
-    Forking the server is cheap, so that is done even if no task is known to need a separate process. A run
-    may still be enqueued with a time limit that needs one.
+    Call this before the worker starts its threads. If the server can be forked from this process, which is
+    cheap, it starts even if no task is declared as isolated. A run may still be enqueued with a time limit
+    that requires a separate process.
     """
     server = pool.fork_server
     if server.is_started or not fork_server.is_supported():
@@ -54,7 +55,7 @@ def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
         logger.warning(NOT_LOADED, extra={"event": "fork_server_not_loaded"})  # A port may be in use.
     fork_server.prepare_for_forks([])
     with fork_server.blocking_stop_signals():
-        requests.restore()  # This ends its thread.
+        requests.restore()  # This stops the thread that counts signals.
         server.start_as_fork()
         requests.install()
 

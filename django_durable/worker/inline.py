@@ -77,9 +77,10 @@ def start(name: str, options: Options, call: Call) -> Handle:
 
 
 def _check_limits(options: Options, using: str) -> None:
-    """Raise InvalidOption if the run's queue is limited, paused or missing, or its limit key has a limit.
+    """Raise InvalidOption if executing the run immediately, as `start()` does, would bypass a restriction.
 
-    `start()` executes a run without waiting in its queue, so it would bypass those restrictions.
+    The run's queue must exist and must not be paused. Neither the queue nor the run's `limit_key` may have a
+    concurrency or rate limit.
     """
     if _is_restricted(options.queue or DEFAULT_QUEUE, using):
         raise InvalidOption(

@@ -1,6 +1,6 @@
-"""Handles the OS signals that ask a worker to drain, to stop at once, or to log its stacks.
+"""Handles the OS signals that ask a worker to stop gracefully, to stop at once, or to log its stacks.
 
-`Wakeup` is the event with which a signal handler, or any thread, wakes another thread. No wake-up is lost.
+It also defines `Wakeup`, an event that a signal handler or any thread can safely set to wake another thread.
 """
 
 from __future__ import annotations
@@ -42,9 +42,10 @@ class Wakeup:
 
 
 class StopRequests:
-    """Records the signals that arrive after `install()`, even if the worker hasn't started yet.
+    """Records requests to stop the worker, whether they come from OS signals or from `stop()` and `force()`.
 
-    Only the main thread can receive signals.
+    Signals are recorded as soon as `install()` is called, even if the worker hasn't started yet. That call
+    has an effect only on the main thread.
     """
 
     def __init__(self) -> None:
@@ -78,10 +79,11 @@ class StopRequests:
         undo.callback(signal.set_wakeup_fd, previous_fd)
 
     def _count(self, arrivals: socket.socket) -> None:
-        """Wake the main thread whenever a signal arrives, so that it runs the signal's handler.
+        """Count the stop signals on a background thread, and force the worker to stop at the second one.
 
-        Python calls a handler only once for signals that arrive while native code holds the GIL. The socket
-        gets a byte for each of them, so this thread also finds a second signal that the handler has missed.
+        The signal handler can miss one, because Python calls it only once for all the signals that arrive
+        while native code holds the GIL. The socket `arrivals` receives a byte for every signal. Each byte
+        also wakes the main thread, so that it runs the handler.
         """
         stops = 0
         with arrivals:

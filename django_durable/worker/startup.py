@@ -1,8 +1,8 @@
 """Checks the database before a worker starts: its configuration, its migrations and its free connections.
 
-The heartbeat and poller threads connect before any run starts, and runs share the remaining connections.
-While a run is waiting for a connection, other runs close theirs when they end. The listener and maintenance
-threads close theirs too.
+A worker can make do with fewer connections than it has threads. The heartbeat and poller threads connect
+first, and the runs share whatever is left. While a run is waiting for a connection, the listener and
+maintenance threads close theirs, and so does each run that ends.
 """
 
 from __future__ import annotations
@@ -99,9 +99,9 @@ def prepare_database(using: str) -> None:
 
 
 def wait_until_prepared(using: str, requests: StopRequests) -> None:
-    """Retry `prepare_database()` while it reports a configuration error, until a stop is requested.
+    """Call `prepare_database()` until it no longer raises ImproperlyConfigured, or a stop is requested.
 
-    This is for a worker inside a web server, which can't exit with the error as `run_queues` does.
+    `run_queues` exits on that error, but a worker inside a web server has to wait until it is fixed.
     """
     is_logged = False
     while not requests.wants_stop:
@@ -118,7 +118,10 @@ def wait_until_prepared(using: str, requests: StopRequests) -> None:
 
 
 def find_unapplied_migrations(using: str) -> list[str]:
-    """Return the names of unapplied migrations, or an empty list if waiting for them would not help."""
+    """Return the names of the unapplied migrations that a starting worker should wait for.
+
+    The list is empty if the database can't be read, or if a migration is itself waiting for a worker.
+    """
     try:
         executor = MigrationExecutor(connections[using])
         # Other apps may have no tables in a non-default database, so check only this app there.
@@ -130,9 +133,9 @@ def find_unapplied_migrations(using: str) -> list[str]:
 
 
 def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
-    """Return whether a `RequireBackfill` operation in these migrations needs an unfinished backfill run.
+    """Return whether one of these migrations is waiting, with `RequireBackfill`, for a run to finish.
 
-    The worker must then start without waiting for the migrations, or each would wait for the other.
+    That run needs a worker, so a worker that waited for the migration would deadlock.
     """
     if any(migration.app_label == Queue._meta.app_label for migration in plan):
         return False
@@ -142,10 +145,13 @@ def _is_waiting_for_backfill(plan: list[Migration], using: str) -> bool:
 
 
 def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
-    """Prepare the database, and return the options, with listening turned off if connections are scarce.
+    """Check that the database has enough free connections for this worker, and return the options to use.
 
-    Warn if runs will have to wait for connections. Raise ImproperlyConfigured if there are too few for a
-    worker at all, or if the database can't be prepared.
+    If connections are scarce, warn that runs will have to wait for them. If very few are left, also turn off
+    listening for notifications, which needs its own connection.
+
+    This calls `prepare_database()` first. Raise ImproperlyConfigured if that fails, or if there are too few
+    connections to run a worker.
     """
     prepare_database(options.using)
     limits = _find_connection_limits(options.using)

@@ -74,9 +74,10 @@ ChildCommand = Program | Callable[[], object]
 
 
 class CodeChanges:
-    """Watches loaded modules and the project's own files, including those that are new or not imported.
+    """Detects changes to Python files, so that workers can be restarted with the new code.
 
-    The project's files are in its apps, beside `manage.py`, and in the packages beside it.
+    It watches all imported modules and all of the project's files, imported or not. The project's files are
+    those of its apps, and the modules and packages in the directory of `manage.py`.
     """
 
     def __init__(self) -> None:
@@ -238,10 +239,10 @@ def _call_in_fork(function: Callable[[], object]) -> None:
 
 
 class ProcessSupervisor:
-    """Runs worker processes, and replaces each one that exits. It uses no database connection.
+    """Starts worker processes, and replaces each one that exits. It uses no database connection.
 
-    With `--burst`, workers exit when the work is done, so only one that crashed is replaced, and not
-    indefinitely. If no worker can start in the first place, the supervisor fails, as a single worker would.
+    With `--burst`, a worker is replaced only if it crashed, and repeated crashes make the supervisor give up
+    on it. If none of the workers ever manages to start, the supervisor exits with an error.
     """
 
     def __init__(
@@ -254,10 +255,11 @@ class ProcessSupervisor:
         changes: CodeChanges | None = None,
         heartbeat_file: Path | None = None,
     ) -> None:
-        """Set up one child for each command.
+        """Prepare one child process for each command, without starting any.
 
-        If `changes` is given, a code change restarts all children, and a child that has failed isn't replaced
-        until the next change. An only child then also gets the terminal, for debuggers.
+        Passing `changes` enables auto-reloading: a code change restarts all children, and a child that exits
+        with an error isn't replaced until the next change. With auto-reloading and just one child, that child
+        also reads from the terminal, so that debuggers work.
         """
         has_terminal = changes is not None and len(commands) == 1 and os.name == "posix" and os.isatty(0)
         self.children = [ChildProcess(command, has_terminal=has_terminal) for command in commands]
@@ -376,7 +378,10 @@ def _log_exit(pid: int, code: int, action: str) -> None:
 
 
 def detach_stdin() -> int:
-    """Move the parent's pipe off standard input, where steps would read it, and return its new descriptor."""
+    """Replace a child worker's standard input, which is a pipe from the supervisor, so steps can't read it.
+
+    Standard input becomes the terminal or /dev/null. Return a new file descriptor for the pipe.
+    """
     pipe = os.dup(0)
     terminal = int(os.environ.pop(TERMINAL, -1))
     with open(terminal if os.isatty(terminal) else os.devnull) as replacement:
@@ -390,7 +395,10 @@ def report_start(pipe: int) -> None:
 
 
 def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]) -> None:
-    """Start a thread that reads the parent's requests, and calls `on_death` if the parent dies."""
+    """In a child worker, start a thread that forwards the supervisor's stop requests to `requests`.
+
+    The thread reads them from `pipe`, and calls `on_death` if the supervisor dies.
+    """
 
     def watch() -> None:
         with suppress(OSError):
@@ -405,9 +413,10 @@ def watch_parent(requests: StopRequests, pipe: int, on_death: Callable[[], None]
 
 
 def build_program(command_line: list[str] | None, arguments: list[str]) -> Program:
-    """Return the command and environment variables that start a child worker with these arguments.
+    """Return the command and environment variables that start a child worker with these `arguments`.
 
-    The command is `command_line`, with which this process was started, or `run_queues` if that is None.
+    `command_line` is the command that started this process, which the child repeats. If it is None, the child
+    executes `run_queues`.
     """
     if command_line is None:
         return Program(build_command("run_queues", arguments))

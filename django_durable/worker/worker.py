@@ -331,12 +331,19 @@ def _build_registration(options: WorkerOptions, settings: Settings) -> Registrat
 
 
 def get_resident_megabytes() -> int:
-    """Return the resident memory of this process, or of its largest reused task process if that is more."""
+    """Return the memory use, in megabytes, that is compared with `--max-memory`.
+
+    That is the resident size of the worker or of its largest reusable task process, whichever is greater.
+    """
     return max(measure_resident_memory(os.getpid()), process_pool.measure_largest()) // MEGABYTE
 
 
 def check_gevent() -> None:
-    """Raise if threads are greenlets, because Django would see the worker's event loop in all of them."""
+    """Raise ImproperlyConfigured if gevent has monkey-patched `threading`.
+
+    The worker's threads would then be greenlets that share an OS thread with its event loop, and Django would
+    treat them all as async code.
+    """
     monkey = sys.modules.get("gevent.monkey")
     if monkey is not None and monkey.is_module_patched("threading"):
         raise ImproperlyConfigured(
@@ -395,9 +402,12 @@ class Burst:
 class Worker:
     """Claims and executes runs until it is asked to stop.
 
-    It then gives the active runs time to finish, and returns the rest to their queues. A second signal ends
-    that wait. Python can't stop a thread, so with `has_own_process` the worker exits with an error once all
-    its slots have been stuck for the shutdown timeout, or a service thread for a lease period.
+    On stopping, it gives the active runs time to finish, and returns the unfinished ones to their queues. A
+    second stop signal cuts that wait short.
+
+    Python can't kill a stuck thread. So if `has_own_process` is true, a stuck worker exits with an error in
+    order to be replaced. It is stuck if all its slots have hung for the shutdown timeout, or if a background
+    thread has hung for a lease period.
     """
 
     def __init__(
@@ -449,7 +459,7 @@ class Worker:
                 log_stacks()
             return True
         if options.burst and logins.get_lockout(options.using):
-            self.is_stuck = True  # Its burst would never end, and it has no probe that replaces it.
+            self.is_stuck = True  # It would never finish, and no liveness probe restarts a burst worker.
             return True
         self._check_memory()
         if slots.is_spent:

@@ -1,9 +1,9 @@
-"""Limits the runs that a worker takes on, even if it has free slots.
+"""Limits how many runs a worker takes on, based on its throughput and on the runs' earlier crashes.
 
-A crash takes down all the runs of a worker, and recovery returns them to their old positions. Left alone,
-they would be claimed together and crash together until all were quarantined. A worker therefore executes
-only a few of these *suspects* at a time, and fewer after each crash. A suspect on its last attempt runs
-without any other suspect.
+When one run crashes a worker, all of that worker's runs go back to their old positions in the queue. They
+could then be claimed together and crash together until all were quarantined. So a run that has been through
+repeated crashes is a *suspect*, and a worker executes only a few suspects at a time, fewer after each crash.
+On its last attempt, a run is the only suspect in its worker.
 """
 
 from __future__ import annotations

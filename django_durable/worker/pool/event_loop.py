@@ -27,7 +27,10 @@ GRACE = 1.0  # seconds for the `finally` blocks of workflow functions that a shu
 
 
 class EventLoop:
-    """An event loop and its database threads. The loop's own thread starts on first use."""
+    """An asyncio event loop on its own thread, with a thread pool for blocking calls such as ORM queries.
+
+    The loop starts on first use.
+    """
 
     def __init__(self, using: str) -> None:
         self.using = using
@@ -54,11 +57,11 @@ class EventLoop:
         return asyncio.run_coroutine_threadsafe(self._serve(work), self._get_loop())
 
     def await_step(self, context: WorkflowContext, attempt: Awaitable[Any]) -> Any:
-        """Run an async step of a sync workflow on the event loop, and block until it returns its result.
+        """Execute an async step of a sync workflow on the event loop, wait for it, and return its result.
 
-        If the run has to stop, cancel the step and wait for it to end, so that it doesn't overlap with an
-        undo or with a run that is waiting for this one. While waiting, this thread closes its idle database
-        connections if they are scarce, as the step may need one.
+        If the run is told to stop, cancel the step but still wait for it to end. Otherwise it could overlap
+        with whatever follows, such as the run's undo. While it waits, the calling thread gives up its idle
+        database connections if they are scarce, because the step may need one.
         """
 
         async def await_until_lost() -> Any:

@@ -196,10 +196,11 @@ class Slots:
         return [execution.run for execution in self.active.copy()]
 
     def list_long_steps(self) -> dict[str, list[tuple[object, ...]]]:
-        """Return the longest steps in progress, as {run id: [(step number, name, seconds so far), ...]}.
+        """Return the worker's long-running steps, which the heartbeat stores for monitoring.
 
-        Two special keys are added: STUCK_RUNS lists the runs whose code should have stopped, and OBSTACLES
-        lists what the worker and its runs are waiting for.
+        The result is {run id: [(step number, step name, seconds so far), ...]}. It may have two other keys:
+        STUCK_RUNS lists the runs that were told to stop but haven't, and OBSTACLES lists what the worker and
+        its runs are waiting for, such as a database connection.
         """
         now = time.monotonic()
         found: dict[str, list[tuple[object, ...]]] = defaultdict(list)
@@ -228,7 +229,7 @@ class Slots:
         """
         kinds = self._predict_kinds(queue)
         if all(kinds):
-            # If a claim filled all slots, the loop would idle during each claim, and the server in between.
+            # Claim in smaller batches, so that the event loop and the database work at the same time.
             return min(self.free_async_slots, MAX_BATCH)
         free = self._count_free_slots(written)
         return min(free, self.free_async_slots) if any(kinds) else free
@@ -237,10 +238,10 @@ class Slots:
         return all(self._predict_kinds(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Return whether less than the fraction `1 / enough` of the worker's slots is free.
+        """Return whether the worker is nearly full, with fewer than one in `enough` of its slots free.
 
-        Sync and async slots are counted separately, and each kind that is in use must be that full. Return
-        False if no slot is in use.
+        If it is executing both sync and async runs, both kinds of slots must be nearly full. Return False if
+        it is executing nothing.
         """
         count = self.active.in_state
         kinds = []
@@ -327,10 +328,10 @@ class Slots:
         self.max_runs = self.active.totals["claimed"]
 
     def interrupt(self, execution: Execution) -> None:
-        """Stop one execution while others continue. Its run is requeued once its code has stopped.
+        """Tell one run's code to stop, and return the run to its queue once it has stopped.
 
-        A sync run that hasn't called a step or another recorded operation can't be stopped, and is left to
-        finish.
+        A sync run is left to finish if it hasn't called a step or another durable operation, because only
+        those calls can stop it.
         """
         context = execution.context
         if context is None or execution.is_stopped:
@@ -414,9 +415,9 @@ class Slots:
         return self._limit(self.sync_slots - running - max(0, unwritten - self.sync_slots))
 
     def _count_blocked(self, *states: ExecutionState) -> int:
-        """Count the runs in these states whose database writes are waiting for a lock, up to MAX_BLOCKED.
+        """Count the runs whose writes are blocked by a database lock, and which therefore occupy no slot.
 
-        Such runs don't count as occupying a slot.
+        Only runs in one of the given `states` are counted, and the result is capped at MAX_BLOCKED.
         """
         blocked = self.writer.blocked
         if not blocked:
@@ -470,7 +471,7 @@ class Slots:
     def _start_tasks(self) -> None:
         executions = self._take_unstarted_async(is_loop_blocked=False)
         if not executions:
-            self.on_slot_free()  # The loop may have been blocked.
+            self.on_slot_free()  # Resume claiming, in case a blocked loop had paused it.
         for execution in executions:
             self.event_loop.start_task(self._aexecute(execution))
 
@@ -496,7 +497,7 @@ class Slots:
         self.on_superseded()
 
     def _forget(self, executions: list[Execution]) -> list[Run]:
-        """Stop tracking executions whose runs are being released, and return those runs."""
+        """Stop these executions and stop tracking them. Return their runs, for the caller to release."""
         for execution in executions:
             execution.stop()
             self._remove(execution, "released")

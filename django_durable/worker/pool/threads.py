@@ -41,10 +41,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class ThreadPool(Generic[T]):
-    """Up to `size` threads, started on demand, each of which calls `handle` with one item at a time.
+    """A pool of up to `size` threads, started on demand, that call `handle(item)` for each queued item.
 
-    Unlike the threads of a `ThreadPoolExecutor`, they close their database connections while they are idle.
-    A thread that waits for a lock steps aside, and doesn't count toward `size` until it gets a place again.
+    It differs from `ThreadPoolExecutor` in two ways. Idle threads close their database connections, and a
+    thread that waits for a lock in `step_aside()` doesn't count toward `size`.
     """
 
     def __init__(
@@ -76,9 +76,9 @@ class ThreadPool(Generic[T]):
 
     @property
     def absent(self) -> int:
-        """The number of threads that are waiting, as for a database lock, and don't count toward `size`.
+        """The number of threads that temporarily don't count toward `size`, because they are blocked.
 
-        That includes threads that have finished waiting, but for which the pool has no room yet.
+        Each is waiting either for a lock or another task, or for room to rejoin the pool afterwards.
         """
         return self.aside + len(self._returning)
 
@@ -112,9 +112,10 @@ class ThreadPool(Generic[T]):
 
     @contextmanager
     def step_aside(self) -> Iterator[None]:
-        """Let another thread take this one's place in the pool while the block waits for a lock.
+        """Let the pool use one more thread while the calling thread waits for a lock inside the block.
 
-        The thread keeps its place if it can't close its connections, or too many others are waiting.
+        The calling thread closes its database connections first. Do nothing if its run depends on one of
+        them, or if too many threads are already waiting.
         """
         can_leave = False
         if self.aside < locks.MAX_BLOCKED:
@@ -139,10 +140,10 @@ class ThreadPool(Generic[T]):
         self._on_step_aside()
 
     def take_place(self, timeout: float | None = None) -> None:
-        """Make the calling thread count toward the pool's size again, after `leave_place()` exempted it.
+        """Count the calling thread toward the pool's size again. This undoes `leave_place()`.
 
-        If the pool is full, wait for another thread to exit. After `timeout` seconds, continue anyway. The
-        pool is then too large until the next thread finishes an item and exits.
+        If the pool is full, wait up to `timeout` seconds for room. After that, continue anyway, and let the
+        pool exceed its size until another thread finishes its item.
         """
         granted = threading.Lock()
         with self._lock:
@@ -166,9 +167,9 @@ class ThreadPool(Generic[T]):
         return bool(self._returning) or self._count_free_places() < 0
 
     def _fill_place(self) -> None:
-        """Use the room that a thread has freed in the pool.
+        """Let another thread work, now that one has exited or has stopped counting toward the pool's size.
 
-        A thread that is blocked in `take_place()` gets it first. If items are queued, also try to wake or
+        A thread that is waiting in `take_place()` has priority. If items are queued, also try to wake or
         start a thread for them.
         """
         with self._lock:
@@ -184,7 +185,10 @@ class ThreadPool(Generic[T]):
             return None
 
     def _wake_another(self) -> None:
-        """Wake or start one thread, unless one is already waking up. That one wakes the next if needed."""
+        """Wake an idle thread, or start a new one, to handle the queued items.
+
+        Do nothing if a thread is already waking up, because it will call this again if items remain.
+        """
         if self._is_one_waking:
             return
         with self._lock:
@@ -283,7 +287,7 @@ class SerialExecutor(Executor):
         self._lock = threading.Lock()
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:
-        if hosting.is_adopted():  # One of these calls has started a loop, and would wait for itself.
+        if hosting.is_adopted():  # A blocking call has started its own loop. Queueing here would deadlock.
             return hosting.companions.submit(function, *args, **kwargs)
         future: Future[R] = Future()
         if (context := enclosing_workflow()) is not None:

@@ -68,9 +68,10 @@ class FailureLog:
 
 
 class OutageLog:
-    """Logs an outage once for all threads that notice it, and again when its cause changes.
+    """Logs the start and the end of a database outage once, however many threads notice it.
 
-    After a failover the connections are lost first, and the new ones may lead to a read-only server.
+    It also logs each new symptom. In a failover, for example, the connections are lost first, and the new
+    server may then be read-only for a while.
     """
 
     def __init__(self) -> None:
@@ -104,7 +105,7 @@ class OutageLog:
 
 
 def vary(interval: float) -> float:
-    """Return roughly this interval, so that workers don't all do the same work at the same moment."""
+    """Return `interval` with random jitter, so that workers don't all do the same work at the same moment."""
     return interval * random.uniform(1 - SPREAD, 1 + SPREAD)
 
 
@@ -141,12 +142,15 @@ class ServiceTimer:
 
 
 class ServiceThread:
-    """Runs services on its own thread and database connection until it is stopped.
+    """A background thread, with its own database connection, that calls each service's `tick()` when due.
 
-    `start` and `stop` may be called in any order, any number of times. A failed tick is retried after a
-    back-off, and each kind of error is logged once. A lost connection is closed, so the retry reconnects.
-    With `shares_connection`, the thread closes its connection between rounds while a run is waiting for one.
-    With `needs_connection`, it asks the other threads to close theirs while the server has none for it.
+    `start()` and `stop()` may be called in any order, any number of times. If `tick()` raises an exception,
+    it is retried after a back-off, on a new connection if the old one was lost. Each kind of error is logged
+    once.
+
+    Two options apply when the database has no free connections. With `shares_connection`, this thread closes
+    its connection while it sleeps, so that a waiting run can connect. With `needs_connection`, it asks the
+    other threads to close theirs when it can't connect.
     """
 
     def __init__(

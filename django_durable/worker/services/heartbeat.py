@@ -77,7 +77,7 @@ class Heartbeat(Service):
 
     @property
     def executor(self) -> UUID | None:
-        """The executor id to claim runs under, or None if the lease may have expired."""
+        """The id of this process's `Executor` row, or None if it has none or its lease may have expired."""
         return self._executor if time.monotonic() < self.trusted_until else None
 
     def tick(self) -> float:
@@ -134,10 +134,10 @@ class Heartbeat(Service):
         return executor
 
     def renew_if_disconnected(self) -> None:
-        """Renew the lease on the caller's connection if the heartbeat's own thread can't reach the database.
+        """Renew the lease from the calling thread if the heartbeat thread has lost its database connection.
 
-        The worker keeps its runs, but claims no more, because the heartbeat's thread can't check whether
-        they have been cancelled.
+        This lets the worker keep its current runs, but doesn't extend the time in which it may claim new
+        ones. Without the heartbeat thread, the worker would not notice that a run has been cancelled.
         """
         executor = self._executor
         if self._met_outage and executor is not None and self.can_write():
@@ -239,4 +239,4 @@ class Registration:
                 lease_expires_at=ClockTimestamp() + Seconds(timedelta(seconds=self.lease)),
             )
             if self.is_worker and self.app_version is not None:
-                move_follow_ups(self.using)  # Its first claim must find those that prefer its version.
+                move_follow_ups(self.using)  # Take back this version's undo and failure-handler runs.

@@ -43,10 +43,11 @@ logger = logging.getLogger("django_durable.worker")
 class Listener(Service):
     """Listens for PostgreSQL notifications, so that the worker learns of new work without polling.
 
-    It calls `on_notification` with each notification's *subject*, which says where to look for work. It
-    passes the subject ANYTHING whenever notifications may have been missed: on connecting, while they are so
-    frequent that senders drop some, and once more afterwards. A test notification checks that they arrive at
-    all.
+    It calls `on_notification(subject)`, where the subject says what to check, such as a queue or the timers.
+    Whenever notifications may have been missed, the subject is ANYTHING. That happens on connecting, and both
+    during and just after a burst, when senders throttle their notifications.
+
+    The listener sends itself test notifications to verify that delivery works.
     """
 
     name = "listener"
@@ -68,8 +69,8 @@ class Listener(Service):
     def is_reliable(self) -> bool:
         """Whether the worker can count on being notified of all new work.
 
-        The listener must be connected, and notifications must be well below the rate at which senders drop
-        some.
+        This is False if the listener is disconnected, or if notifications are so frequent that their senders
+        may be throttling them.
         """
         return self.is_listening and self._throttle.permits >= notifications.PER_SECOND / 2
 
@@ -152,7 +153,10 @@ class Listener(Service):
         return get_driver_connection(self.using)
 
     def _disconnect(self) -> None:
-        """Really close the connection, so that a pool can't hand it to others while it is listening."""
+        """Stop listening and close the connection.
+
+        It isn't returned to a connection pool, because its next user would inherit the LISTEN.
+        """
         self.is_listening = False
         discard_connection(self.using)
         self._received.clear()
@@ -180,9 +184,10 @@ class Listener(Service):
         statements.fetch("notify_test", {"probe": probe}, self.using)
 
     def _send_from_elsewhere(self, probe: str) -> None:
-        """Send the test notification `probe` on another connection.
+        """Send the test notification `probe` from a second, temporary connection.
 
-        A session receives its own notifications even through a pooler, so those would prove nothing.
+        The listener's own connection would make a poor test: it receives its own notifications even through a
+        pooler that loses everyone else's.
         """
         with extra_connection(self.using) as other, compat.wrap_database_errors(other):
             other.connection.execute(sql.load("notify_test"), {"probe": probe})
@@ -216,7 +221,7 @@ class Listener(Service):
         return bool(arrived)
 
     def _open_interrupt_pair(self) -> socket.socket:
-        """Return the reading end of the socket pair that `interrupt` writes to."""
+        """Return the socket that becomes readable when `interrupt()` is called, creating it if necessary."""
         if self._interrupt_reader is None:
             self._interrupt_reader, self._interrupt_writer = socket.socketpair()
             self._interrupt_reader.setblocking(False)
@@ -258,9 +263,9 @@ class CapacityNotifier(Service):
             self.wake()
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Note that this worker has claimed these runs, so that other workers aren't notified needlessly.
+        """Note that this worker has claimed these runs, using up capacity that `queue_freed()` had reported.
 
-        Each run cancels one pending `queue_freed()` call for its queue.
+        Other workers are notified only if some of that capacity is left.
         """
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)

@@ -17,7 +17,10 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class RetryLogin(Service):
-    """Repeats a rejected login, because a worker that claims nothing has no other reason to connect."""
+    """Periodically retries the database login after it has been rejected, and logs a lasting lockout.
+
+    A worker that is locked out claims no runs, so it would otherwise never notice that the login works again.
+    """
 
     name = "login"
 

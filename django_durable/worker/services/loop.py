@@ -1,12 +1,12 @@
-"""The worker's loop: write the results, poll, claim, start, wait.
+"""The worker's main cycle: write results, poll the queues, claim runs, start them, and wait.
 
-`WorkerLoop.tick()` is one round. `ServiceThread` (in `base.py`) is what repeats the round: it calls `tick()`,
-waits for the returned number of seconds or until it is woken, and calls it again.
+`WorkerLoop.tick()` is one round. A `ServiceThread` calls it, sleeps for the returned number of seconds or
+until it is woken, and calls it again.
 
-One batch of runs executes while the results of the previous batch are written. When there is a backlog, a
-single result doesn't wake the thread. It waits briefly for other results, and they are all written in one
-transaction with the next claim. If runs take only milliseconds, the worker claims more runs than it has free
-slots, so that no slot is idle.
+One batch of runs executes while the results of the previous batch are written. When the queues have a
+backlog, the loop doesn't write each result at once. It collects results briefly, and commits them in one
+transaction with the next claim. If runs take only milliseconds, the worker also claims more runs than it has
+free slots, so that no slot is idle.
 """
 
 from __future__ import annotations
@@ -116,7 +116,7 @@ class WorkerLoop(Service):
         try:
             self.writer.write(claim.send_with, is_busy=is_busy)
             if claim.committed is None and self.writer.has_receivers():
-                claim.send_with(())  # Signal receivers kept it out of the batch, but it can claim ahead.
+                claim.send_with(())  # With signal receivers, the claim needs its own transaction.
         finally:
             # Start the runs only now, because the results have freed the slots for them.
             has_filled_slots = claim.start_runs()

@@ -71,8 +71,8 @@ class TurnCursor:
 class MaintenanceTimer(Service):
     """Enqueues delayed, suspended and scheduled runs when they are due, and cancels overdue runs.
 
-    Where the runs of a key execute one at a time, it also lets the next one start. The service is woken when
-    any of this may be due earlier than planned.
+    Where runs take turns, as with `ordered=True`, it also lets the next one start. The service sleeps until
+    the next of these jobs is due, and is woken if an earlier one may have appeared.
     """
 
     name = "maintenance timer"
@@ -214,7 +214,7 @@ class RecoverCrashedWorkers(Service):
                 "parked": done.parked,
             }
             report(Span("recovery", facts))
-            self.on_work()  # Even a run that was parked or had been cancelled may leave its turn.
+            self.on_work()  # Even a quarantined or cancelled run may unblock the next run of its key.
         return 0.0 if done.is_cut_short else vary(self.interval)
 
 
@@ -259,9 +259,9 @@ class CorrectFutureTimes(Service):
 
 
 class MoveFollowUps(Service):
-    """Reassigns undo and failure-handler runs whose app version has lost or regained its workers.
+    """Periodically moves undo and failure-handler runs to an app version that has a live worker.
 
-    It checks as often as workers renew their leases.
+    This happens as often as workers renew their leases. See `move_follow_ups()`.
     """
 
     name = "versions"

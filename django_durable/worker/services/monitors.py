@@ -1,7 +1,8 @@
-"""Watches for lost runs, stuck work, unserved queues, frozen servers and incompatible workers.
+"""The services that detect problems in a running worker, and fix or log them.
 
-The kernel of a frozen database server still answers TCP keepalives, so connections to it never fail by
-themselves and have to be cut.
+They look for runs that the worker no longer owns, stuck runs and threads, queues without a worker, workers of
+incompatible releases, and frozen database servers. Connections to a frozen server have to be closed by force,
+because its kernel still answers TCP keepalives.
 """
 
 from __future__ import annotations
@@ -88,9 +89,13 @@ body_logger = logging.getLogger("django_durable.bodies")
 
 
 class CheckOwnership(Service):
-    """Stops executing runs that were cancelled, timed out or taken over, and logs those that won't stop.
+    """Checks that the worker still owns the runs that it is executing, and stops those that it doesn't own.
 
-    One query per interval checks all runs that have been executing for at least one interval.
+    Ownership ends when a run is cancelled, times out or is taken over by another worker. If the run's code
+    then fails to stop, a warning is logged.
+
+    Every INTERVAL seconds, a single query checks all the runs that have been executing for at least that
+    long.
     """
 
     name = "ownership check"
@@ -160,9 +165,9 @@ class ReleaseUnstarted(Service):
 
 
 class DisconnectIdleProcesses(Service):
-    """Frees database connections for a run that is waiting for one.
+    """Closes unused database connections while a run is waiting for a free one.
 
-    It closes those of idle task processes, and of threads that have ended.
+    These are the connections of idle task processes, and of threads that have ended.
     """
 
     name = "idle processes"
@@ -175,7 +180,7 @@ class DisconnectIdleProcesses(Service):
 
 
 class ReportUnservedQueues(Service):
-    """Logs each queue that has work but no worker, once each time that happens."""
+    """Logs a warning when a queue has runs waiting but no worker serves it, once per occurrence."""
 
     name = "unserved queues"
 
@@ -280,10 +285,10 @@ class ReportOldWorkers(Service):
 
 
 class Watchdog:
-    """Finds service threads that are stuck. The worker's main loop calls `check`.
+    """Detects background threads of the worker that are stuck. `Worker` calls `check()` regularly.
 
-    If a thread waits for the database, its connection is cut. Nothing can interrupt one that is `hung` in the
-    application's code.
+    If a thread is stuck on a query, the watchdog closes its database connection. A thread that is stuck in
+    the application's code can't be interrupted, so it is logged and its name is added to `hung`.
     """
 
     def __init__(

@@ -1,6 +1,7 @@
-"""Polls the queues of a worker, and claims runs for its free slots.
+"""Polls a worker's queues for work, and claims runs for the worker's free slots.
 
-`timing` decides when each queue is polled. A notification that names a queue is answered with a claim.
+The `timing` module decides when each queue is polled. If a PostgreSQL notification says that a particular
+queue has new runs, the poller claims them without polling first.
 """
 
 from __future__ import annotations
@@ -153,11 +154,13 @@ class Poller:
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Choose a queue and how many runs to claim from it, in the transaction that writes the next results.
+        """Plan the claim to send with the next batch of writes: which queue, and how many runs.
 
-        Return None if nothing should be claimed. The claim may take `ahead` more runs than there are free
-        slots. `is_alone` means that the results were already written, so the claim needs its own transaction.
-        It is then made only if it can ask for those extra runs.
+        Return None if nothing should be claimed. `ahead` is the number of runs to prefetch beyond the free
+        slots.
+
+        Pass `is_alone=True` if there is no batch for the claim to share a transaction with. A claim is then
+        returned only if it can prefetch runs.
         """
         executor = self.executor
         states = self._queues.values()
@@ -207,11 +210,11 @@ class Poller:
             self.wake()
 
     def expect_work(self, queue: str, ready: int = 0) -> None:
-        """Mark a queue as having work, because this worker's own writes enqueue or wake runs in it.
+        """Note that this worker's own batch of writes enqueues or wakes runs in `queue`.
 
-        Call this on the poller's thread before the writes are sent, so that a claim sent with them can take
-        those runs. Call it again after the commit, with the number of runs as `ready`. The other workers are
-        then notified, unless this worker claims as many runs at once.
+        The writer calls this twice, on the poller's thread. The call before the batch is sent lets the poller
+        claim those runs in the same transaction. The call after the commit passes the number of runs as
+        `ready`. If this worker doesn't claim that many right away, it notifies the other workers.
         """
         for _ in range(ready):
             self.notifier.queue_freed(queue)
@@ -222,7 +225,10 @@ class Poller:
             self._claimer.expect_work(queue)
 
     def run_ended(self, queue: str, limit_key: str | None) -> None:
-        """Note that a run has ended, and prompt workers to claim the runs that waited for its capacity."""
+        """Note that a run has ended, which may free capacity under a concurrency limit.
+
+        Resume claiming from the queues that this limit was blocking, and notify the other workers.
+        """
         states = self._queues
         for state in states.values() if limit_key is not None else [states.get(queue)]:
             if state is not None and state.waits_for(queue, limit_key):
@@ -267,7 +273,7 @@ class Poller:
 
     @property
     def executor(self) -> UUID | None:
-        """The executor id to claim runs under, or None if this worker must not claim now."""
+        """The id of this worker's `Executor` row, or None if the worker must not claim runs now."""
         return None if self._is_closed else self.heartbeat.executor
 
     def _plan_next_poll(self, claimer: Claimer, state: QueueState, result: ClaimResult, began: float) -> None:
@@ -376,9 +382,9 @@ class Poller:
     def _take_notifications(self, claimer: Claimer) -> None:
         """Schedule a claim or a poll for each pending notification of new work.
 
-        If a notification names a queue, claim from that queue without polling it first. During the cooldown
-        that follows a search that found no work, schedule a poll of an idle queue for the cooldown's end
-        instead.
+        A notification that names a queue normally leads straight to a claim. Any other leads to a poll of all
+        queues. If the worker has just looked for work and found none, it waits for the `Cooldown` to end, and
+        polls an idle queue before claiming from it.
         """
         while self._notified:
             queue = self._notified.pop()

@@ -1,7 +1,8 @@
-"""Finds and executes the runs that the database assigns to this worker but that it is not executing.
+"""Resumes stray runs: those that the database assigns to this worker, although it isn't executing them.
 
-Such runs appear when the response to a claim is lost, when a failover loses the outcome of a run, and when a
-claim is revoked because a failover lost some of its records.
+A run becomes a stray if its claim commits but the response never reaches the worker. A database failover can
+also leave strays: it may lose a run's outcome, or lose some of the run's records, in which case the claim is
+revoked.
 """
 
 from __future__ import annotations
@@ -24,10 +25,11 @@ logger = logging.getLogger("django_durable.worker")
 
 
 class AdoptStrayRuns(Service):
-    """Finds and executes runs that this worker owns but is not executing.
+    """Finds and executes the runs that the database assigns to this worker but that it isn't executing.
 
-    It searches once per lease period, because a pooler can hide a failover, and sooner if there is a reason
-    to. It must share a thread with the poller, or it would adopt the runs of a claim that is in progress.
+    It searches after `search_soon()` is called, and also once per lease period, because a failover behind a
+    connection pooler can go unnoticed. It must run on the poller's thread. Otherwise it could find runs that
+    the poller has just claimed and is about to start.
     """
 
     name = "stray runs"
@@ -50,10 +52,10 @@ class AdoptStrayRuns(Service):
         self._searched_at = time.monotonic()
 
     def search_soon(self) -> None:
-        """Search for runs that the database assigns to this worker but that it isn't executing.
+        """Schedule a search for runs that the database assigns to this worker but that it isn't executing.
 
-        The search happens now and again at growing intervals, because a claim whose response was lost may
-        still be committing.
+        The search is repeated at growing intervals, because a claim whose response was lost may still be
+        committing.
         """
         self._pause = RECHECK_DELAY / 2
         self.wake()

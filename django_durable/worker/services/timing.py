@@ -1,8 +1,9 @@
 """Decides which queues a worker polls, and when.
 
-Each queue has one time for its next poll. A poll sets it one interval ahead, and anything that suggests
-earlier work calls `poll_by`: a run that will wake, a rate limit that will allow a start, a lock that a peer
-will release, or a notification that names no queue. One that does name a queue needs no poll.
+Each queue is polled at a regular interval. `QueueState.poll_by()` brings its next poll forward when work is
+expected sooner: a sleeping run will wake, a rate limit will allow another start, another worker will release
+a lock, or a general notification has arrived. A notification for a specific queue needs no poll, because the
+worker claims from that queue directly.
 """
 
 from __future__ import annotations
@@ -57,11 +58,14 @@ class Cooldown:
 
 
 class ExtraPolls:
-    """Schedules extra polls after a claim, at doubling intervals, in case notifications are dropped.
+    """Schedules a few extra polls after each claim, to find new runs whose notifications were dropped.
 
-    The first interval is normally long enough for several runs to be enqueued. But if the claim found only
-    one run, the application may be waiting for its result before enqueueing the next. The polls then restart
-    when that run ends, with a first interval of about half the time that it took to find the run.
+    The interval between the polls doubles each time. The first is long enough for several runs to be
+    enqueued.
+
+    If a claim found only one run, the application may be waiting for each result before it enqueues the next
+    run. In that case, the series starts over when the run ends. Its first interval is then about half the
+    time that the worker had waited for that run.
     """
 
     def __init__(self) -> None:
@@ -77,9 +81,9 @@ class ExtraPolls:
         self._pause_after_end = pause if runs == 1 else None
 
     def record_end(self) -> bool:
-        """Record that a run has ended, and restart the extra polls if the last claim took only one run.
+        """Note that a run has ended, and return whether that starts a new series of extra polls.
 
-        Return whether they were restarted.
+        It does if the last claim took only one run, as the application may now enqueue the next.
         """
         pause = self._pause_after_end
         self._pause_after_end = None
@@ -104,9 +108,9 @@ class ServedQueue(NamedTuple):
 
 
 class ServedQueues(Service):
-    """Keeps track of the unpaused queues that the worker polls, and of the paused workflows.
+    """Periodically reads which unpaused queues the worker should poll, and which workflows are paused.
 
-    If a read fails, the previous set is kept, because an empty one would stop all work.
+    If a read fails, the previous result is kept, because an empty one would stop all work.
     """
 
     name = "Reading the queues"
@@ -212,14 +216,17 @@ class QueueState:
         self.next_poll_at = min(self.next_poll_at, instant)
 
     def joins_poll(self, now: float) -> bool:
-        """Return whether this queue's poll is due, or so nearly due that it should join one sent now."""
+        """Return whether to include this queue in a poll at the time `now`.
+
+        A queue is included slightly before it is due, so that one query can poll several queues.
+        """
         return now >= min(self.next_poll_at, self.polled_at + EARLY * self.interval)
 
     def waits_for(self, queue: str, limit_key: str | None) -> bool:
-        """Return whether the end of a run with this `queue` and `limit_key` may let this queue's runs start.
+        """Return whether this queue may be unblocked when a run with the given `queue` and `limit_key` ends.
 
-        It may if a limit is holding this queue back, and the run is in this queue or has a limit key that
-        blocks it.
+        This queue must currently be blocked by a limit. The run must either belong to this queue, or have one
+        of the limit keys that block it.
         """
         keys = self.stopped_by.limit_keys if self.stopped_by else ()
         return self.is_limited and (queue == self.queue.name or limit_key in keys)

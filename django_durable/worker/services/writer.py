@@ -55,8 +55,9 @@ class ResultWriter(Writer, Service):
 
     It calls `wake` when there is something to write.
 
-    `expect_work(queue, ready)` is called before a batch that may make runs of a queue ready, so that the
-    claim which is sent with the batch can take them. It is called again after the commit, with their number.
+    A batch may enqueue or wake other runs. The writer then calls `expect_work(queue, 0)` before sending it,
+    so that the poller can claim those runs in the same transaction. After the commit, it calls
+    `expect_work(queue, ready)` with the number of runs that became ready.
     """
 
     name = "writer"
@@ -121,10 +122,11 @@ class ResultWriter(Writer, Service):
         return self.due_in
 
     def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
-        """Commit the writes that are due. The last batch goes through `send`, which may add a claim to it.
+        """Commit the pending writes in batches, except those that are waiting for a later retry.
 
-        `is_busy` means that claimed runs are already waiting for slots. The outcomes of successful runs may
-        then be left for a later batch.
+        If `send` is given, it is called to execute the last batch, and may claim runs in the same
+        transaction. Pass `is_busy=True` if the worker has more runs than slots. The outcomes of successful
+        runs may then be held for a later batch.
         """
         # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
         holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
@@ -349,10 +351,10 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
 
 
 def _can_replace(outcome: Outcome | Released) -> bool:
-    """Return whether the writer may fall back to failing or delaying a run if `outcome` can't be stored.
+    """Return whether a run's `outcome`, if it can't be stored, may be replaced with a failure or a delay.
 
-    It may not if the worker is giving up the run or has lost it, or if `outcome` is already the last
-    fallback.
+    Return False if the worker is releasing the run or no longer owns it. Also return False for LAST_RESORT,
+    which is itself the final fallback.
     """
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
