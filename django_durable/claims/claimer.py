@@ -1,13 +1,13 @@
-"""Polls for queues with work, and decides how each claim of a worker is made.
+"""Polls for queues with work, and decides how a worker claims their runs.
 
-`WorkflowStatus.objects.claim()` builds and sends the statements. A claim from a queue without limits or
-fairness needs no plan: one round trip takes the woken runs and the first unlocked ones. Those statements
-check their own preconditions, and take nothing if the limits have just changed. Any other claim makes a plan
-in a transaction (see `limited`). Either kind can share its transaction with a batch of the worker's writes.
+If a queue has no limits and isn't fair, a single round trip claims the suspended runs that are due and the
+first unlocked queued runs. That SQL claims nothing if the queue has just been given a limit. For any other
+queue, the planner chooses the runs inside a transaction (see `limited`). Either kind of claim can share its
+transaction with a batch of the worker's writes. `WorkflowStatus.objects.claim()` builds and sends the SQL.
 
-Concurrent claims (*peers*) plan the same rows, so all but one waste their work. After such contention, the
-next claims therefore wait for their peers, in order of arrival, before they read or lock anything. The wait
-is only an optimization: no limit or row depends on it, and a claim whose wait times out continues without it.
+Workers that claim at the same time (*peers*) choose the same runs, so all but one waste their work. After
+such a collision, they take turns for a while: each claim waits for the earlier ones before it reads or locks
+anything. This is only an optimization, so a claim whose wait times out goes ahead anyway.
 """
 
 from __future__ import annotations
@@ -49,7 +49,8 @@ __all__ = ["ClaimResult", "Claimer"]
 CONTENTION_PERIOD = 1.0  # seconds after contention during which claims wait for their peers
 PEER_TIMEOUT = 0.5  # A longer wait for peers means that one of them hangs, or the server is overloaded.
 REJECTED_DELAY = "5 seconds"
-MAX_SERVED = 1000  # A round of a fair queue ends at this many groups, because each claim goes through them.
+# A fair queue starts a new round of turns after this many groups, because each claim iterates over them.
+MAX_SERVED = 1000
 
 logger = logging.getLogger("django_durable.worker")
 
@@ -65,9 +66,9 @@ class QueueHints:
     has_limited_keys: bool = False
     has_woken: bool | None = None  # None until the first poll; until then, every claim looks for woken runs.
     wakes_in: float | None = None  # seconds until the next run may wake, as of the last poll
-    served: set[str] = field(default_factory=set)  # the groups that this round has served
-    has_yielded: bool = False  # whether the last claim left the queue to its peers
-    has_met_peers: bool = False  # whether the last plan had runs or limits that peers got first
+    served: set[str] = field(default_factory=set)  # the groups that have had a turn in this round
+    has_yielded: bool = False  # whether the last claim got nothing because other workers had locked limits
+    has_met_peers: bool = False  # whether the last claim lost runs or limits to other workers
     last_size: int = 0  # the number of runs that the last claim took
     contended_until: float = 0.0
     skip_peer_wait_until: float = 0.0
@@ -98,17 +99,16 @@ class QueueHints:
 class ClaimRequest:
     """The arguments of one call to `Claimer.claim()`, such as how many runs to claim."""
 
-    slots: int  # including those that it claims ahead
+    slots: int  # how many runs to claim, including prefetched ones
     is_ahead: bool = False
     batch: Sequence[Statement] = ()
     count_slots: Callable[[], int] | None = None
-    waits: bool = False  # whether it first waits for its peers
+    waits: bool = False  # whether to wait for other workers' claims first
 
     def tries_again(self, result: ClaimResult) -> bool:
-        """Return whether to repeat the claim at once, because it took nothing although runs are left.
+        """Return whether to retry the claim immediately, because it got no runs although some are queued.
 
-        A claim is never repeated if it was sent with a batch of writes, or asked for more runs than there are
-        free slots.
+        A claim isn't retried if it was sent with a batch of writes, or if it was prefetching runs.
         """
         return result.has_more and not (result.runs or self.batch or self.is_ahead)
 
@@ -226,7 +226,7 @@ class Claimer:
         if hints.needs_plan:
             return hints.limits.is_only_fair and hints.has_woken is False
         may_need_plan = self.cursors.is_used_for(queue) and self.cursors.get_simple(queue) is None
-        # A woken run that is released would lose its slot in the limit of its key.
+        # A prefetched run may be released again. A woken run would then lose its place under its key's limit.
         return not (hints.limits.any_keys and (hints.has_woken or may_need_plan))
 
     def claim(
@@ -238,12 +238,15 @@ class Claimer:
         batch: Sequence[Statement] = (),
         count_slots: Callable[[], int] | None = None,
     ) -> ClaimResult:
-        """Claim and commit up to `slots` runs for the free slots, plus `ahead` runs that will wait for one.
+        """Claim runs from a queue, commit, and return a `ClaimResult`.
+
+        Take up to `slots` runs that can start now, and prefetch up to `ahead` more (see `can_claim_ahead`).
+
+        `batch` has SQL statements to execute first, in the same transaction (see `can_share`). More slots may
+        become free while they execute, so a claim that uses the planner then calls `count_slots` to get the
+        current number.
 
         Raise RuntimeError if this is called inside atomic().
-
-        The statements of `batch` run first, in the same transaction. More slots may become free meanwhile,
-        so a planned claim then calls `count_slots`. See also `can_share` and `can_claim_ahead`.
         """
         hints = self.hints[queue]
         request = ClaimRequest(slots + ahead, ahead > 0, batch, count_slots)
@@ -288,7 +291,7 @@ class Claimer:
         if result.met_peers:
             hints.contended_until = time.monotonic() + CONTENTION_PERIOD
         if request.tries_again(result):
-            # It has committed without taking its plan. The second try keeps its transaction open.
+            # The claim committed without getting its runs. The second attempt keeps its transaction open.
             return self._claim(queue, ClaimRequest(request.slots))
         if isinstance(reader, CursorReader):
             reader.advance(run.id for run in result.runs)
@@ -305,17 +308,16 @@ class Claimer:
         return result
 
     def _choose_reader(self, claim: Claim, *, with_batch: bool) -> tuple[Reader, list[Rows]]:
-        """Return (reader, poll results), where the reader fetches the queued runs for this claim.
+        """Choose whether this claim reads the queue from its front or from remembered positions (cursors).
 
-        The reader starts at the front of the queue, or at remembered positions (cursors). If the claim is
-        sent together with the worker's pending writes (`with_batch`), a poll for newly queued runs may be
-        added too. Its results are filled in when the claim is sent. Without such a poll, they are an empty
-        list.
+        Return (reader, poll results). The poll results are usually an empty list. But if the claim is sent
+        with the worker's pending writes (`with_batch`), a poll for newly queued runs may be sent along too,
+        and its rows appear in that list afterward.
         """
         limits = self.hints[claim.queue].limits
         if limits is None or not self.cursors.is_used_for(claim.queue):
             return FrontReader(claim), []
-        # A plan would halve the rate of a queue that has several priorities, for as long as a pause lasts.
+        # Avoid the planner while a workflow is paused. With several priorities, it would halve throughput.
         build_reader = partial(CursorReader, claim, rank_by_rank=bool(self.identity.paused))
         if with_batch:
             cursors = self.cursors.get_simple(claim.queue)
@@ -338,7 +340,7 @@ class Claimer:
     def _take(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
         """Claim runs, commit, and return the result.
 
-        Simply take the first runs of the queue, unless limits or fairness require a plan of which to take.
+        Take the first runs in the queue if possible. If limits or fairness apply, let the planner choose.
         """
         self.numbers.forget_if_unreliable()
         by_itself = self._commits_by_itself()
@@ -376,8 +378,8 @@ class Claimer:
     def _take_planned(self, reader: Reader, request: ClaimRequest) -> ClaimResult:
         """Claim the suspended runs that are due, then fill the remaining slots as limits and fairness allow.
 
-        The suspended runs bypass the planner, because they already count toward the limits that workers
-        share.
+        The suspended runs aren't checked against the limits that workers share, because they have continued
+        to count toward those limits while they waited.
         """
         claim = reader.claim
         hints = self.hints[claim.queue]
@@ -466,7 +468,7 @@ class Claimer:
     def _announce(self, result: ClaimResult) -> None:
         """Send the `transition` signal for the claimed runs.
 
-        If a receiver rejects a run, undo its claim and delay it, so that other runs can start.
+        If a receiver raises an exception for a run, release that run with a delay, so that others can start.
         """
         rejected: list[Run] = announce_claims(result.runs, self.using)
         uncount_starts([run.fence for run in rejected], self.using)

@@ -1,16 +1,18 @@
-"""Decides when a claim or a read of timers may start at a cursor, and keeps the cursors valid.
+"""Maintains cursors: remembered positions that let queries for queued runs and timers skip dead rows.
 
-While any transaction holds the xmin horizon, claimed rows stay in the queue's indexes, and a claim from the
-front reads them all. Cursors skip them. With CURSORS "auto", each poll asks the server whether the horizon is
-old and the table has many dead rows. A queue also gets cursors if its claims keep listing many groups,
-because they save the next claims that work. So does a long queue while a workflow is paused, because they
-skip the paused runs too. The setting can also force or forbid cursors.
+While an old transaction blocks vacuum, claimed runs remain in the queue's indexes as dead entries, and a
+claim that starts at the front has to read them all. The CURSORS setting can force or forbid cursors. With
+"auto", a queue gets them in three cases:
 
-To find runs that have arrived before a cursor, a query compares the transaction that enqueued a row with the
-snapshot of the last poll. So the next poll finds a row of any priority, even if it was committed late. One
-query serves all queues of a process.
+* A poll finds that the xmin horizon is old and the table has many dead rows.
+* Its claims repeatedly have to list many groups of runs. Cursors remember where those groups are.
+* It is long, and a workflow is paused. Cursors skip the paused runs too.
 
-Cursors are only an optimization. If the server rejects one of their statements, as Amazon Aurora rejects
+A new run can appear at a position that a cursor has passed, because it has a higher priority or was committed
+late. Each poll therefore looks for runs whose transactions weren't visible in the previous poll's snapshot.
+One query does this for all of a worker's queues.
+
+Cursors are only an optimization. If the server rejects their SQL, as Amazon Aurora rejects
 pg_control_checkpoint(), the queue is read from the front.
 """
 
@@ -47,13 +49,13 @@ MANY_DEAD_ROWS = 10_000
 OLD_HORIZON = 100
 # They also pay if a claim from the front has to list this many groups, which takes as long.
 MANY_GROUPS = 300
-# The seconds for which a queue keeps its cursors after either. Autovacuum looks at a table once a minute.
+# How many seconds a queue keeps its cursors after it last needed them. Autovacuum runs once a minute.
 KEEP_FOR = 60.0
 # Skipping this many paused runs also takes about 3 ms. A longer queue gets cursors until the pauses change.
 MANY_PAUSED_RUNS = 500
 # The maximum number of cursors per queue. With more, one full pass takes a third of a second.
 MAX_CURSORS = 20_000
-# The seconds to wait before trying again, if a queue needed more or the server rejected a statement.
+# How many seconds cursors stay off after a queue exceeded MAX_CURSORS, or the server rejected their SQL.
 BACKOFF_IF_TOO_MANY = 60.0
 BACKOFF_IF_REJECTED = 600.0
 # The first claim after a poll can reuse the poll's result for this many seconds.
@@ -88,7 +90,8 @@ class Snapshot(NamedTuple):
 class CursorSwitch:
     """Decides for each queue whether reads start at its front or at a remembered position (a cursor).
 
-    Reads of due times use this class too, and pass a kind of timer, such as "deadline", as the queue's name.
+    Queries for due timers use this class too. They may pass a kind of timer, such as "deadline", in place of
+    a queue name.
     """
 
     def __init__(self, using: str) -> None:
@@ -155,10 +158,11 @@ class CursorSwitch:
         return (is_needed or settings().cursors == "always") and self.is_allowed_for(queue)
 
     def choose(self, queues: Iterable[str], dead_rows: int, horizon_age: int) -> None:
-        """Make reads of these queues start at remembered positions (cursors) if vacuum is far behind.
+        """Turn cursors (remembered read positions) on for these queues if vacuum is far behind.
 
-        That is so if the table has many `dead_rows` and an old transaction (`horizon_age`) keeps vacuum from
-        removing them. A queue that has not needed its cursors for KEEP_FOR seconds loses them.
+        Vacuum is far behind if the table has many dead rows and an old transaction prevents their removal.
+        `horizon_age` is the age of the xmin horizon, in transactions. Also turn cursors off for any queue
+        that hasn't needed them for KEEP_FOR seconds.
         """
         now = time.monotonic()
         if dead_rows >= MANY_DEAD_ROWS and horizon_age >= OLD_HORIZON:
@@ -173,14 +177,16 @@ class CursorSwitch:
 
 
 class TimerCursors(CursorSwitch):
-    """Limits the range that is read from an index of due times, in order to skip its dead entries.
+    """Narrows the time range that queries for due timers scan, so that they skip dead index entries.
 
-    A read starts shortly before the previous one took place, or before the first row that was due then. So a
-    row that is locked stays in view. A row that appears behind the cursor, because its transaction was slow
-    or its time was set in the past, is left to the next full pass. Dead entries lie in the future too, so a
-    read ends at a *horizon*, and the caller must read again by then.
+    The range starts shortly before the time of the previous query. If that query found overdue timers, it
+    starts before the oldest of them, so that a timer whose row was locked is found again. A timer that
+    commits late or is set in the past can fall before the range, and is found by a periodic full scan.
 
-    Bounds are sent as seconds from now, which makes them independent of the server's clock.
+    The range also has an end (the *horizon*), because there are dead entries for future times too. The caller
+    must query again by then.
+
+    Both bounds are sent as seconds from now, so they don't depend on the server's clock.
     """
 
     def __init__(self, using: str) -> None:
@@ -198,8 +204,8 @@ class TimerCursors(CursorSwitch):
     def begin_read(self, queues: Iterable[str]) -> float | None:
         """Prepare to query these queues' timers, and return how many seconds ahead the query should look.
 
-        Return None, meaning no bound, if none of the queues uses a remembered read position (a cursor). The
-        cursors are dropped periodically, so that the query also finds any timers that they have passed.
+        Return None, meaning no bound, if cursors are off for all of these queues. This also discards the
+        cursors periodically, so that the query starts from the beginning and finds any missed timers.
         """
         now = time.monotonic()
         self._read_at = now
@@ -248,11 +254,11 @@ class Cursors(CursorSwitch):
         self._polled_at: dict[str, float] = {}
 
     def record_listing(self, queue: str, groups: int) -> None:
-        """Record how many groups of runs (partitions or limit keys) a claim had to look up in this queue.
+        """Record how many groups (partitions or limit keys) a claim had to list to find runs in this queue.
 
-        If two claims in a row looked up many, start remembering each group's position (its cursor) to save
-        that work. One such claim isn't enough: a fair queue looks up its groups once per round of turns,
-        which costs less than keeping a cursor for each.
+        After two long listings in a row, turn on cursors, which remember where each group's runs are. A
+        single long listing is normal for a fair queue whenever all groups have had a turn, and is cheaper
+        than maintaining cursors.
         """
         if min(groups, self._last_listing.get(queue, 0)) >= MANY_GROUPS:
             self._needed_until[queue] = time.monotonic() + KEEP_FOR
@@ -274,17 +280,20 @@ class Cursors(CursorSwitch):
         return queue not in self._cursors or bool(self._cursors[queue]) or self._is_due(queue)
 
     def build_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Statement]:
-        """Return the query for the runs queued since the last poll; an empty list if no queue has cursors."""
+        """Return a list with the query that finds the runs queued since the last poll.
+
+        The list is empty if no queue has remembered read positions (cursors) to update.
+        """
         self._forget_other_connection()
         running = [str(xid) for xid in self._seen.running or DUMMY_IDS]
         params = {"xmax": str(self._seen.xmax), "running": running, "most": most}
         return [("select_new_arrivals", params)] if self._cursors else []
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Move the cursors back to the newly queued runs that the query of `build_poll` found.
+        """Move the read positions (cursors) back so that claims see the newly queued runs.
 
-        The next poll then looks only for runs that this one couldn't see. A claim that follows immediately
-        reuses this poll instead of making its own.
+        `results` comes from the query of `build_poll()`. Its snapshot is saved as the starting point of the
+        next poll. A claim that follows immediately doesn't need to poll again.
         """
         if results and sum(row[6] or 0 for row in results[0]) >= EXPECTED_ARRIVALS:
             results = self._fetch_poll(NO_LIMIT)
@@ -314,7 +323,8 @@ class Cursors(CursorSwitch):
         instead. A paused queue gets an empty set of cursors.
         """
         self._poll_unless_fresh(queue)
-        # Groups need planned claims, which are slower. A pause must not cause them for unrelated limits.
+        # Cursors per group require the planner, which is slower. If a paused workflow is the reason for
+        # cursors, keep them per group only if this queue's own runs have limits.
         has_keys = has_limited_keys if queue in self._needed_for_pause else limits.any_keys
         by_group = has_keys or not limits.is_plain
         if limits.paused and self._is_still_paused(queue):
@@ -327,9 +337,10 @@ class Cursors(CursorSwitch):
         return known
 
     def get_simple(self, queue: str) -> QueueCursors | None:
-        """Return the positions from which to read the queue, without querying the database to update them.
+        """Return the queue's cached read positions (cursors), if a claim can use them without the planner.
 
-        Return None if they are missing, due for a rebuild, or kept separately for each group.
+        Return None if they are missing, due for a rebuild, or kept separately for each group. Unlike
+        `load()`, this makes no query.
         """
         self._forget_other_connection()
         known = self._cursors.get(queue)
@@ -349,7 +360,7 @@ class Cursors(CursorSwitch):
             self._cursors.clear()
         else:
             self._cursors.pop(queue, None)
-        if not self._cursors:  # Arrivals are no longer followed.
+        if not self._cursors:  # The arrival polls stop, so nothing would notice new runs in an empty queue.
             self._empty_until.clear()
 
     def _fetch_poll(self, most: int = EXPECTED_ARRIVALS) -> list[Rows]:

@@ -11,12 +11,13 @@ another claim (a *peer*) or with a user who edits limits. It always locks in thi
   holds is left to the next claim.
 * The planned rows. A row that another transaction holds keeps its position and is left to that transaction.
 
-The usage of a limit is counted after its lock is taken, in a separate statement at READ COMMITTED. The count
-therefore sees every claim that held the lock before. The plan is made with an earlier count of the keys, so
-the statement that takes the runs counts them again, and takes nothing unless the whole plan still fits.
+A limit's usage must be counted after it is locked, in a separate statement at READ COMMITTED, so that the
+count includes the runs of every claim that held the lock before. Runs are chosen before their limit keys are
+locked, so the UPDATE that claims them counts again, and claims nothing unless they all still fit.
 
-Most plans fit, so COMMIT is sent with that statement. If it then takes nothing, the locks are gone and the
-claim has to start over. The next claim keeps its transaction open, and changes its plan until it fits.
+They usually do, so COMMIT is sent together with that UPDATE. If it claims nothing, the commit has released
+the locks, and the claim must start over. The second attempt keeps its transaction open, and revises its
+choice until it fits.
 """
 
 from __future__ import annotations
@@ -42,8 +43,8 @@ class ClaimResult:
     runs: list[Run]
     planner: Planner | None = None
     has_more: bool = False  # The slots are full, or the remaining runs need another claim.
-    peer_at_work: bool = False  # Peers have locked limits.
-    met_peers: bool = False  # Peers have locked limits or rows.
+    peer_at_work: bool = False  # Another transaction had locked the queue or a limit key.
+    met_peers: bool = False  # Another transaction had locked the queue, a limit key or a chosen run.
     leaves_woken: bool = False  # A per-worker limit may be holding back a woken run.
     leaves_capacity: bool = False  # Capacity of a limit key was left to another queue.
     has_rates: bool = False  # A rate limit may be holding back a run.
@@ -65,11 +66,11 @@ class LimitedClaim:
     def __init__(
         self, reader: Reader, counter: UsageCounter, *, yields: bool = False, served: Iterable[str] = ()
     ) -> None:
-        """Set up the planner of the windowed claim.
+        """Set up the planner that will choose the runs.
 
         `served` lists the groups that have recently had a run claimed, and so go last among equally busy
-        groups. With `yields`, the claim ends instead of reading further if other claims have locked all the
-        limit keys that it needs.
+        groups. `yields` decides what happens if other workers have locked all the limit keys of the chosen
+        runs: if it is true, the claim gives up instead of looking for other runs.
         """
         self.yields = yields
         self.reader = reader
@@ -80,7 +81,7 @@ class LimitedClaim:
         self.keys_held: set[str] = set()
         self.keys_elsewhere: set[str] = set()
         self.rows_elsewhere = False
-        self.has_missed = False  # whether it has committed without taking its plan
+        self.has_missed = False  # whether the claim committed without getting the runs that it chose
 
     def preview(self) -> Planner:
         """Work out which runs the windowed claim would take, without locking them. Return the planner."""
@@ -89,9 +90,10 @@ class LimitedClaim:
         return self.planner
 
     def take(self, *, commits: bool = False) -> ClaimResult:
-        """Make the windowed claim, and return the runs that it took and why it didn't take more.
+        """Choose runs and claim them. The result also says why no more were claimed.
 
-        With `commits`, try only once, and send COMMIT in the round trip that takes the runs.
+        If `commits` is true, send COMMIT together with the UPDATE. That saves a round trip, but allows only
+        one attempt.
         """
         runs = self._take_plan(commits) if self.has_capacity else []
         return ClaimResult(
@@ -139,9 +141,10 @@ class LimitedClaim:
     def _try_plan(
         self, plan: Sequence[Candidate], wanted: Mapping[str, int], commits: bool
     ) -> tuple[list[Run], set[str]]:
-        """Lock the limits of the `wanted` keys, and try to claim the planned runs.
+        """Make one attempt to lock the limits of the runs in `plan`, and to claim those runs.
 
-        Return the claimed runs, and the keys that other claims have locked.
+        `wanted` maps each limit key to its number of runs. Return (claimed runs, limit keys that other
+        transactions have locked).
         """
         claim = self.reader.claim
         counter = self.counter
@@ -172,9 +175,9 @@ class LimitedClaim:
         self.planner.read(*window)
 
     def _walk(self) -> bool:
-        """Continue listing the groups that have queued runs, and return whether all of them are now known.
+        """List more of the groups that have queued runs, and return whether the list is now complete.
 
-        If so, pass them to the planner, which can then ask for the runs of just the groups that matter.
+        The complete list is passed to the planner, so that it can request runs group by group.
         """
         directory = self.reader.walk(self.planner, len(self.counter.usage.busy))
         if directory is None:

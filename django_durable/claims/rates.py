@@ -1,11 +1,13 @@
-"""Computes when a rate limit allows the next start, and records or deletes starts outside of a claim.
+"""Applies rate limits to steps, and computes when a rate limit allows the next run to start.
 
-During a claim, `claims.usage` counts the starts together with the runs in flight.
+Claims count the starts of runs in `claims.usage`. This module deletes them if a run is released unstarted.
 
-A step that may not start becomes a *waiter* of its key, and is told when to ask again. That time is only an
-estimate: a start is counted when it is granted, so runs that wake late cannot exceed the rate. Each request
-schedules the first waiters anew, and wakes those that can start sooner than they were told, for example
-because a run was cancelled. So a changed limit needs to wake only the first waiter.
+A step that can't start yet joins its limit key's waiting list (`RateWaiter`), and is told when to ask again.
+That time is an estimate, not a reservation. A start is counted only when it is granted, so runs that wake
+late can't exceed the rate.
+
+Each request also recomputes the times of the first waiting steps, and wakes any that can now start sooner,
+for example because a run was cancelled. When a limit changes, it is therefore enough to wake the first step.
 """
 
 from __future__ import annotations
@@ -41,7 +43,7 @@ MAX_LATENCY = 5.0  # seconds that a query may take to reach the server; beyond t
 MAX_SCHEDULED = 100  # Waiters behind this many are spaced evenly, so that a request's cost is bounded.
 FAR_BACK_DELAY = 2.0  # the minimum delay in seconds for those waiters, unless they are moved up
 TIE_BREAK = 0.00001
-LEAST_GAIN = 0.05  # A waiter is moved up only if it gains this many seconds.
+LEAST_GAIN = 0.05  # A waiting step is rescheduled only if it can start this many seconds sooner.
 READ_LIMIT = ("lock_limit_for_step", "select_limits_of_keys")
 
 
@@ -70,11 +72,13 @@ class Answer(NamedTuple):
 
 
 class OldestWaiters:
-    """Remembers the lowest `RateWaiter` id that each limit key may have, so that reads skip dead rows.
+    """Caches a lower bound on the `RateWaiter` ids of each limit key, so that queries can skip dead rows.
 
-    A waiting step gets its id under the key's lock. So a transaction that holds that lock knows a lower
-    bound: the first waiter's id, or else the next number of the sequence. A failover can make a bound wrong,
-    which affects only the order of the steps. All bounds therefore expire after FULL_DISCOVERY_INTERVAL.
+    Waiters are inserted only while their key is locked. A transaction that holds the lock can therefore take
+    the first waiter's id as the bound, or the sequence's next value if there is no waiter.
+
+    A failover can make a bound wrong, so the cache expires after FULL_DISCOVERY_INTERVAL. Until then, the
+    only harm is that steps may start out of order.
     """
 
     def __init__(self) -> None:
@@ -175,11 +179,11 @@ def _take_start(request: StartRequest, using: str) -> Answer:
 
 
 def wake_if_changed(key: str, calls: Collection[str], seen: Collection[KeyLimit], using: str) -> None:
-    """Wake a suspended run if the limit that its steps are waiting for has changed since they read it.
+    """Wake a suspended run if the limit that its steps are waiting for has changed.
 
-    `calls` has the ids of the waiting step calls, and `seen` has the versions of the limit that they read. A
-    change is a different rate, or a pause of the limit key (see `Limit.objects.hold()`) that has begun, moved
-    or ended. This locks the limit, and so waits for a change that has not committed yet.
+    `calls` has the ids of the waiting step calls, and `seen` has the limit as each of them last read it. The
+    limit has changed if its rate or the end of its pause (see `Limit.objects.hold()`) is now different. This
+    locks the limit, so it waits for any uncommitted change.
     """
     params = {"key": key, "keys": text_array([key])}
     with bounded_transaction(using):

@@ -1,14 +1,15 @@
-"""Decides which queued runs a claim reads next, from the front of the queue or from its cursors.
+"""Reads the queued runs that a claim chooses from.
 
-From the front, a claim alternates between *windows*, which scan a bounded number of rows, and a *walk*, which
-lists a bounded number of groups per step. Both bounds grow at the same rate. So a claim costs at most a few
-times as much as the cheaper of the two: skipping rows or listing all groups.
+`FrontReader` starts at the front of the queue. It has two ways to get past runs that can't start: scan more
+rows (a *window*), or list the groups that have queued runs (a *walk*) and then read only the useful groups.
+It can't know which is cheaper, so it alternates between them, in steps that grow at the same rate. A claim
+therefore costs at most a few times as much as the cheaper way.
 
-With cursors and in default order, the first cursors give the next rows, window by window. Excluded groups
-cost nothing, because their cursors are skipped in memory. So the cost depends on the runs claimed and the
-groups met, not on the total number of groups. In fair order, a group further back may come first, so all
-groups must be compared. If there are few groups, this happens immediately. Otherwise it happens once the
-windows have cost as much as the comparison would.
+`CursorReader` starts at a remembered position (a cursor) for each group. If the queue isn't fair, it reads
+from the cursors nearest the front, and skips those of excluded groups without a query. The cost then depends
+on the runs claimed and the groups read, not on the total number of groups. In a fair queue, a group further
+back may be next, so all groups must be compared. The reader does that immediately if there are few groups,
+and otherwise once its windows have cost as much as the comparison would.
 """
 
 from __future__ import annotations
@@ -33,7 +34,7 @@ from django_durable.planner.cursors import WHOLE_QUEUE, GroupCursor, QueueCursor
 from django_durable.planner.plan import FIRST_WINDOW, Planner, Seek, window_size
 
 WINDOWS_BEFORE_DIRECTORY = 1
-STRETCH = 4000
+STRETCH = 4000  # how many rows the second window may scan
 # The rows to scan per full group before starting a walk. Many full groups make the walk long.
 ROWS_PER_GROUP = 8
 GROUPS_PER_STEP = 256
@@ -43,7 +44,7 @@ GROWTH = 4
 
 # Comparing this many cursors takes about a millisecond.
 FEW_CURSORS = 1200
-# Once a window has grown by this factor, it reads more rows per group, because peers evidently hold many.
+# Once a window has grown by this factor, read more rows per group, because other workers have locked many.
 DEPTH = 16
 # The rows to read per slot. Peers may have locked half of them.
 ROWS_PER_SLOT = 2
@@ -101,7 +102,7 @@ class FrontReader:
         return Window(rows, ended=len(rows) < size and reached is None, reached=reached)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
-        """Read the next rows of the groups that can still change the plan."""
+        """Read more runs of the groups that the planner requests, and return (request, runs) pairs."""
         seeks = planner.next_groups
         starts = [GroupCursor(seek.group, *seek.after, seek.limit) for seek in seeks]
         rows = self.claim.read_groups(starts, _get_excluded_keys(planner, starts))
@@ -112,12 +113,13 @@ class FrontReader:
         return [(seek, found.get(seek.group, [])) for seek in seeks]
 
     def walk(self, planner: Planner, busy: int) -> Mapping[str, Position] | None:
-        """Continue listing the groups with queued runs, so that the planner reads only those that matter.
+        """List more of the groups that have queued runs, continuing from the previous call.
 
-        Return None until all groups are listed, and then the queue position of each group's earliest run.
-        Call this when the windows read so far haven't settled which runs to claim. Groups without any
-        capacity are skipped. `busy`, the number of groups with runs in progress, is an estimate of how many
-        there are to list.
+        Once the list is complete, return a mapping from each group to the queue position of its first run.
+        Until then, return None. Groups that are at their limits are left out.
+
+        Call this when the rows read so far aren't enough to choose the runs. `busy` is the number of groups
+        with runs in progress, and is used to estimate the length of the list.
         """
         if self._windows < WINDOWS_BEFORE_DIRECTORY:
             return None
@@ -158,9 +160,8 @@ class CursorReader:
     def take_first(self, slots: int) -> list[Run] | None:
         """Claim and return up to `slots` runs in queue order, starting at the remembered read position.
 
-        Return None if the planner has to choose the runs instead, as when the queue has runs of several
-        priorities. With `rank_by_rank`, such a queue needs no planner: this claims runs of the highest
-        priority, and leaves the rest to later claims.
+        Return None if the planner has to choose the runs instead. That includes a queue with runs of several
+        priorities, unless `rank_by_rank` is set, in which case only the highest priority is claimed.
         """
         if not self.cursors:
             return []
@@ -229,10 +230,10 @@ class CursorReader:
             self.cursors.advance(cursor, seen, gone)
 
     def _build_filter(self, planner: Planner) -> Callable[[str], bool]:
-        """Return a function that, given a group's name, says whether to skip all of its queued runs.
+        """Return a predicate that takes the name of a group of runs and says whether to skip that group.
 
-        They are skipped if the planner has ruled out the group, its limit key or its partition. Nothing is
-        skipped unless a read position (cursor) is kept for each group.
+        A group is skipped if the planner has excluded it, its limit key or its partition. If the queue isn't
+        read group by group, the predicate is always false.
         """
         if not self.cursors.by_group:
             return lambda group: False
@@ -251,10 +252,12 @@ class CursorReader:
     def _fetch_by_cursor(
         self, cursors: Sequence[GroupCursor], keys: list[str], window: Rows
     ) -> dict[GroupCursor, list[Candidate]]:
-        """Send the pending query, which fills `window`, and return its runs grouped by cursor.
+        """Send the buffered query, and map each of the `cursors` to the queued runs that were read from it.
 
-        Each cursor's runs are saved for `advance()`, unless the excluded limit keys (`keys`) may have hidden
-        some. Advancing that cursor would skip the hidden runs.
+        The query puts its rows in the list `window`, and filters out the limit keys in `keys`.
+
+        The runs are also saved so that `advance()` can move each cursor past them. That is skipped where the
+        filter may have hidden runs, because a cursor must not move past runs that were never seen.
         """
         self.claim.send()
         self._cursors_read += len(cursors)
@@ -279,9 +282,9 @@ def _get_excluded_keys(planner: Planner, cursors: Sequence[GroupCursor]) -> list
 
 
 def _size_window(window: int, windows: int) -> tuple[int, int]:
-    """Return the size of a claim's next read: its number of cursors, and the row limit of the first.
+    """Return (how many cursors to read from next, how many rows to read from the first of them).
 
-    `window` is the number of runs that the planner wants. `windows` counts the claim's earlier reads.
+    `window` is the number of runs that the planner wants, and `windows` is the number of reads so far.
     """
     slots = (window >> windows) // FIRST_WINDOW  # the inverse of window_size()
     # A plan takes few rows per group, so the number of cursors grows faster than the number of rows.
@@ -289,6 +292,6 @@ def _size_window(window: int, windows: int) -> tuple[int, int]:
 
 
 def _shows_all(group: str, keys: list[str]) -> bool:
-    """Return whether a read that excludes these limit keys still sees every row of the group."""
+    """Return whether filtering out these limit keys is certain to hide none of the group's runs."""
     key = get_group_limit_key(group)
     return not keys or (key is not None and key not in keys)

@@ -1,13 +1,13 @@
 """Shares the capacity of a limit key among queues.
 
-A worker ends a run and claims the next in one transaction, so other queues would never find the key free.
-When a claim counts its keys, it therefore also reads the runs that wait for them in other queues (*rivals*).
-It leaves capacity to a rival that has a higher priority, or that has the same priority and was already first
-in its queue when this one last used the key. So queues of equal priority alternate.
+A worker finishes one run and claims the next in the same transaction, so one queue could keep a limit key to
+itself forever. To prevent that, a claim also looks for runs in other queues that are waiting for its keys
+(*rivals*). It reserves capacity for a rival with a higher priority. It also does so for a rival with the same
+priority that was next in its queue but was passed over last time, so that such queues take turns.
 
-A rival may be unable to start, because its workers are busy or another limit holds it back. The time for
-which a queue's rivals can keep a key idle is therefore limited. It doesn't count if they have started by the
-next claim. No limit depends on any of this.
+A rival may be unable to start, because its workers are busy or another limit holds it back. Each queue
+therefore has a time budget for reservations that are still unused at the next claim. Reservations only delay
+runs, so they can't cause a limit to be exceeded.
 """
 
 from __future__ import annotations
@@ -36,9 +36,9 @@ class Rival(NamedTuple):
 
 @dataclass(slots=True)
 class Allowance:
-    """For how many more seconds a limit key's capacity may be left unused for the runs of another queue.
+    """A time budget for keeping a limit key's capacity reserved for another queue.
 
-    The allowance is renewed at the time `ends_at`.
+    `seconds` is the time that is left, and `ends_at` is when the budget is reset.
     """
 
     seconds: float
@@ -46,9 +46,9 @@ class Allowance:
 
 
 class Charge(NamedTuple):
-    """The seconds for which a limit key's capacity was left free for runs of other queues (`rivals`).
+    """Records for how many seconds a limit key's capacity was reserved for runs in other queues.
 
-    If those runs still haven't started, the time is deducted from their queue's `Allowance`.
+    If those runs (`rivals`) still haven't started, the time is deducted from their queue's `Allowance`.
     """
 
     rivals: list[Rival]
@@ -65,8 +65,8 @@ class Rivals:
         self._found: dict[str, list[Rival]] = {}  # by key, in order
         self._passed_over: dict[str, set[Rival]] = {}
         self._allowances: dict[tuple[str, str, int], Allowance] = {}  # by key, queue and rank
-        self._favored: dict[str, list[Rival]] = {}  # by key, those for which this claim leaves capacity
-        self._charges: dict[str, Charge] = {}  # by key, for the capacity that the previous claim left
+        self._favored: dict[str, list[Rival]] = {}  # the runs that this claim reserves capacity for, by key
+        self._charges: dict[str, Charge] = {}  # the previous claim's reservations, by key
         self._claimed_at = 0.0
 
     @property
@@ -79,9 +79,10 @@ class Rivals:
         return bool(self._favored)
 
     def begin_claim(self) -> None:
-        """Forget the competing runs of other queues that the previous claim found, before a new claim.
+        """Reset the per-claim state at the start of a new claim.
 
-        If it left a limit key's capacity free for them, note for how long, because that time is limited.
+        If the previous claim reserved capacity for other queues, record for how long. `record_found()`
+        deducts that time from their budgets if they haven't used the capacity.
         """
         now = time.monotonic()
         # After a long gap, this worker had other things to do, and the key may have been in use.
@@ -113,10 +114,10 @@ class Rivals:
         }
 
     def record_found(self, rows: Rows) -> None:
-        """Record the runs of other queues that wait for the same limit keys, from the rows of select_rivals.
+        """Record which runs in other queues are waiting for the same limit keys as this queue.
 
-        Capacity is reserved for another queue only for a limited time (its `Allowance`). If a run still waits
-        although capacity was reserved for it, the wasted time is deducted from that allowance.
+        `rows` is the result of select_rivals.sql. If the previous claim reserved capacity for one of these
+        runs, that capacity went unused, so the time is deducted from the other queue's budget (`Allowance`).
         """
         self._cursors = {(queue, rank): first for queue, rank, first, _, _ in rows}
         found = defaultdict(list)
@@ -130,9 +131,10 @@ class Rivals:
                 self._get_allowance(key, queue, rank).seconds -= seconds
 
     def count_allowed(self, key: str, ranks: Sequence[int], free: int) -> int:
-        """Return how many planned runs of a limit key may start, after leaving capacity to other queues.
+        """Return how many runs with this limit key the claim may take, after other queues get their share.
 
-        `ranks` has the ranks of the planned runs in ascending order, and `free` is the key's capacity.
+        `ranks` has the negated priorities of the runs that it wants, in ascending order. `free` is how many
+        more runs the key's limit allows.
         """
         rivals = [
             each for each in self._found[key] if self._get_allowance(key, each.queue, each.rank).seconds > 0
@@ -147,7 +149,7 @@ class Rivals:
         return len(ranks)
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Remember which runs of other queues the claimed runs overtook, so that those go first next time."""
+        """Remember which runs in other queues this claim passed over, so that they go first next time."""
         if len(self._passed_over) > MAX_KEYS:
             self._passed_over.clear()
         for key in self._found.keys() & {run.limit_key for run in runs}:

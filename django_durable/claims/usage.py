@@ -1,12 +1,15 @@
 """Counts how much of each limit is in use.
 
-A claim draws a number for each run from an increasing sequence. The run keeps this *claim number* for exactly
-as long as it is in flight, which includes waiting while it holds its slot. A run that returns to the queue
-loses its number, and its next claim draws a new one. No statement changes the queue or the limit key of a run
-in flight.
+A plain count of the runs in progress (*in flight*) would also read the dead index entries of finished runs.
+To avoid that, each run gets a *claim number* (`claim_seq`) from an increasing sequence when it is claimed,
+and counts start at a lower bound on that number.
 
-Each counted *bucket* (a queue or a limit key) has an *oldest* number: no run of the bucket with a lower
-number is in flight, or ever will be. Proof:
+A run keeps its number for exactly as long as it counts toward limits, which can include time spent waiting.
+If it returns to the queue, it loses the number, and gets a new one when it is next claimed. Its queue and
+limit key never change while it has the number.
+
+Each queue and limit key (a *bucket*) has its own bound, called its *oldest* number. No run of the bucket with
+a lower number is in flight, or ever will be. Proof:
 
 * A poll reads the last number drawn, L, and then which transactions hold the lock that a draw takes on the
   sequence. A transaction releases this lock only when it has ended and its writes are visible. When all of
@@ -16,11 +19,11 @@ number is in flight, or ever will be. Proof:
   its old number back and later numbers are above L. So this is the bucket's next oldest number.
 * By the same argument, the count can begin at the bucket's previous oldest number.
 
-The proof needs no lock on a bucket, and does not depend on which limits a claim knew. So a limit may be
-created, changed, deleted and created again, and a fair queue is counted without locking its row. The count of
-a claim is valid even if the claim rolls back, unless the same transaction ended runs. So everything is
-forgotten after an error, and on a new connection. Decreasing numbers would break the proof too, so a poll
-detects a sequence that was set back.
+The proof needs no lock on a bucket, and doesn't depend on which limits exist. Limits can therefore be
+created, changed and deleted freely, and a fair queue is counted without locking its row. A bound stays valid
+even if its transaction rolls back, unless that transaction also finished some runs. To be safe, all bounds
+are discarded after an error and on a new connection. They are also discarded if a poll finds that the
+sequence has gone backward.
 
 A claim counts the usage of a limit when it first reads a run that is subject to it, which is fast if few
 limits are full. A claim that finds many full limits fetches the list of all of them instead, and then skips
@@ -70,11 +73,10 @@ MAX_LIMITS = 2000
 
 
 class ClaimNumbers:
-    """Polls the sequence that numbers claimed runs, so that counts of runs in flight can skip old rows.
+    """Polls the sequence behind `claim_seq`, the number that each run gets when it is claimed.
 
-    The results update `oldest`, the lowest number that may still be in flight for each queue and limit key.
-
-    The polls are sent in the round trip of a claim, before its counts.
+    The polls let the lower bounds in `oldest` advance, so that queries which count the runs in progress can
+    skip dead rows. A claim sends the poll just before those queries, in the same round trip.
     """
 
     def __init__(self, using: str, sequence: str = "durable_claim_seq") -> None:
@@ -108,10 +110,10 @@ class ClaimNumbers:
         return [last, ("select_open_draws", self._params)] if self._is_usable else [last]
 
     def apply_poll(self, results: Sequence[Rows]) -> None:
-        """Record the results of `build_poll`'s statements, so that later counts of runs skip more old rows.
+        """Record the results of the queries from `build_poll()`, so that the bounds in `oldest` can rise.
 
-        If the sequence that numbers claimed runs was set back, this resets `oldest`, and the caller must
-        count again.
+        If the database sequence has gone backward, the bounds are invalid. `oldest` is then replaced, and the
+        caller must repeat any count that used it.
         """
         if not results:
             return
@@ -131,10 +133,10 @@ MAX_BUCKETS = 20_000
 
 
 class OldestInFlight:
-    """The lowest claim number that a run in flight may have, for each queue and limit key (a *bucket*).
+    """Lower bounds on the `claim_seq` of the runs in progress, for each queue and limit key (a *bucket*).
 
-    Each claimed run gets its number from a sequence. A count that starts at the lowest skips older, dead
-    rows.
+    A run gets its `claim_seq` from a sequence when it is claimed. A query that counts the runs in progress
+    starts at the bound, and so skips the dead index entries of older runs.
     """
 
     __slots__ = ("_in_progress", "_oldest", "_over", "last")
@@ -142,15 +144,15 @@ class OldestInFlight:
     def __init__(self) -> None:
         self._oldest: dict[str, int] = {}
         self._over = 0
-        # The claims up to this number are over once all transactions in `_in_progress` have ended.
+        # Once the transactions in `_in_progress` have ended, all claims up to this number have ended too.
         self.last = 0
         self._in_progress: AbstractSet[str] = frozenset()
 
     def record_poll(self, last: int, in_progress: AbstractSet[str]) -> None:
-        """Record how far the sequence that numbers claimed runs has advanced, so that counts can skip more.
+        """Record the state of the `claim_seq` sequence, which limits how far the lower bounds may advance.
 
-        `last` is the last number that it gave out. `in_progress` has the open transactions that have used the
-        sequence. Once those have ended, no newly claimed run can appear with a number up to `last`.
+        `last` is the sequence's last value, and `in_progress` has the open transactions that have used the
+        sequence. Until they end, they may still commit runs with numbers up to `last`.
         """
         if self._in_progress.isdisjoint(in_progress):
             self._over = self.last
@@ -160,20 +162,19 @@ class OldestInFlight:
             self._over = last
 
     def get(self, bucket: str) -> int:
-        """Return the lowest claim number that a run in flight may have in this queue or limit key."""
+        """Return the `claim_seq` from which to count the runs in progress of this queue or limit key."""
         return self._oldest.get(bucket, FROM_START)
 
     @property
     def buckets(self) -> Collection[str]:
-        """The queues and limit keys for which counts of runs in progress have a remembered starting point."""
+        """The queues and limit keys for which a lower bound on `claim_seq` is known."""
         return self._oldest.keys()
 
     def record(self, bucket: str, first: int | None) -> None:
-        """Remember where the next count of runs in progress can start for this queue or limit key.
+        """Update the lower bound on `claim_seq` for a queue or limit key, after counting its runs.
 
-        Runs are numbered as they are claimed. `first` is the lowest number that the latest count found, or
-        None if it found no run. That count must have started at `get(bucket)`, and after the last
-        `record_poll()`.
+        `first` is the lowest `claim_seq` that the count found, or None if no run was in progress. The count
+        must have used `get(bucket)` as its lower bound, and must have begun after the last `record_poll()`.
         """
         if bucket not in self._oldest and len(self._oldest) >= MAX_BUCKETS:
             self._oldest.clear()
@@ -271,9 +272,9 @@ class UsageCounter:
 
     @property
     def has_rates(self) -> bool:
-        """Whether a rate limit may apply to the queue, its partitions or a limit key that this claim has met.
+        """Whether the queue, its partitions or a limit key seen by this claim may have a rate limit.
 
-        If the claim knows only that a key has no capacity left, but not why, it assumes a rate limit.
+        A key that is full for an unknown reason is assumed to have one.
         """
         of_keys = any(key.counts_starts or key is FULL_KEY for key in self.usage.keys.values())
         return of_keys or bool(self.limits.rate_limit or self.limits.partition_rate_limit)
@@ -283,7 +284,10 @@ class UsageCounter:
         return build_count_params(self.queue, self.executor, self.oldest)
 
     def read(self, keys: Iterable[str | None], partitions: Iterable[str | None]) -> bool:
-        """Count the usage of the keys and partitions not seen before. Return whether any has a limit."""
+        """Count the usage of those limit keys and partitions that this claim hasn't counted yet.
+
+        Return whether any limits were found, in which case `capacity` has changed.
+        """
         new = {key for key in keys if key is not None} - self._met if self.limits.any_keys else set()
         # The shortcuts below cost round trips, so they aren't used for the keys of a first window.
         are_many = len(new) > max(MANY_KEYS, window_size(self.slots))
@@ -325,10 +329,10 @@ class UsageCounter:
         }
 
     def recount_keys(self, wanted: Mapping[str, int], elsewhere: AbstractSet[str]) -> bool:
-        """Count the usage of locked limit keys again, and return whether the planned runs may still start.
+        """Count the usage of limit keys again after locking them. Return whether the chosen runs still fit.
 
-        `wanted` maps each limit key to its number of planned runs. The keys in `elsewhere` are locked by
-        other claims, and are treated as having no capacity.
+        `wanted` maps each limit key to the number of chosen runs that have it. `elsewhere` has the keys that
+        other workers have locked, which are treated as full.
         """
         keys = self.usage.keys
         before = {key: keys.pop(key) for key in wanted}
@@ -355,7 +359,7 @@ class UsageCounter:
         return sum(self._is_full(key) for key in self._met) >= MANY_FULL
 
     def recount_groups(self) -> None:
-        """Count each group's runs in flight again, to include those that other claims have just taken."""
+        """Recount the runs in progress by group and partition, after other workers have claimed some."""
         self.usage.busy = {}
         self._count_queue()
         before = self.usage.partitions
@@ -474,7 +478,7 @@ class UsageCounter:
 
     @property
     def _must_count_partitions(self) -> bool:
-        """Whether a query is needed to learn how many runs a newly seen partition has in flight."""
+        """Whether counting a partition's runs in progress needs another query."""
         if self._by_partition is not None or not self.limits.counts_in_flight:
             return False
         limits = self.limits.of_partition

@@ -40,9 +40,10 @@ class HasRowKey(Func):
 
 
 class _IsAboutAny(Func):
-    """Tests whether the run with this id lists any of the given keys in its `about` header.
+    """Tests whether a run is linked to any of several model instances by its `about` header.
 
-    Each key is looked up separately, because one test for many keys would compare every run with all of them.
+    The arguments are the run's id and an array of the instances' keys. The SQL does one index lookup per key,
+    because a single condition would compare every run with every key.
     """
 
     arity = 2
@@ -55,9 +56,10 @@ class _IsAboutAny(Func):
 
 
 def is_about(keys: Iterable[str], *, parents: bool = True) -> Q:
-    """Return a filter for the runs that concern any of the model instances which these keys identify.
+    """Return a Q object for the runs that are linked to any of the given model instances by `about`.
 
-    A run also matches if it lists the same row under another of its keys (see `expand_row_keys`).
+    A key such as "shop.order:42" identifies an instance. It also matches the same instance under the label of
+    a parent, child or renamed model (see `expand_row_keys`).
     """
     keys = expand_row_keys(keys, parents=parents)
     return Q(_IsAboutAny("pk", Value(text_array(key for key in keys if is_storable(key)))))

@@ -200,7 +200,7 @@ def counted(rows: models.QuerySet[Any], column: str) -> Coalesce:
 
 
 class OnPostgreSQL:
-    """A base class for the Meta of every model."""
+    """The base class of every model's Meta, which tells Django to create the table only on PostgreSQL."""
 
     required_db_vendor = "postgresql"
     required_db_features = (

@@ -50,10 +50,10 @@ class ClaimManager(models.Manager[Any]):
         return self.claim(params["queue"], params).take_planned(params["ids"])
 
     def adopt(self, executor: UUID, known: Sequence[Run]) -> list[Run]:
-        """Claim again the runs that the database assigns to this worker, but that it doesn't know it has.
+        """Reclaim and return the runs that are assigned to this worker but missing from `known`.
 
-        `known` has the runs that the worker does know about. Return the others, each with a new token that
-        identifies its claim.
+        Such runs exist if a claim committed but its response was lost, for example. Each gets a new claim
+        token, so that an earlier execution can no longer write to it.
         """
         ids = text_array(run.id for run in known)
         tokens = uuid_array(run.token for run in known)
@@ -129,7 +129,10 @@ class Claim:
         return _sort_runs(rows) if rows else None
 
     def take_after(self, cursor: GroupCursor, slots: int) -> tuple[list[Run], list[Candidate]]:
-        """Claim the first unlocked runs after a cursor. Return them, and all the rows that were read."""
+        """Claim up to `slots` unlocked runs that follow the queue position `cursor`.
+
+        Return (claimed runs, all runs that were read). The caller needs the latter to advance the cursor.
+        """
         position = {"rank": cursor.rank, "line": cursor.line, "most": cursor.limit}
         rows = self._fetch(
             "update_claimed_after_cursor", slots=slots if self._woken is None else None, **position
@@ -146,10 +149,10 @@ class Claim:
     def read_window(
         self, after: Position, size: int, stretch: int, excluded: Exclusions
     ) -> tuple[list[Candidate], Position | None]:
-        """Scan at most `stretch` queued rows after a position, and return up to `size` that aren't excluded.
+        """Read up to `size` queued runs that follow the position `after`, skipping the `excluded` ones.
 
-        Also return the position at which the scan stopped if it found too few and the queue continues, or
-        else None.
+        The scan gives up after `stretch` rows. Return (runs, position at which it gave up). The position is
+        None if the scan found enough runs or reached the end of the queue.
         """
         # In SQL, '' stands for the null partition and the null key.
         partitions = [name or "" for name in excluded.partitions]
@@ -168,11 +171,11 @@ class Claim:
         return [Candidate(*row) for row in rows], reached
 
     def list_groups(self, after: str | None, count: int, full: Sequence[str]) -> Rows:
-        """List up to `count` groups (partitions or limit keys) with queued runs, by name, after `after`.
+        """Return one page of the groups (partitions or limit keys) that have queued runs, sorted by name.
 
-        Each row has a group's name, the queue position of its earliest run, and the number of groups visited
-        so far. The groups in `full` have no capacity and are left out. The `count`th group is always
-        returned, so that the caller knows where to continue.
+        The page covers up to `count` groups whose names follow `after`. Each row has a group's name, the
+        queue position of its first run, and its number within the page. The groups in `full` are omitted,
+        except at the end of a complete page, where the caller needs the name to request the next page.
         """
         return self._fetch("select_waiting_groups", after=after, groups=count, full=SEPARATOR.join(full))
 

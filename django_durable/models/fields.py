@@ -114,7 +114,10 @@ class Joined(models.Func):
 
 
 class ErrorType(models.Func):
-    """Extracts the first exception type in a stored error's JSON, as sql/fragments/error_type does."""
+    """A database function that extracts the first exception type from a run's JSON-encoded error.
+
+    It is the ORM equivalent of sql/fragments/error_type.sql.
+    """
 
     template = """substring(%(expressions)s FROM '"type": ?"([^"]*)"')"""
     output_field = models.TextField()
@@ -122,7 +125,10 @@ class ErrorType(models.Func):
 
 
 class ErrorCause(models.Func):
-    """Extracts the class name of the error that made a run fail, as the index durable_failed_cause does."""
+    """A database function that extracts the class name of the error that made a run fail.
+
+    The index durable_failed_cause is built on this expression.
+    """
 
     output_field = models.TextField()
     arity = 1

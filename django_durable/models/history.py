@@ -9,7 +9,7 @@ from django_durable.models.base import OnPostgreSQL
 from django_durable.models.workflow import WorkflowStatus
 
 APPROVAL_EVENT = "approval"  # the key of the event in which an agent lists its pending approvals
-APPROVAL_TOPIC = f"message {APPROVAL_EVENT} "  # the start of what a run that needs an approval waits for
+APPROVAL_TOPIC = f"message {APPROVAL_EVENT} "  # the `wait_topic` prefix of runs that await an approval
 
 
 class StepOutput(models.Model):

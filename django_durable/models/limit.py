@@ -57,7 +57,7 @@ NOT_A_PATTERN = (
     "The limit of %r applies only to that exact key. To limit each key with this prefix, pass pattern=True "
     "(--pattern on the command line)."
 )
-UNIX_TIME = 1_000_000_000  # This many seconds are a time since 2001, rather than a hold of over 31 years.
+UNIX_TIME = 1_000_000_000  # A hold this long (31 years) is probably a Unix timestamp passed by mistake.
 # The holds with this prefix are pauses of workflows (see `pause`). No limit key can contain a tab.
 PAUSE_PREFIX = "pause\t"
 LATE_WAITER = timedelta(minutes=1)

@@ -1,7 +1,13 @@
-"""Tracks how far a queue was read, and whether an unread run could change the plan.
+"""Tracks how far a claim has read its queue, and decides whether it needs to read more.
 
-A *bucket* of a row is its limit key, partition or group. While windows are read, an unread row lies after the
-cursor, or after the position from which one of its buckets was excluded. Once the directory lists every
+A claim can stop reading once no unread run could be chosen. Runs are chosen in increasing order of a sort
+key, so one binary search shows where an unread run would come among the chosen runs. If the worker or one of
+the run's limits is full by that point, neither that run nor any similar run behind it can be chosen. The rest
+of this docstring proves that, using the terms defined in the docstrings of `planner` and `planner.ordering`.
+
+Where unread rows are. A row's *buckets* are its limit key, its partition and its group. Reads can skip
+(*exclude*) a bucket. While the queue is read in order, an unread row lies after the read position (the
+*cursor*), or after the position from which one of its buckets was excluded. Once the directory lists every
 group, an unread row lies after the position recorded for its group, or after the position from which its
 limit key was excluded.
 
@@ -110,10 +116,11 @@ class LeftOut(NamedTuple):
 
 
 class ReadProgress:
-    """Tracks how far one claim has read its queue, and which limit keys, partitions and groups it skips.
+    """Tracks how far one claim has read its queue, and which runs its reads skip.
 
-    `full` has those that are skipped because they had no capacity to begin with. `left_out` has those that
-    are skipped because their rows can't change the current plan.
+    Runs are skipped by limit key, partition or group, for one of two reasons. The entries in `full` were
+    already at their limits. The entries in `left_out` have no unread run that the claim would currently
+    choose.
     """
 
     __slots__ = ("_positions", "cursor", "full", "left_out", "passes", "unread")
@@ -176,10 +183,10 @@ class ReadProgress:
             left_out.update(dict.fromkeys([name for name in new if name not in left_out], self.cursor))
 
     def recount(self, full: FullAtStart) -> None:
-        """Make the next reads of the queue skip the runs of the limit keys and partitions in `full`.
+        """Record which limit keys and partitions are now at their limits, so that reads skip their runs.
 
-        Call this after counting the usage of limits again. A key or partition that is no longer full stays
-        skipped until its runs could change which runs are claimed.
+        Call this each time the usage of the limits is counted. A key or partition that has regained capacity
+        is still skipped until the planner needs its runs.
         """
         self._exclude_full(self.full.keys, self.left_out.keys, full.keys.keys())
         if self.unread is None:
@@ -225,11 +232,10 @@ class ReadProgress:
             left_out[name] = full.pop(name)
 
     def _pull_back_windows(self, kind: int, position: Position) -> None:
-        """Go back to `position` in the queue, to read runs that the claim skipped but now needs.
+        """Rewind to `position` in the queue, to read runs that the claim skipped but now needs.
 
-        `kind` says why they were skipped: 0 for their limit key, 1 for their partition, 2 for their group.
-        The same runs may still be skipped for one of the other two reasons, so the positions recorded for
-        those move back too.
+        `kind` says which filter had skipped them: 0 for limit keys, 1 for partitions, 2 for groups. The other
+        two filters still apply to the new read, so record that they now skip runs from `position` on.
         """
         self.cursor = min(self.cursor, position)
         for out in (self.left_out.by_kind, self.full.by_kind):
@@ -244,7 +250,7 @@ class ReadProgress:
             self._pull_back_full(position)
 
     def _pull_back_full(self, position: Position) -> None:
-        """Record that the claim may have skipped rows after `position` because their limit keys are full."""
+        """Record that runs whose limit keys are full may have been skipped from `position` on."""
         _pull_back(self.full.keys, position)
 
 
@@ -270,10 +276,9 @@ class Contender(NamedTuple):
 
 
 class BusyGroups(NamedTuple):
-    """The groups of runs in a fair queue, busiest first, for finding those too busy to get a turn.
+    """The groups (partitions or limit keys) of a fair queue, sorted from most to least busy.
 
-    `negated` has each group's fairness score (see `Ranking.load`), negated because bisect needs ascending
-    order.
+    `negated` has their fairness scores (see `Ranking.load`), negated because bisect needs ascending order.
     """
 
     negated: list[int]
@@ -289,22 +294,22 @@ class BusyGroups(NamedTuple):
 
 
 def any_may_win(ranking: Ranking, behind: Position) -> bool:
-    """Return whether any unread row after the queue position `behind` could change the plan.
+    """Return whether the claim might choose any unread run after the queue position `behind`.
 
-    The row's group is unknown, so this assumes the best fairness score.
+    Nothing is known about such a run, so assume that it has the best possible fairness score.
     """
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.closed
 
 
 def key_may_win(ranking: Ranking, key: str, behind: Position) -> bool:
-    """Return whether an unread row with this limit key, after position `behind`, could change the plan."""
+    """Return whether the claim might choose an unread run with this limit key after position `behind`."""
     return behind != END and ranking.pick_at(0, behind) < ranking.ledger.key_closing(key)
 
 
 def partition_may_win(ranking: Ranking, partition: str | None, behind: Position) -> bool:
-    """Return whether an unread row of this partition, after position `behind`, could change the plan.
+    """Return whether the claim might choose an unread run of this partition after position `behind`.
 
-    A named partition is one group, whereas the rows without a partition form many groups.
+    If `partition` is None, the run could be in any of several groups, so assume the best fairness score.
     """
     if partition is not None:
         return group_may_win(ranking, "p:" + partition, behind)
@@ -312,7 +317,7 @@ def partition_may_win(ranking: Ranking, partition: str | None, behind: Position)
 
 
 def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
-    """Return whether an unread row of this group, after position `behind`, could change the plan."""
+    """Return whether the claim might choose an unread run of this group after position `behind`."""
     pick = ranking.pick_at(ranking.load(group, behind), behind)
     if behind == END or pick >= ranking.ledger.closed:
         return False
@@ -336,9 +341,9 @@ def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
 
 
 def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> Exclusions:
-    """Return the limit keys, partitions and groups that the next reads can skip.
+    """Return the limit keys, partitions and groups that the claim's next reads can safely skip.
 
-    None of their rows after the cursor can change the plan.
+    None of their runs after the queue position `cursor` would be chosen, given the runs in `ranking`.
     """
     ledger = ranking.ledger
     groups = [group for group in ranking.groups if not group_may_win(ranking, group, cursor)]
@@ -350,7 +355,7 @@ def safe_exclusions(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> E
 
 
 def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contender]:
-    """Return the groups whose next unread row could change the plan, best first."""
+    """Return the groups whose next unread run the claim might choose, best first."""
     last = ranking.picks[-1] if ranking.is_full and ranking.picks else AFTER_ALL
     closing = ranking.ledger.group_closing
     loads = ranking.loads
@@ -371,9 +376,9 @@ def contenders(ranking: Ranking, unread: Mapping[str, Position]) -> list[Contend
 
 
 def _too_loaded(ranking: Ranking, cursor: Position, loaded: BusyGroups) -> list[str]:
-    """Return the groups that are so busy that fairness puts their unread rows behind every planned run.
+    """Return the groups in a fair queue that have too many runs in progress to get another in this claim.
 
-    The list is empty while the plan has room for more runs.
+    Return an empty list if the claim still has room for more runs.
     """
     if not (ranking.is_full and ranking.picks):
         return []

@@ -20,7 +20,7 @@ END: Position = (1 << 30, 0)
 PARTITION = "p:"
 LIMIT_KEY = "k:"
 
-# A stand-in for infinity: a pick that no ranking reaches, or a capacity that no ranking fills.
+# Stands for infinity: an unlimited capacity, or the point at which a limit that never fills becomes full.
 NEVER = sys.maxsize
 
 
@@ -90,11 +90,12 @@ class FullAtStart(NamedTuple):
 
 
 class CapacityLeft:
-    """Tracks the capacity left under each limit while a ranking picks rows.
+    """Tracks the capacity left under each limit while a claim chooses runs one at a time.
 
-    A limit *closes* when it becomes full. `closed` (for the slots and the queue), `closed_keys` and
-    `closed_partitions` say how many rows had been picked by then: 0 if it was full from the start, and NEVER
-    or no entry if it is still open. The `filled_…` lists name the limits that this ranking filled.
+    It also records when each limit became full (*closed*), as the number of runs chosen up to then. `closed`
+    has that number for the worker's slots and the queue, and `closed_keys` and `closed_partitions` have it
+    for the other limits. It is 0 for a limit that was already full, and NEVER or missing for one that still
+    has room. `filled_keys` and `filled_partitions` list the limits that the chosen runs have filled.
     """
 
     __slots__ = (
@@ -130,10 +131,10 @@ class CapacityLeft:
         self.filled_partitions: list[str | None] = []
 
     def closing(self, partition: str | None, key: str | None) -> int:
-        """Return how many runs the claim had chosen when no further run with this partition and key fit.
+        """Return how many runs had been chosen when capacity ran out for this partition and limit key.
 
-        That is when the partition, the limit key, the queue or the worker's slots became full. Return NEVER
-        if such a run still fits.
+        Capacity runs out as soon as the partition, the key, the queue or the worker is full. Return NEVER if
+        all four still have room.
         """
         first = min(self.closed, self.closed_keys.get(key, NEVER))
         return min(first, self.partition_closing(partition)) if self.is_partitioned else first
@@ -158,10 +159,10 @@ class CapacityLeft:
         return self.is_partitioned and self.partition_closing(partition) != NEVER
 
     def spend(self, partition: str | None, key: str | None, held: bool) -> None:
-        """Subtract one chosen run from the capacity of the slots, the queue, its partition and its key.
+        """Count one chosen run against the worker's slots and the limits of its queue, partition and key.
 
-        A row that another claim holds will run on another worker, so it doesn't count toward the limits of
-        this one.
+        `held` means that another worker has locked the run. It will execute there, so it counts only against
+        the limits that workers share.
         """
         self.pick += 1
         self.queue -= 1

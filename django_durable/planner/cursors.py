@@ -1,10 +1,11 @@
-"""The cursors that a worker keeps for a queue, so that it need not read claimed rows again.
+"""Remembers where a worker should start reading a queue, so that it skips the dead rows of claimed runs.
 
-Each group and rank that may have queued rows has a *cursor*. No live row of that group and rank lies at or
-before it, except new arrivals that the next poll returns. A queue without limits or fairness is treated as
-one group.
+There is one such position, a *cursor*, for each group and rank (negated priority) that may have queued runs.
+All of those runs come after the cursor, except for newly queued ones, which the next poll finds. A queue
+without limits or fairness is treated as one group. A scan of the whole queue (a *full pass*) builds the
+cursors.
 
-No row can be missed. Let S be the snapshot of the last poll, and R any live row.
+To see that no run can be missed, let S be the snapshot of the last poll, and R any queued (*live*) row.
 
 * If R is not visible in S, the next poll returns it and moves its cursor back before it.
 * If R is visible in S, a poll or a full pass has returned it and set a cursor before it. A cursor advances
@@ -96,10 +97,7 @@ class QueueCursors:
             self._move_back(group if self.by_group else WHOLE_QUEUE, rank, line - 1)
 
     def positions(self) -> dict[str, Position]:
-        """Map each group to the queue position from which to read that group's runs.
-
-        A group has one cursor for each priority, and this is the position of the one for the highest.
-        """
+        """Map each group of runs to the queue position from which to read its highest-priority runs."""
         return {group: (rank, ranks[rank]) for group, ranks in self._cursors.items() for rank in [min(ranks)]}
 
     def get_cursors(self, group: str, after: Position, limit: int) -> list[GroupCursor]:
@@ -114,13 +112,15 @@ class QueueCursors:
     def next_cursors(
         self, after: Position, most: int, size: int, leaves_out: Callable[[str], bool]
     ) -> tuple[list[GroupCursor], Position]:
-        """Choose the cursors from which to read the next window of runs, after the queue position `after`.
+        """Choose the cursors from which to read the runs that follow the queue position `after`.
 
-        Return the chosen cursors, and the position of the next cursor in queue order, or END. The cursors at
-        or before `after` are chosen, except those of a higher priority, and so are the next `most`. A group
-        is skipped if `leaves_out(group)` is true.
+        Return (chosen cursors, position of the first cursor beyond them or END). The choice consists of:
 
-        Up to `size` rows are read from the first cursor, and fewer from those further back in the queue.
+        * the cursors at or before `after` with the same priority, whose groups may have more runs after it;
+        * the next `most` cursors in queue order.
+
+        A group is skipped if `leaves_out(group)` is true. The first cursor gets a limit of `size` rows, and
+        later ones get smaller limits.
         """
         cursors: list[GroupCursor] = []
         rank, line = after

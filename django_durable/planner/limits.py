@@ -81,7 +81,10 @@ class QueueLimits(NamedTuple):
 
     @property
     def is_only_fair(self) -> bool:
-        """Whether the queue uses fair order, has no limits and isn't paused, and no limit key has a limit."""
+        """Whether fair ordering is the only rule that applies to the queue.
+
+        That means that it isn't paused, it has no limits, and no limit key in any queue has a limit.
+        """
         return self.fair and not (self.paused or self.any_keys) and self._replace(fair=False).is_plain
 
     @property
@@ -94,15 +97,14 @@ class QueueLimits(NamedTuple):
 
     @property
     def counts(self) -> bool:
-        """Whether a claim must first count the runs in progress in the queue, or under limit keys."""
+        """Whether a claim may need to count runs in progress, to apply a limit or fair ordering."""
         return self.counts_in_flight or self.any_keys
 
     @property
     def opening(self) -> tuple[object, ...]:
-        """The queue's settings that decide what a claim must lock and count before it chooses runs.
+        """The settings that determine a claim's first queries, which lock the queue and count its runs.
 
-        A claim sends its first queries using cached settings. It then compares this tuple for the cached and
-        the actual settings, and repeats those queries if they differ.
+        A claim builds those queries from cached settings, and repeats them if this value has changed since.
         """
         return self.has_fleet_budget, self.fair, self.counts_in_flight, self.rate_period
 

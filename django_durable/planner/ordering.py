@@ -1,16 +1,18 @@
-"""Decides which run is next, and finds the limits that stopped a claim.
+"""Decides which run starts next, and finds the limits that stopped a claim.
 
-A *subqueue* holds the rows of one group at one rank, in queue order. In default order, as opposed to fair
-order, each rank has only one subqueue. For each rank, the subqueues' first rows are kept sorted by (load
-before the claim, line). A sorted list is a heap, so a ranking starts from a shallow copy. Rows whose limits
-are full from the start are in no subqueue.
+Runs are chosen one at a time, and each choice is called a *pick*. Only runs that fit within all their limits
+are considered. The highest priority wins, then the group with the lowest *load*, and then the run that is
+first in the queue.
 
-A *pick* chooses the next row. It goes to the highest priority that has a row with capacity under all its
-limits. Within that priority, the first such row of the group with the lowest load is picked. Ties go to the
-group whose row comes first in the queue. A group's load is RUN_LOAD for each of its runs in flight in the
-queue, and for each of its picks in this claim at this priority. SERVED_LOAD is added if an earlier claim
-served the group in the current round, so many small claims are as fair as one large claim. In default order
-every load is 0, which leaves the queue order.
+The load is a group's fairness score. It is RUN_LOAD for each run that the group has in progress in this
+queue, and for each run of the same priority that this claim has already picked from it. SERVED_LOAD is added
+if an earlier claim has served the group in the current round of turns, which makes many small claims as fair
+as one large claim. If the queue isn't fair, every load is 0.
+
+The rows are stored in *subqueues*, one for each group and rank (negated priority), or just one for each rank
+if the queue isn't fair. Rows whose limits are already full are left out. For each rank, the first rows of its
+subqueues are kept sorted by initial load and queue position. A sorted list is a valid heap, so each `Ranking`
+needs only a shallow copy of it.
 """
 
 from __future__ import annotations
@@ -83,7 +85,7 @@ class RankedLine:
         self._arrange()
 
     def recount(self, capacity: FreeCapacity, busy: Mapping[str, int]) -> None:
-        """Update the free capacity and the runs in flight, and sort the rows again if that affects them."""
+        """Update the free capacity and the counts of runs in progress, and re-sort the rows if needed."""
         before = self.full
         after = FullAtStart.from_capacity(capacity)
         affects_rows = busy is not self.busy or self._is_touched(before, after)
@@ -109,9 +111,10 @@ class RankedLine:
         return sorted(self._heads.keys() | self._opened.keys())
 
     def heads(self, rank: int) -> list[Head]:
-        """Return a new heap of the runs that compete to start next at one priority (`rank` is its negation).
+        """Return a new heap of the runs that could start next at one priority.
 
-        In a fair queue, the heap has each group's earliest run, and that of the least busy group is on top.
+        `rank` is the negated priority. In a fair queue, the heap has the first run of each group, with the
+        least busy group on top. Otherwise it has only the first run.
         """
         opened = self._opened.pop(rank, [])
         if rank in self._stale:
@@ -188,7 +191,10 @@ Pick = tuple[int, int, int]
 
 
 class Ranking:
-    """Picks runs from those that a claim has read, in starting order, until slots or limits allow no more."""
+    """Chooses which of the runs read so far should start, and in what order.
+
+    It picks runs one at a time, by priority and fairness, until the worker's slots or the limits are full.
+    """
 
     __slots__ = ("_line", "_own", "held", "ledger", "picks", "rows")
 
@@ -213,7 +219,7 @@ class Ranking:
 
     @property
     def groups(self) -> dict[str, list[Candidate]]:
-        """The picked rows, by fairness group; empty unless the queue is fair."""
+        """The chosen runs, grouped by partition or limit key. It is empty unless the queue is fair."""
         if self._own is None:
             self._own = {}
             if self._line.is_fair:
@@ -227,10 +233,11 @@ class Ranking:
         return self._line.loads
 
     def load(self, group: str, position: Position) -> int:
-        """Return the group's fairness score (lowest goes first) for a row at this queue position.
+        """Return the fairness score of a run in this group at this queue position. The lowest goes first.
 
-        The score counts the group's runs in flight, and its earlier rows of the same priority that this claim
-        has picked. It is slightly higher if an earlier claim has served the group in the current round.
+        The score grows with each run that the group has in progress, and with each earlier run of the same
+        group and priority that this claim has chosen. To break ties, it is slightly higher if the group has
+        recently had a run claimed.
         """
         rank, line = position
         load = self.loads.get(group, 0)
@@ -318,10 +325,10 @@ def _named(kind: str, names: Sequence[str | None]) -> list[str]:
 def stopped_by(
     ranking: Ranking, rows: Iterable[Candidate | None], unread: Iterable[str], ended: bool
 ) -> StoppedBy:
-    """Return the limits that kept a claim from choosing more of the queued runs in `rows`.
+    """Return the limits that kept a claim from choosing more runs.
 
-    `ranking` has the runs that were chosen, `unread` lists the groups that have unread runs, and `ended`
-    means that the whole queue was read.
+    `rows` has all the runs that the claim read, and `ranking` has those that it chose. `unread` lists the
+    groups that still have unread runs. `ended` is true if the whole queue was read.
     """
     taken = {row.id for row in ranking.rows}
     waiting = sorted((row for row in rows if row is not None and row.id not in taken), key=_by_position)

@@ -1,11 +1,13 @@
-"""Plans a claim while its queue is read in parts, deciding which runs to take and what to read next.
+"""Decides which runs a claim takes, and which part of the queue it must read next to find them.
+
+The planner makes no queries itself. The caller reads and locks what it asks for, like this:
 
     planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
     while not planner.is_final:
-        if planner.next_groups:                                    # after a complete directory
+        if planner.next_groups:                                    # once all groups are listed
             for seek in planner.next_groups:
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
-        else:                                                      # windows alternate with the directory
+        else:                                                      # until then, read in queue order
             rows, ended = window(planner.cursor, planner.exclusions, planner.window)
             planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
             planner.read(rows, ended)
@@ -16,11 +18,14 @@
             planner.gone(gone)
     mark(planner.plan)
 
-The plan is exactly what a ranking of the whole queue would take (the proof is in `bounds`), given the free
-capacity, the busy groups and the rows that turned out to be *held* (locked by another transaction) or *gone*
-(no longer queued). It respects every limit, even before it is final. If rows have both a partition and a
-limit key, a held or gone row can push an already locked row out of the plan. The caller must therefore lock
-the rows and mark them as claimed in separate statements, and mark only those in `plan`.
+The final plan has exactly the runs that would be chosen if the whole queue were read (`bounds` has the
+proof). It takes into account the free capacity, each group's runs in progress, and the rows that turned out
+to be *held* (locked by another transaction) or *gone* (no longer queued). The plan respects every limit even
+before it is final.
+
+If runs have both a partition and a limit key, a held or gone row can push an already locked row out of the
+plan. The caller must therefore lock the rows and mark them as claimed in separate statements, and mark only
+those in `plan`.
 """
 
 from __future__ import annotations
@@ -95,9 +100,10 @@ class Planner:
         self._is_final = False
 
     def read(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
-        """Add a window of rows, read in queue order after `cursor`; `ended` means that no row follows.
+        """Give the planner the next batch of runs, which the caller has read in queue order after `cursor`.
 
-        `reached` is where the scan stopped, if it went past the last row.
+        `ended` means that the queue has no more runs. If the scan skipped further runs after the last of
+        `rows`, `reached` is the position at which it stopped.
         """
         self._windows += 1
         if self._is_answer():
@@ -111,11 +117,13 @@ class Planner:
         self._take_in(rows)
 
     def directory(self, positions: Mapping[str, Position], complete: bool) -> None:
-        """Tell the planner which groups have queued runs, so that it can read only the groups that matter.
+        """Tell the planner which groups have queued runs, so that it can request runs group by group.
 
-        `positions` maps each group, even one already read or skipped, to a queue position before which the
-        group has no unread run. `complete` means that this list (the *directory*) now has every group outside
-        `full_groups`. From then on, the caller reads what `next_groups` asks for, instead of windows.
+        `positions` maps each group to a queue position at or before its first unread run. Include the groups
+        that were already read or skipped. Only those in `full_groups` may be omitted.
+
+        Pass `complete=True` once every group has been listed. After that, read what `next_groups` requests
+        instead of reading in queue order.
         """
         self._reading.add_directory(positions, complete)
         self._ranking = None
@@ -134,9 +142,9 @@ class Planner:
         self._taken.update(ids)
 
     def held(self, ids: Iterable[str]) -> None:
-        """Record that another transaction has locked the rows.
+        """Record that another transaction has locked these runs, so that this claim won't take them.
 
-        They still count toward shared limits, but this claim won't take them.
+        Another worker is presumably starting them, so they still count toward the limits that workers share.
         """
         self._held.update(ids)
         self._ranking = None
@@ -150,17 +158,17 @@ class Planner:
 
     @property
     def plan(self) -> list[Candidate]:
-        """The rows to claim among those read so far, in order. They can change until `is_final` is true."""
+        """The runs to claim, in starting order. The list is provisional until `is_final` is true."""
         return self._ranked().plan
 
     @property
     def to_lock(self) -> list[str]:
-        """The ids of the planned rows that this claim has not locked yet, in order."""
+        """The ids of the runs that this claim has chosen but not yet locked, in starting order."""
         return [row.id for row in self.plan if row.id not in self._taken]
 
     @property
     def is_final(self) -> bool:
-        """Whether no unread row can change the plan."""
+        """Whether the choice of runs is final, because reading more of the queue could not change it."""
         self._ranked()
         return self._is_final
 
@@ -193,9 +201,9 @@ class Planner:
 
     @property
     def full_groups(self) -> list[str]:
-        """The groups whose limit key or partition had no capacity before any row was picked.
+        """The groups of runs whose limit key or partition is already at its limit.
 
-        `directory()` need not list them.
+        None of their runs can be claimed, so the caller may omit these groups when it calls `directory()`.
         """
         full = self._line.full
         named = [PARTITION + name for name in full.partitions if name is not None]
@@ -203,9 +211,10 @@ class Planner:
 
     @property
     def next_groups(self) -> list[Seek]:
-        """Requests to read more rows of each group that can still change the plan, likeliest first.
+        """The reads to make next: one for each group whose unread runs might be claimed, best group first.
 
-        The list is empty until `directory()` has been given all of the queue's groups.
+        There is at most one read per free slot. The list is empty until `directory()` has been given all of
+        the queue's groups.
         """
         self._ranked()
         self._requested_in_pass = self._reading.passes
@@ -222,10 +231,9 @@ class Planner:
         return stopped_by(ranking, self._line.rows.values(), unread, reading.has_ended)
 
     def _is_answer(self) -> bool:
-        """Return whether the runs that the caller just read answer the planner's current read request.
+        """Return whether the planner's last read request is still current.
 
-        The request is out of date if the planner has since gone back in the queue for runs that it had
-        skipped.
+        It isn't if the planner has since rewound to read runs that it had skipped.
         """
         return self._requested_in_pass == self._reading.passes
 
@@ -264,7 +272,7 @@ class Planner:
         return not self._contenders
 
     def _lift_failing(self, ranking: Ranking) -> bool:
-        """Stop skipping the limit keys, partitions and groups whose rows could now change the plan.
+        """Stop skipping the limit keys, partitions and groups whose runs the claim might now choose.
 
         Return whether there were any.
         """
@@ -285,8 +293,8 @@ class Planner:
     def _depth(self, found: Contender, groups: int) -> int:
         """Return how many queued runs to read next from the group `found`.
 
-        `groups` is the number of groups that compete for the worker's free slots. Each is read for twice its
-        equal share of the slots, but for no more runs than could still be claimed from it.
+        Divide the worker's free slots equally among the `groups` competing groups, and double that share.
+        Never read more runs than this group could still get.
         """
         slots = max(self._line.capacity.slots, 1)
         share = min(slots, -(-2 * slots // groups))  # rounded up

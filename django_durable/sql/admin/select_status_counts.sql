@@ -26,7 +26,7 @@ WITH begun AS MATERIALIZED (
     WHERE s.workflow_id = ANY(ARRAY(SELECT begun.id FROM begun WHERE begun.may_retry)) AND {{is_failing_step}}
 ), of_delayed AS (
     SELECT count(*) AS total, count(*) FILTER (WHERE w.attempt > 0) AS retrying,
-        -- A run that waits for a deploy has kept its position, and an error that was not that of an attempt.
+        -- A run that waits for a deploy still has its queue position, and its error is not from its last attempt.
         count(*) FILTER (WHERE w.seq IS NOT NULL AND w.error <> coalesce(w.failed_attempts -> -1 ->> 'error', '')) AS no_code
     FROM (
         SELECT w.attempt, w.seq, w.error, w.failed_attempts FROM durable_workflow_status AS w
@@ -44,7 +44,7 @@ WITH begun AS MATERIALIZED (
         WHERE w.status = 'CANCELLED' AND w.deadline <= w.completed_at ORDER BY w.completed_at DESC LIMIT %(most)s
     ) AS timed_out
 ), of_finished AS (
-    -- Successful runs have no index of their own, so they are what is left of twice as many finished runs.
+    -- Successful runs have no index, so count up to 2 * `most` finished runs and subtract the unsuccessful ones.
     SELECT count(*) AS total, min(finished.completed_at) AS since
     FROM (
         SELECT w.completed_at FROM durable_workflow_status AS w

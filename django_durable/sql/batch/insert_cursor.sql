@@ -1,5 +1,5 @@
--- Save the cursor of in_batches(), and forget the failed attempts of the batch that it has passed.
--- The row lasts as long as the work so far, so `started_at` moves forward with each pause.
+-- Save the cursor of in_batches(), and delete the record of failed attempts for the batch that has just finished.
+-- `started_at` is moved forward so that `completed_at - started_at` is the total working time, without pauses.
 -- The last batch also deletes the run's selection, if it has one.
 --   indexes    durable_step_output_pkey, durable_stream_entry_pkey, durable_queue_pkey
 --   locks      the rows it writes

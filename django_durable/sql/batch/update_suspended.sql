@@ -29,7 +29,8 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
 ), suspended AS (
     UPDATE durable_workflow_status AS w
     SET status = 'WAITING', wait_topic = asleep.topic,
-        -- A run that is due already lets the claim of this round trip take other runs, and stays ahead of timer cursors.
+        -- Replace a past wake time with the current time. The claim in this round trip then takes other runs, and
+        -- queries that skip old timers still find this one.
         wake_at = CASE WHEN asleep.wake_at < clock_timestamp() THEN clock_timestamp() ELSE asleep.wake_at END,
         wait_topics = (
             SELECT array_agg(each.topic) FROM json_array_elements_text(asleep.several::json) AS each (topic)
@@ -38,8 +39,8 @@ WITH {{conditions}}, ended_waits AS MATERIALIZED (
         claim_seq = CASE
             WHEN (SELECT q.waiting_holds_slot FROM durable_queue AS q WHERE q.name = w.queue) IS NOT FALSE
             THEN w.claim_seq
-            -- A step waits for a rate, and the run's own key has one. A second claim would count as a start, and could
-            -- take the one that the step is waiting for, again and again.
+            -- Keep the slot if a step is waiting for a rate limit and the run's own key is rate-limited. Claiming the
+            -- run again would count as a start, and could use up the start that the step needs every time.
             WHEN (
                 SELECT true FROM durable_rate_waiter AS t WHERE t.workflow_id = w.id AND {{waiter_is_timely}} LIMIT 1
             ) AND (SELECT true FROM durable_rate_start AS s WHERE s.bucket = E'limit\x1f' || w.limit_key LIMIT 1)

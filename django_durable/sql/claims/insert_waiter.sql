@@ -1,5 +1,5 @@
 -- Add a step to the waiters of a key, or postpone it in its old position. It is due at the Unix time `due`.
--- A waiter far back passes `gap`, and is due at least that many seconds after the one before it.
+-- A step far back in the line passes `gap`, which makes it due at least that many seconds after the previous one.
 --   indexes    durable_rate_waiter_line, durable_rate_waiter_call
 --   locks      the waiter
 --   returns    the Unix time at which it is due

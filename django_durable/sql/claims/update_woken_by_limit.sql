@@ -1,4 +1,4 @@
--- Wake the runs of the first waiters of keys whose limit has changed. When they ask again, they move up the others.
+-- After a limit has changed, wake the runs of the first steps that wait for it. Those steps then reschedule the rest.
 --   indexes    durable_workflow_status_pkey; it reads all waiters, because limits rarely change
 --   locks      the runs FOR NO KEY UPDATE SKIP LOCKED
 --   returns    the ids of the woken runs

@@ -1,4 +1,4 @@
--- Lock the runs that wait for the end of run `w`, so that it can end without waiting. False if one of them is locked.
+-- Lock the runs that wait for run `w` to end, so that waking them won't block. False if one is already locked.
 (NOT w.awaited OR NOT EXISTS (
     WITH ended AS (SELECT w.id, w.parent_id),
     topics AS (SELECT NULL::text AS writer, NULL::text AS id, NULL::text AS topic WHERE false),

@@ -1,4 +1,4 @@
 -- The settings of a claim's transaction. It commits without waiting for the disk, unless it includes a batch of writes.
--- `knows_patterns` spares it the trigger that checks the limit keys in claims of older workers.
+-- `knows_patterns` bypasses the trigger that checks limit keys on behalf of workers from older releases.
 CASE WHEN %(alone)s THEN {{commit_without_disk}} END AS commit_mode, {{idle_timeout}} AS idle_timeout,
     set_config('durable.knows_patterns', 'on', true) AS knows_patterns

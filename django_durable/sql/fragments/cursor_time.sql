@@ -1,2 +1,3 @@
--- The time at which a read of timers starts. The argument names the parameter with its lookback. See TimerCursors.
+-- The earliest time that a query for due timers looks at. See TimerCursors.
+-- The argument names the parameter that says how many seconds to look back.
 coalesce(statement_timestamp() - make_interval(secs => %({{}})s::float8), '-infinity')

@@ -1,2 +1,2 @@
--- A number that a failover changes: when the server started, if the role may ask that.
+-- A number that changes after a failover. It is the server's start time, if this role is allowed to read it.
 (SELECT durable_server_id())

@@ -1,2 +1,2 @@
--- What a replay reads of checkpoint `s` after its payloads, in the order of StoredCheckpoint.
+-- The columns of checkpoint `s` that follow the payloads in StoredCheckpoint, in the same order.
 s.serialization, s.child, extract(epoch FROM s.completed_at)::float8, s.key, s.fingerprints, s.digest

@@ -1,4 +1,4 @@
--- Wake the suspended runs of the waiters in `moved` no later than these are due.
+-- Make the suspended run of each waiting step in `moved` wake no later than that step's `due_at`.
 held AS MATERIALIZED (
     SELECT w.id
     FROM durable_workflow_status AS w

@@ -1,4 +1,4 @@
--- Let this transaction pass turns, unless another one is doing so. Two that see different runs could both pick one.
+-- Try to take the lock that update_turns requires. Without it, two transactions could give one key's turn to two runs.
 -- This is a separate statement, so that update_turns takes its snapshot after the lock.
 --   indexes    none
 --   locks      an advisory lock, which nobody waits for

@@ -1,4 +1,5 @@
--- Restart the leases that were renewed in the future. A live worker keeps a whole lease in which to renew it again.
+-- Restart the leases whose last heartbeat is in the future, as after the clock was set back.
+-- Each keeps its full length, so that a live worker has time to renew it.
 --   indexes    durable_executor_pkey; it reads all executors
 --   locks      FOR NO KEY UPDATE SKIP LOCKED
 --   returns    nothing

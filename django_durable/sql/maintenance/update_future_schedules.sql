@@ -1,4 +1,5 @@
--- Make schedules count from now, unless they have changed. A last occurrence beyond the `tolerance` is forgotten.
+-- Make these schedules compute their next occurrence from now, unless they have changed since they were read.
+-- Also clear `last_fired_at` if it is more than `tolerance` in the future.
 --   indexes    durable_schedule_pkey
 --   locks      FOR UPDATE SKIP LOCKED
 --   returns    nothing

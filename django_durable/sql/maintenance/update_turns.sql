@@ -1,5 +1,5 @@
--- Check the keys whose places have changed. If no run has a key's turn, give it to the first, and make that run due.
--- If the first run is locked, one change of the key is kept for a later pass. It goes to the back, behind other keys.
+-- Let the next run start for each key whose runs execute one at a time, if no run has the turn.
+-- Only keys with changed rows are checked. If the next run is locked, its key is checked again later, after the others.
 -- `oldest` maps ordered keys to the positions at which reads can start, if this is still the same `server`.
 --   indexes    durable_turn_changed; durable_turn_order, four seeks per key; durable_turn_pkey,
 --              durable_workflow_status_pkey

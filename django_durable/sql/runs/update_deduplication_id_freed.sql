@@ -1,4 +1,4 @@
--- Take the deduplication id from a run, and make sure that it has a place under the key, so that the next run waits.
+-- Clear a run's deduplication id so that a new run can use it. The `turn` header makes the new run wait for this one.
 --   indexes    durable_workflow_status_pkey
 --   locks      the row, which the transaction has already locked
 --   returns    nothing

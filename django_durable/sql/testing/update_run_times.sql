@@ -1,5 +1,5 @@
 -- Move the timestamps of all runs back, to simulate passing time in tests.
--- The header `shifted` adds up the seconds, by which now() is then ahead in the run.
+-- The header `shifted` keeps the total number of seconds, which now() adds to the time inside that run.
 --   indexes    none: it reads the whole table
 --   locks      every row
 --   returns    nothing
