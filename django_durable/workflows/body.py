@@ -1,7 +1,7 @@
-"""Decodes the arguments of a run and calls its workflow or task function (the "body" in names).
+"""Decodes a run's arguments and calls its workflow or task function, also known as its "body".
 
-A worker runs all async workflows on one event loop. Without that loop (in tests, dry runs and `start()`), the
-coroutine gets a loop of its own, and its database work runs on the calling thread.
+A worker runs all async workflows on one shared event loop. In tests, dry runs and `start()`, an async
+workflow gets a temporary loop instead, and its queries run on the calling thread.
 """
 
 from __future__ import annotations
@@ -42,9 +42,9 @@ after_bodies: list[Callable[[WorkflowContext, BaseException | None], None]] = []
 class Body:
     """Calls a workflow function once, with the run's arguments and context.
 
-    The arguments may refer to the rows of a tenant, so they are decoded only after the run's context is
-    restored. If that fails, the exception is kept in `argument_error`, to tell it from an error of the
-    workflow function.
+    The context is restored before the arguments are decoded, because they may refer to a tenant's rows. An
+    exception from decoding is saved in `argument_error`, so that it isn't mistaken for one that the workflow
+    function raised.
     """
 
     __slots__ = ("_delay", "_token", "argument_error", "context", "declaration")
@@ -58,7 +58,7 @@ class Body:
     def call(self) -> Any:
         """Call the workflow function on this thread and return its result."""
         if self.declaration.is_async:
-            watch_connections()  # Its queries come back to this thread.
+            watch_connections()  # async_to_sync() runs the workflow's queries on this thread.
             return async_to_sync(self.acall)()
         context = self.context
         run = self.context.run
@@ -119,8 +119,8 @@ class Body:
     def _choose_retry_delay(self, error: BaseException) -> None:
         """Compute and cache a task's retry delay, if the task's own code has caused the error.
 
-        This happens before the attempt ends, so that its `backoff` function still sees what the context hooks
-        have restored, such as the tenant.
+        This is called while the run's context is still active, so that the task's `backoff` function can use
+        the current tenant, for example.
         """
         context = self.context
         if context.is_dry_run or context.broken_by is not None or not isinstance(error, Exception):
@@ -134,10 +134,11 @@ class Body:
         self._token = is_in_run.set(True)
 
     def __exit__(self, kind: object, error: BaseException | None, _: object) -> None:
-        """Raise the error that ended the execution (`context.broken_by`), even if the workflow caught it.
+        """Run the final checks after the workflow function has returned or raised.
 
-        If the workflow function returned or is suspended for a sleep, its last checkpoint may not be
-        committed yet. After any other exception, wait for that commit.
+        If an error has ended the execution (`context.broken_by`), raise it, even if the workflow function
+        caught it. If the function raised, first wait for its checkpoints to commit. That wait is skipped if
+        it returned or is being suspended for a sleep.
         """
         context = self.context
         is_in_run.reset(self._token)
@@ -199,9 +200,10 @@ class Body:
             await threads.wait_uncancellable(tasks)
 
     async def _await_body(self, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
-        """Await the workflow function.
+        """Await the workflow function, and return its result.
 
-        If it raises, close its async generators while they still belong to the run.
+        If it raises, close its async generators at once, so that their cleanup code executes as part of the
+        run.
         """
         try:
             return await self.declaration.function(*args, **kwargs)

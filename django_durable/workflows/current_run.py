@@ -37,13 +37,13 @@ def is_owned() -> bool:
 
 
 def is_repeated(error: BaseException, *, after_outage: bool = True) -> bool:
-    """Return whether the current step would be repeated without using an attempt if it raised this error.
+    """Return whether raising `error` would make the current step run again without using an attempt.
 
-    With `after_outage=False`, return False for an outage, which the step then has to record as its own
-    failure.
+    That is the case if an outage or a deploy has caused the error. Pass `after_outage=False` if the step must
+    not run again after an outage. It then has to record the outage as its own failure.
     """
     context = get_run_context()
-    remember_outage(error, context.using)  # The engine must get the same answer.
+    remember_outage(error, context.using)  # A later blame() of this error must reach the same verdict.
     fault = blame(error, context.run, context.using, context.stopping).fault
     return after_outage if fault is Fault.INFRASTRUCTURE else fault is not Fault.CODE
 

@@ -97,7 +97,7 @@ def report_outage(error: BaseException, cause: BaseException) -> None:
 
 def blame_process(*, has_started: bool, was_signalled: bool) -> Fault:
     """Classify a process's failure: INFRASTRUCTURE if it never started or got a stop signal, else CODE."""
-    if not has_started or was_signalled:  # The programs of the code have probably died of the stop signal.
+    if not has_started or was_signalled:  # The stop signal has probably killed the code's subprocesses.
         return Fault.INFRASTRUCTURE
     return Fault.CODE
 
@@ -151,9 +151,10 @@ def is_row_missing(error: BaseException) -> bool:
 def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail: bool = False) -> bool:
     """Return whether a run that is incompatible with the deployed code should be deferred instead of failing.
 
-    Normally it should, because another deploy can fix it. It fails if `may_fail` is set, or if its steps or
-    arguments don't match, since the workflow may just not be deterministic. Even then, it is deferred if
-    failing could undo its steps or those of an ancestor.
+    Such a run is normally deferred, because another deploy can fix it. There are two exceptions: the caller
+    passes `may_fail`, or the run's steps or arguments don't match the code, which may just mean that the
+    workflow isn't deterministic. In those cases, the run is deferred only if it or an ancestor has steps that
+    a failure could undo.
     """
     if may_fail or isinstance(error, exceptions.UnexpectedStep | exceptions.ArgumentMismatch):
         return _has_undos(run.id, using)
@@ -161,10 +162,10 @@ def must_wait_for_deploy(error: BaseException, run: Run, using: str, *, may_fail
 
 
 def check_awaited_error(error: BaseException | None, awaited: str, run: Run, using: str) -> None:
-    """Keep `run` from undoing its steps just because a bad deploy has failed the run that it awaits.
+    """Raise the awaited run's `error` if a bad deploy caused it, and `run` or an ancestor has steps to undo.
 
-    If `error`, the awaited run's error, comes from incompatible code and there are steps to undo, raise it
-    before it is recorded. `run` is then deferred, and gets the result once the awaited run has been retried.
+    Raising the error before it is recorded defers `run` instead of failing it, so nothing is undone. `run`
+    gets the result once the awaited run has been retried.
     """
     if error is not None and is_deploy_error(error, run) and _has_undos(run.id, using):
         error.add_note(RETRY_AWAITED.format(awaited))
@@ -172,9 +173,10 @@ def check_awaited_error(error: BaseException | None, awaited: str, run: Run, usi
 
 
 def _was_stopped_with_worker(error: BaseException, stopping: threading.Event) -> bool:
-    """Return whether the error comes from a child process that failed while the worker is stopping.
+    """Return whether the error comes from a subprocess that failed while the worker is shutting down.
 
-    A program that handles TERM may exit with any code. One that dies of it may be quicker than the worker.
+    Any exit code counts, because a program that handles SIGTERM can choose its own. If the subprocess was
+    killed, wait up to SIGNAL_DELAY for `stopping`, because the worker may notice the same signal later.
     """
     for each in walk_causes(error):
         if isinstance(each, BrokenExecutor | CalledProcessError):

@@ -47,10 +47,11 @@ def is_outdated(context: WorkflowContext, declaration: WorkflowDeclaration) -> b
 
 
 def bring_up_to_date(context: WorkflowContext, declaration: WorkflowDeclaration) -> None:
-    """Store the workflow's `on_failure` handler with a run that was enqueued without it.
+    """Update a stored run to match the current `on_failure` option and serializer.
 
-    If the run is itself an undo or a failure handler, and predates the project's custom serializer, encode
-    its arguments again with that serializer.
+    If the run was enqueued without its workflow's failure handler, add the handler. If the run is itself an
+    undo or a failure handler, and its arguments were stored before the project had a custom serializer,
+    serialize them again.
     """
     if _lacks_handler(context, declaration):
         add_headers(context, build_handler_headers(declaration.on_failure, context.run.queue))
@@ -71,7 +72,10 @@ def _lacks_handler(context: WorkflowContext, declaration: WorkflowDeclaration) -
 
 
 def _has_old_serializer(context: WorkflowContext) -> bool:
-    """Return whether this undo or failure-handler run predates the project's own serializer."""
+    """Return whether this is an undo or failure-handler run whose arguments must be serialized again.
+
+    That is the case if they were stored before the project configured a custom serializer.
+    """
     return context.run.follows is not None and serializer.is_outdated(context.run.serialization)
 
 
@@ -98,8 +102,9 @@ def build_undo(context: WorkflowContext, number: StepNumber, step: StepDeclarati
 def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call: Call) -> str:
     """Return a hash that identifies this step call, so that repeating the call doesn't store a second undo.
 
-    If the call's undo is already stored, return the hash that it has. A retry of the run may pass other
-    arguments with the same idempotency key. That call needs its own undo.
+    The hash covers the arguments as well as the idempotency key, because a retried run may pass different
+    arguments under the same key, and that call needs its own undo. If the call already has an `Undo` row,
+    return that row's hash.
     """
     try:
         fingerprints = list(iter_fingerprints(step.name, key, dump_call(call)))
@@ -120,9 +125,10 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
 
 
 def build_owner_mark(context: WorkflowContext) -> str:
-    """Return JSON for a step's checkpoint, saying that this run is responsible for undoing the step.
+    """Return a JSON marker that names this run, to store with the checkpoint of an undoable step.
 
-    A run that gets a copy of the checkpoint can then tell that another run may undo it.
+    `check_not_copied()` uses it to detect a checkpoint that was copied from another run, which may undo the
+    step.
     """
     return json.dumps({"undone_with": context.run.id})
 
@@ -163,7 +169,10 @@ def undo_steps(run: Handle) -> None:
 
 
 def load_undo(row: Undo) -> tuple[StepDeclaration, Call]:
-    """Return the step and the arguments of a stored undo. Raise UnknownUndo if this code cannot call it."""
+    """Return the undo step that an `Undo` row names, and the arguments to call it with.
+
+    Raise UnknownUndo if that step no longer exists, or no longer accepts those arguments.
+    """
     undo = _find_step(row.name)
     with fetch_eagerly() if undo.is_async else nullcontext():
         args, kwargs = serializer.decode_call(row.input, row.serialization)
@@ -173,9 +182,10 @@ def load_undo(row: Undo) -> tuple[StepDeclaration, Call]:
 
 
 class UndoneRun:
-    """Finds the idempotency keys and the results of the steps that are being undone.
+    """Looks up the idempotency keys and results of a run's steps, to pass them to their undo functions.
 
-    A checkpoint is found by its idempotency key, because the number of a call in a branch may change.
+    Checkpoints are matched by idempotency key rather than by step number, because a call in an asyncio task
+    may get a different number after a crash.
     """
 
     def __init__(self, id: str, undos: list[Undo], using: str) -> None:

@@ -99,9 +99,10 @@ def conclude(body: Body, value: Any = None, error: BaseException | None = None) 
 
 
 def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
-    """Return the run's outcome for an error, depending on its cause, or None to call the workflow again.
+    """Find out what caused the workflow function's error, and return the run's outcome.
 
-    If the workflow function causes the same outage again and again, that counts as its own error.
+    After an outage, wait and return None, so that the function is called again. If the function keeps causing
+    the outage itself, treat that as an ordinary failure.
     """
     context = body.context
     run = body.context.run
@@ -130,9 +131,10 @@ def _handle_fault(body: Body, error: BaseException) -> Outcome | None:
 
 
 def _handle_deploy_error(context: WorkflowContext, error: BaseException, *, is_in_arguments: bool) -> Failed:
-    """Handle an error which shows that the deployed code doesn't fit the run.
+    """Defer or fail a run that is incompatible with the deployed code.
 
-    Normally raise it again, so that the run is deferred. Return `Failed` if another deploy may not fix it.
+    To defer it, which is the usual case, re-raise `error`. Return `Failed` if `must_wait_for_deploy()`
+    decides against waiting for another deploy.
     """
     run = context.run
     origin = context.get_failure_origin(error)
@@ -249,7 +251,10 @@ class Deferrals:
         return self._skipped
 
     def after(self, least: float, now: float) -> float:
-        """Return how many seconds to defer one more run: at least `least`, more after many deferrals."""
+        """Return the delay in seconds for the next deferred run, which is no less than `least`.
+
+        Delays grow if runs are being deferred faster than DEFERRALS_PER_SECOND.
+        """
         with self._lock:
             self._last = max(self._last, now) + 1 / DEFERRALS_PER_SECOND
             return max(least, self._last - now)

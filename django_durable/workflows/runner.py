@@ -67,11 +67,11 @@ worker_logger = logging.getLogger("django_durable.worker")
 
 
 class Execution:
-    """The execution of a run, from its claim until its outcome is written.
+    """One execution of a run, from when a worker claims it until its outcome is written.
 
-    Use it as a context manager around the workflow function, so that `stop()` can interrupt it.
-
-    After the outcome's write, `on_written` is called with the execution and whether it still owned the run.
+    Use it as a context manager around the workflow function, so that `stop()` can interrupt that function.
+    `on_written(execution, was_owned)` is called at the end. `was_owned` is False if the outcome wasn't stored
+    because this worker had lost the run.
     """
 
     outcome: Outcome  # set when the body has ended
@@ -131,7 +131,11 @@ class Execution:
                 task.get_loop().call_soon_threadsafe(self._cancel)
 
     def end(self, crash: BaseException | None = None) -> None:
-        """Record the execution's duration. If it crashed without an outcome, report that at once."""
+        """Record how long the execution took.
+
+        `crash` is an exception that ended it without an outcome. Such an execution is reported to the logs
+        and metrics now. Any other is reported later, by `written()`.
+        """
         self.last_context = None
         if self.started_at is not None:
             self._seconds = time.monotonic() - self.started_at
@@ -141,9 +145,10 @@ class Execution:
             self._report(None, crash)
 
     def written(self, was_owned: bool) -> None:
-        """Call `on_written` and report the run's outcome, once the writer has tried to store it.
+        """Call `on_written` and report the outcome to the logs and metrics, after the attempt to store it.
 
-        If `was_owned` is False, the outcome wasn't stored, so report that the run is no longer owned instead.
+        `was_owned` is False if the outcome wasn't stored because this worker had lost the run.
+        `NoLongerOwned` is then reported instead.
         """
         try:
             self._on_written(self, was_owned)
@@ -241,7 +246,7 @@ class Runner:
         run = execution.run
         previous = self._executions.get(run.id) if run.crashes else None
         if previous is not None and previous.started_at is not None:
-            # This worker was taken for dead, perhaps while it slept, and is still inside the run's step.
+            # This worker was presumed dead, perhaps while its machine slept, but is still executing the run.
             return Deferred(DELAY_AFTER_CRASH, forgiven=1, keeps_position=True, is_short_sleep=True)
         self._executions[run.id] = execution
         if run.crashes and run.crashes > settings().max_recovery_attempts:
@@ -249,15 +254,18 @@ class Runner:
         return None
 
     def _call(self, execution: Execution) -> Outcome:
-        """Call the workflow function until it has an outcome.
+        """Call the workflow function, and return the run's outcome.
 
-        It is called again after an outage, if the wait for which it was suspended is already over, or if the
-        ids that it gave its children are taken.
+        The function is replayed on the spot in three cases:
+
+        * An outage interrupted it.
+        * Its wait ended before the run could be suspended.
+        * Its child runs were rejected because their ids already exist.
         """
         declaration = workflows.get(execution.run.name)
         forget_losses(self.using)
         if declaration.is_async:
-            watch_connections()  # Its queries come back to this thread.
+            watch_connections()  # async_to_sync() runs the workflow's queries on this thread.
             return async_to_sync(self._acall)(execution)
         history = self._read_history(execution.run) if execution.history is None else execution.history
         context = None
@@ -394,7 +402,7 @@ class Runner:
     def _send_task_finished(self, execution: Execution, was_owned: bool) -> None:
         """Send `task_finished` if the outcome was stored, then tell the worker that the execution is over.
 
-        In that order, a stopping worker waits for the signal's receivers.
+        The signal is sent first so that a worker that is shutting down waits for its receivers to return.
         """
         stored = WorkflowStatus.objects.using(self.using).filter(pk=execution.run.id)
         try:

@@ -1,9 +1,8 @@
-"""Shared parts of durable calls: finding a run's database, recording results, and running commands.
+"""Code that durable calls share to find a run's database, record their results, and run commands.
 
-The effect of a call is committed in the same transaction as its checkpoint, in the run's database.
-
-There are four ways to write: `record()`, `commit()` and `joining()` of the context, and `transact()`. The
-page on the architecture says when to use each.
+A call's effect, such as a sent message, is committed in the same transaction as its checkpoint, in the run's
+database. Calls write through `transact()`, or through the `WorkflowContext` methods `record()`, `commit()`
+and `joining()`. See docs/architecture.md for when to use each.
 """
 
 from __future__ import annotations
@@ -51,10 +50,10 @@ class RunAddress(NamedTuple):
 
 
 def find(ids: Sequence[str]) -> dict[str, str]:
-    """Return {run id: database alias} for those of the runs that exist.
+    """Search the databases for these runs, and return {run id: database alias} for the ones found.
 
-    Return an empty dict without searching if only the current database can be used, as in a project with one
-    database or inside a workflow function.
+    If only the current database can be used, skip the search and return an empty dict. That is the case in a
+    project with one database, and inside a workflow function.
     """
     if not routing.has_several() or routing.pinned() or current() is not None:
         return {}
@@ -107,9 +106,10 @@ def _unchanged(checkpoint: Checkpoint) -> Write:
 
 
 def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]) -> Operation:
-    """Replay the next call if it is recorded. Otherwise call `write(number)`, which must record it.
+    """Make a durable call named `name`, or return its recorded result in a replay.
 
-    An error that `write` raises is recorded as the result of the call.
+    `write(number)` must perform the call and store its checkpoint under that step number. If it raises, the
+    error is recorded as the call's result.
     """
     number, recorded = context.begin_call(name, title=name)
     if recorded is not None:
@@ -120,10 +120,10 @@ def record_call(context: WorkflowContext, name: str, write: Callable[[int], Any]
 def recording_errors(
     context: WorkflowContext, number: int, name: str, act: Callable[[], Any], to_write: ToWrite = _unchanged
 ) -> Any:
-    """Return `act()`. If it raises, record the error as step `number` and return it wrapped in `Raised`.
+    """Call `act` and return its value. If it raises, record the error as step `number` and return `Raised`.
 
-    If that step is already recorded, because an earlier try committed but the database's response was lost,
-    return the recorded result instead.
+    The step may turn out to be recorded already, if the connection was lost just after an earlier commit. In
+    that case, return the recorded result.
     """
     try:
         return act()
@@ -219,14 +219,15 @@ def transact(
     *,
     own_row_first: bool = True,
 ) -> R:
-    """Return `act()`, called in a transaction that commits only if this execution still owns its run.
+    """Call `act` in a transaction that commits only if this worker still owns the run. Return its value.
 
-    The run's row is normally locked first, so that `act` isn't called once the run is cancelled or taken
-    over. Pass `own_row_first=False` if that could deadlock with a transaction that has locked rows which
-    `act` needs.
+    By default, the run's row is locked first, so `act` is never called for a run that has been cancelled or
+    taken over. Pass `own_row_first=False` to lock it after `act`, where the default order could deadlock with
+    another transaction.
 
-    For a call by a workflow function, `record` builds the checkpoint for the value. That makes it safe to
-    repeat the transaction after an outage: the repetition raises CommittedBefore if the first one did commit.
+    For a call from a workflow function, pass `record`, which builds a checkpoint from the value. The
+    transaction is then retried after an outage. If the first try did commit, the second finds the checkpoint
+    and raises CommittedBefore.
     """
 
     def act_if_owned(write: Callable[[Write], Any]) -> R:
@@ -276,10 +277,10 @@ def depth(using: str) -> int:
 
 
 def as_step(verb: str, act: Callable[[], Any], becomes: Callable[[Any], Any] = lambda value: value) -> Any:
-    """Perform a command on runs, such as retry or resume, and return `becomes(act())`.
+    """Call `act`, which performs the command named by `verb`, such as "retry" or "resume".
 
-    `verb` is the command's name. Inside a workflow function, the command is recorded as a step, so it happens
-    exactly once.
+    Return its result, converted by `becomes`. Inside a workflow function, the command is recorded as a step,
+    so it happens exactly once.
     """
     if is_plain_call():
         return becomes(act())

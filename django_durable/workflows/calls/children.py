@@ -87,7 +87,7 @@ def _enqueue(name: str, options: Options, call: Call) -> Handle:
 def enqueue_unrecorded(
     name: str, options: Options, call: Call, headers: Mapping[str, Any] = NO_HEADERS, **kept: Any
 ) -> EnqueueResult:
-    """Enqueue a run without recording the call in a workflow's history, or making the run its child.
+    """Enqueue an independent run: it has no parent, and the call isn't recorded in any run's history.
 
     Extra keyword arguments are passed to `enqueue_one()`.
     """
@@ -182,7 +182,7 @@ def _start(
 
 
 def inherit_rows(context: WorkflowContext, options: Options) -> Options:
-    """Return a child's options, adding the model rows that its parent is linked to by the `about` option.
+    """Return a child run's options, with the model rows in its parent's `about` option added to its own.
 
     A run with on_duplicate="follow" is shared by many callers, so its options stay unchanged.
     """
@@ -193,7 +193,7 @@ def inherit_rows(context: WorkflowContext, options: Options) -> Options:
 
 
 def _inherited(context: WorkflowContext, options: Options) -> Options:
-    """Add the parent's `about` rows and deadline to a child's options.
+    """Return a child run's options, extended with the parent's deadline and its `about` option.
 
     A child opts out of the deadline with `timeout=None`. A run with on_duplicate="follow" inherits nothing.
     """

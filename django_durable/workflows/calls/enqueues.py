@@ -1,12 +1,12 @@
-"""Records the enqueues of a workflow function, and compares them with their checkpoints in a replay.
+"""Records the enqueues that a run makes, so that a replay or a retry doesn't enqueue the same runs again.
 
-A workflow's enqueue is identified by its step number. Different arguments in a replay only cause a warning,
-because the difference may be no more than a timestamp.
+In a workflow, an enqueue is matched to its checkpoint by step number. If its arguments differ in a replay,
+that only causes a warning, because the difference may be no more than a timestamp.
 
-Unlike a workflow, a Django task may query the database outside steps, so a retry may see other data and
-enqueue different runs. Its enqueues are therefore identified by their arguments. The checkpoint at each step
-number is updated to what the latest attempt enqueued there, and remembers the runs that it replaces. A task
-that resumes after a wait is not being retried, so it replays its enqueues as a workflow does.
+A Django task may query the database outside steps, so its retry may see different data and enqueue different
+runs. A task's enqueues are therefore matched by a hash of their arguments, the "fingerprint". Each attempt
+overwrites the checkpoints with what it has enqueued, but they also keep the run ids of earlier attempts. A
+task that resumes after a wait isn't being retried, so its enqueues are matched by step number.
 """
 
 from __future__ import annotations
@@ -75,11 +75,11 @@ class Enqueue(NamedTuple):
     name: str
     calls: Sequence[Call]
     insert: Callable[[int, Sequence[Call]], list[str]]  # enqueues calls at a step number; returns their ids
-    options: Options | None = None  # those of a workflow's children
+    options: Options | None = None  # the options of the child runs; None for debounce()
     is_awaited: bool = False  # whether the call also waits for the result
 
     def dump_calls(self) -> list[str] | None:
-        """Return each call as JSON, or None if only the project's serializer can encode them."""
+        """Return the arguments of each enqueued run as JSON, or None if they need a custom serializer."""
         try:
             return list(map(dump_call, self.calls))
         except NotSerializable:
@@ -88,9 +88,9 @@ class Enqueue(NamedTuple):
     def fingerprint(self, texts: Sequence[str], recorded: Collection[str]) -> str:
         """Return a hash by which a replay or a retry can recognize this enqueue.
 
-        It covers the workflow's name, any chosen run id, and the JSON arguments in `texts`. `recorded` holds
-        the hashes of earlier executions. If it has this one only in an older form, such as under a previous
-        SECRET_KEY, return that form.
+        The hash covers the workflow's name, the run's id if the caller chose one, and the JSON arguments in
+        `texts`. An earlier execution may have hashed the same enqueue differently, as with a previous
+        SECRET_KEY. If such a hash is among the `recorded` ones, return it instead.
         """
         chosen_id = None if self.options is None else self.options.id
         fingerprints = with_copies(iter_fingerprints(self.name, chosen_id, *texts))
@@ -130,9 +130,10 @@ def replays_without_blocking(context: WorkflowContext, call: Call) -> bool:
 
 
 def unrecorded_in_task_transaction() -> AbstractContextManager[None]:
-    """Leave enqueues in the block unrecorded if a task makes them inside its own `atomic()`.
+    """Return a context manager that turns off the recording of enqueues inside a Django task's `atomic()`.
 
-    A retry repeats the whole transaction, so the enqueue is simply part of it, as it would be in a view.
+    Such an enqueue simply joins the transaction, as it would in a view, and a retry repeats the whole
+    transaction. Anywhere else, the context manager does nothing.
     """
     step = step_here.get()
     context = enclosing_workflow() if step is None or step.is_task else None
@@ -228,7 +229,7 @@ def _insert_alone(
     def record(ids: list[str]) -> Write:
         return to_write(enqueue.build_checkpoint(context, number, ids))
 
-    # These calls lock the run that they change first.
+    # debounce(), "follow" and "replace" change an existing run, and must lock its row before the caller's.
     takes_over = enqueue.options is not None and enqueue.options.follows_or_replaces
     own_row_first = enqueue.step_name != DEBOUNCE and not takes_over
     ids = base.transact(context, insert, record, own_row_first=own_row_first)
@@ -282,13 +283,13 @@ def _add_fingerprints(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Che
 
 
 def _build_replacement(fingerprints: Fingerprints, checkpoint: Checkpoint) -> Change:
-    """Build the write by which a retried task overwrites the enqueue that it recorded at this step before."""
+    """Build a database write that replaces the enqueue checkpoint left by a task's earlier attempt."""
     params = _add_fingerprints(fingerprints, checkpoint)._asdict()
     return Change(checkpoint.fence, "update_replaced_step", params, Evidence.CHECKPOINT)
 
 
 class TaskState:
-    """What one execution of a task knows about its own enqueues and those of earlier executions."""
+    """Tracks the runs that a Django task has enqueued, so that its retry doesn't enqueue them again."""
 
     def __init__(self, run: Run, history: dict[int, StoredCheckpoint], using: str) -> None:
         self.last_step = 0  # the highest step number among this execution's enqueues
@@ -310,18 +311,20 @@ class TaskState:
         }
 
     def add_enqueue(self, step: int, fingerprints: list[str]) -> list[str]:
-        """Note that the task enqueued runs at `step`.
+        """Note that the task is enqueuing runs at `step`, and return a unique key for each of them.
 
-        Return their fingerprints, numbering repeats so that identical calls get distinct keys.
+        The key is the fingerprint (hash) of the run's arguments, with a suffix such as ".2" if this execution
+        has already enqueued the same call.
         """
         with self._lock:
             self.last_step = max(self.last_step, step)
             return number_repeats(fingerprints, self._seen)
 
     def is_fixed(self, row: StoredCheckpoint) -> bool:
-        """Return whether a task must reuse the enqueue recorded in `row`, even with different arguments.
+        """Return whether the enqueue recorded in `row` must be replayed, even if its arguments have changed.
 
-        It must if it was suspended after that enqueue, or has recorded the result of the enqueued run.
+        That is the case if the task was suspended after the enqueue, or has already recorded the result of a
+        run that it enqueued there.
         """
         if row.fingerprints is None and self._seems_woken:
             return True
@@ -341,9 +344,9 @@ class TaskState:
     def _seems_woken(self) -> bool:
         """Whether the task seems to be resuming after a wait, rather than being retried.
 
-        Older releases didn't record this, so it has to be inferred. The run must have no failed attempt or
-        crash. That doesn't rule out a deploy, a Snooze or a manual retry, so there must also be evidence of a
-        wait: its checkpoint, a message, or an awaited child.
+        Older releases didn't record this, so it is inferred from two conditions. First, the run has never
+        failed or crashed. Second, there is a sign that it has waited: the checkpoint of a wait, a message, or
+        an awaited child. The first alone would also hold after a deploy, a Snooze or a manual retry.
         """
         if self._run.attempt or self._run.claims > 1:
             return False

@@ -157,7 +157,7 @@ def read_events(run_id: str, using: str) -> dict[str, Any]:
 
 
 def progress(done: float | str) -> Operation:
-    """Publish the current run's progress, a number or a text, as one of its events.
+    """Store `done`, a fraction or a message, as the current run's "progress" event.
 
     Do nothing outside a run or in a dry run.
     """

@@ -132,7 +132,7 @@ def _recv(
 def _poll(context: WorkflowContext, number: StepNumber, wait: Wait, suspension: Wait | None) -> Any:
     """Receive, record and return the oldest message on the awaited topic. Return `wait` if there is none.
 
-    The asyncio tasks of an async workflow share one query for the topics that have messages.
+    An async workflow briefly caches which topics have messages, so that its tasks don't each need a query.
     """
     (topic,) = wait.mailboxes
     mailbox = context.mailbox

@@ -14,8 +14,8 @@ from django_durable.workflows.runtime.context import SUSPENSION_COST, WorkflowCo
 from django_durable.workflows.runtime.tasks import LINGER
 
 MANY_CALLS = 32  # A shorter history replays so quickly that none of this pays off.
-# This many of the awaited runs must be executing. So parents hold at most a fifth of the slots of their
-# children, and never keep them all from starting.
+# A parent keeps its slot only while this many of the awaited runs are executing. Waiting parents thus hold at
+# most a fifth of the slots, and can't keep all their children from starting.
 MIN_EXECUTING = 4
 SECONDS_PER_CALL = 0.002
 MAX_SECONDS = 2.0

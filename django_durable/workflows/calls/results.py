@@ -214,7 +214,8 @@ def find_runs_behind(
     """
     if context is None:
         return {}
-    # The headers are those of the claim. An ordinary run gets its turn later, when another one follows it.
+    # These headers were read when the run was claimed. A run without `ordered=True` gets TURN_HEADER only
+    # when another run follows it, which may have happened since.
     headers = context.run.headers
     if not (context.may_have_successor or (TURN_HEADER in headers and TURN_HEADER in json.loads(headers))):
         return {}
@@ -243,9 +244,11 @@ def result(workflow_id: str, timeout: timedelta | float | None) -> DurableCall:
 
 
 def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: float | None) -> Operation:
-    """Wait for a result outside of workflows. Raise WaitInTransaction instead of waiting in a transaction.
+    """Wait for a run's result outside a workflow function.
 
-    `using` returns the run's database. It may run a query, so it isn't called until the operation is driven.
+    Raise WaitInTransaction if the run hasn't ended and the caller is inside `atomic()`. `using` returns the
+    run's database alias. It is a function because it may need a query, which must be put off until this
+    generator runs.
     """
     if seconds is None:
         check_not_own_run(enclosing_workflow(), [workflow_id], "result()")
@@ -273,7 +276,7 @@ def await_result_outside(workflow_id: str, using: Callable[[], str], seconds: fl
 
 
 def _explain_wait(workflow_id: str, using: str) -> None:
-    """Log why the awaited run is stuck if it needs help, as when no worker runs or its queue is paused."""
+    """Log a warning if the awaited run needs an operator's help, for example because its queue is paused."""
     for reason in why_waiting(workflow_id, using):
         if reason.todo:
             logger.warning("result() is still waiting for run %s: %s", workflow_id, reason)
@@ -288,9 +291,10 @@ def await_result(
     timer_number: int = 0,
     seconds: float | None = None,
 ) -> Operation:
-    """Wait for a run's result inside a workflow function.
+    """Wait for another run's result inside a workflow function, and record it as step `number`.
 
-    If the call isn't recorded yet, it doesn't block before its first yield, so it can begin on an event loop.
+    If the result isn't recorded yet, an async workflow can start this generator on the event loop, because no
+    query comes before the first yield.
     """
     recorded = context.find(number, RESULT)
     if recorded is not None:

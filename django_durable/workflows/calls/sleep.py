@@ -37,10 +37,11 @@ before_polls: list[Callable[[], None]] = []
 def wait_for(
     context: WorkflowContext | None, poll: Poll | None, until: float | None, expected: Wait | None = None
 ) -> Operation:
-    """Call `poll` until it has a value and return that, or return TIMED_OUT at the time `until`.
+    """Call `poll` repeatedly and return the value that it finds, or TIMED_OUT once `until` has passed.
 
-    `poll` returns a `Wait` or a `Pause` while it has no value. Without `poll`, just sleep. `expected` says
-    what should wake the run if it is suspended, where that is known before polling.
+    `poll` returns a `Wait` or a `Pause` to say that there is no value yet. If `poll` is None, just sleep.
+    `expected` describes what the run is waiting for, if the caller already knows, so that the poll itself can
+    suspend the run.
 
     In a workflow function, `until` is a Unix time on the database's clock. Elsewhere, `context` is None and
     `until` is a `time.monotonic()` value.

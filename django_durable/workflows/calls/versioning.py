@@ -18,9 +18,9 @@ from django_durable.workflows.runtime.context import WorkflowContext, required
 
 
 def patch(name: str) -> Operation:
-    """Record the patch's marker and return True.
+    """Return True if the run should use the new code, or False if it passed this point under the old code.
 
-    If the run already passed this point under the old code, return False without taking a step number.
+    True is recorded as a step, so that every replay gets the same answer. False uses no step number.
     """
     context, marker = _marker(name, "patch()")
     recorded = context.history.get(context.numbering.next)

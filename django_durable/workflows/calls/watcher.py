@@ -22,9 +22,10 @@ from django_durable.workflows.runtime.threads import on_thread, wait_uncancellab
 
 @dataclass(slots=True, eq=False)
 class ResultCall:
-    """One pending wait for another run's result.
+    """A `result()` call that is waiting for another run to end.
 
-    The future `value` receives the result. It can't be cancelled once that result is being recorded.
+    The result is delivered through the future `value`, which can be cancelled only until the result starts
+    being recorded.
     """
 
     number: int
@@ -69,7 +70,10 @@ async def watch(
 
 
 class Watcher:
-    """Polls in one asyncio task for all runs that an async workflow is awaiting, until it awaits none."""
+    """Polls for the results of all the runs that an async workflow is awaiting.
+
+    The polling happens in one background asyncio task, which ends when there is nothing left to wait for.
+    """
 
     def __init__(self, context: WorkflowContext, poll: ResultPoll) -> None:
         self._context = context
@@ -142,7 +146,7 @@ class Watcher:
                     self._withdraw_offer()
 
     async def _wait_for_other_branches(self) -> None:
-        """Delay the next poll briefly, so that it also covers runs that other asyncio tasks will await."""
+        """Wait briefly for other asyncio tasks to call `result()` too, so that one poll serves them all."""
         await self._context.deliveries.wait_for_earlier(LEAVING)
         if self._has_changed and not self._is_body_idle:
             await self._sleep(get_poll_interval(self._context.branches.running))
@@ -171,9 +175,9 @@ class Watcher:
             self._wake()
 
     def _offer_suspension(self, wait: Wait) -> None:
-        """Let the run be suspended until `wait` is over, if its other durable calls are waiting too.
+        """Mark the watched calls as waiting, so that the run is suspended if its other calls are too.
 
-        For that check, all the calls that this watcher serves count as a single waiting call.
+        `wait` covers all of the watched `result()` calls, so they are counted as one call.
         """
         branches = self._context.branches
         self._offered = wait

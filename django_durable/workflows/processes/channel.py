@@ -107,10 +107,10 @@ class Environment(NamedTuple):
 
 
 class Target(NamedTuple):
-    """The step or task that a process executes.
+    """Describes the step or task that a task process should execute, and its time and memory limits.
 
-    The process imports `module`, and later calls `bind(args, kwargs)` in the run's context to get a function
-    without arguments. `bind` must be picklable.
+    The process imports `module`, restores the run's context, and then runs `bind(args, kwargs)()`. `bind`
+    must be picklable.
     """
 
     kind: str
@@ -141,9 +141,9 @@ class IsolatedCall(NamedTuple):
 
 
 class IsolatedResult(NamedTuple):
-    """What a task process sends back after a call: its value or its error.
+    """What a task process sends back after a call: the return value or the exception.
 
-    `error` and `outage` are serialized.
+    `error` and `outage` hold exceptions that were serialized with `encode_error()`.
     """
 
     value: Any = None

@@ -114,8 +114,8 @@ class ForkServer:
     def fork(self, sockets: Sequence[socket.socket]) -> None:
         """Ask the server to fork a task process, and return without waiting.
 
-        `sockets` are the new process's ends of the supervisor's socket, the message channel and the log
-        socket.
+        `sockets` are the three sockets to pass on: one for the process's supervisor, one for its calls and
+        results, and one for its log records.
         """
         descriptors = [each.fileno() for each in sockets]
         with self._lock:

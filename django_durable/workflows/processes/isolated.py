@@ -1,7 +1,8 @@
-"""Calls an isolated step or task in a task process, which can be killed at any moment.
+"""Calls an isolated step or task in a "task process", a separate process that the worker can kill.
 
-This is the worker's side of one call. `process_pool` lends the process, and `process` runs in it. With
-`isolated=True` the process is new and exits after the call, and with `isolated="reuse"` it serves many.
+This module is the worker's side of the call. `process.py` is the other side, and `process_pool.py` manages
+the processes. With `isolated=True`, each call gets a new process. With `isolated="reuse"`, a process serves
+many calls.
 """
 
 from __future__ import annotations
@@ -196,10 +197,11 @@ class ProcessEnding(NamedTuple):
 
 
 def _repeat_if_interrupted(target: Target, pickled: bytes, check: Callable[[], None]) -> ProcessEnding:
-    """Make the call, and repeat it without counting an attempt if its process didn't start or was stopped.
+    """Make the call in a task process, and try again if the process fails to start or gets a stop signal.
 
-    The code itself may be the cause, so it gets at most MAX_LOSSES calls. A worker that is stopping leaves
-    the run to another one instead. `check` raises an exception once the call is no longer wanted.
+    These tries don't count as attempts. They are limited to MAX_LOSSES, because the called code may itself be
+    the cause. If the worker is shutting down, raise WorkerStopping to leave the run to another worker.
+    `check` is called regularly, and raises to abort the call.
     """
     context = enclosing_workflow()
     calls = 0
@@ -329,7 +331,7 @@ class ProcessCall:
                 self._check()
                 if time.monotonic() >= due and not process.is_sending_result:
                     return False
-                if process.is_reused:  # Its connection takes the place of the slot's.
+                if process.is_reused:  # The process keeps a connection, so this thread gives up its own.
                     close_spare_connections()
                 lend_connections()
         return True

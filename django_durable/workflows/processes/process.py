@@ -374,7 +374,7 @@ def _flush() -> None:
 def _describe_failure(call: IsolatedCall, error: BaseException) -> IsolatedResult:
     fault, cause = (Fault.CODE, error) if call.run is None else blame(error, call.run, call.using)
     if fault is Fault.DEPLOY:
-        error = cause  # A wrapper would arrive without it.
+        error = cause  # An exception that wraps it would reach the worker without its cause.
     if isinstance(error, ControlFlow) or fault is Fault.DEPLOY:
         return IsolatedResult(raised=(type(error), error.args, vars(error)))
     result = IsolatedResult(error=serializer.encode_error(error))
@@ -421,7 +421,10 @@ def _call_in_context(
 
 
 def _call_no_step(*call: Any) -> NoReturn:
-    """Raise AssertionError. This is unreachable, because a step called inside a step is a plain call."""
+    """A placeholder for the `call_step` argument of a task process's `WorkflowContext`.
+
+    It is never called, because a step that is called inside another step isn't recorded.
+    """
     raise AssertionError(call)
 
 

@@ -1,10 +1,14 @@
-"""Forwards the log records of a task process to the handlers of its worker, one line of JSON each.
+"""Forwards a task process's log records to the worker's log handlers, as lines of JSON.
 
-A handler's work is split. Its filters and its formatter run in the task process, where they see the original
-record and the task's state. The worker emits the result, so only one process rotates a file, a queue has its
-listener, a kill loses no buffer, and a slow handler doesn't count toward a time limit.
+A handler's filters and formatter run in the task process, where they can see the original record and the
+task's state. Its `emit()` runs in the worker, for these reasons:
 
-A handler that only one of the two processes has does all of its work there.
+* Only one process rotates a log file.
+* The listener of a `QueueHandler` runs in the worker.
+* Buffered records survive if the task process is killed.
+* A slow handler doesn't count toward the task's time limit.
+
+A handler that exists in only one of the two processes runs entirely in that process.
 """
 
 from __future__ import annotations
@@ -146,7 +150,10 @@ class LogSender:
             self._worker.sendall(line.encode() + b"\n")
 
     def mark_end_of_call(self) -> bool:
-        """If the current call has logged, tell the worker that its records are complete and return True."""
+        """Tell the worker that all log records of the current call have been sent, and return True.
+
+        If the call logged nothing, send nothing and return False.
+        """
         with self._lock:
             if not self._has_sent:
                 return False
@@ -163,7 +170,7 @@ class Diversion:
 
     def __init__(self, sender: LogSender, handler: logging.Handler) -> None:
         self.handler = handler
-        self.keys: dict[str, str] = {}  # each with the name of its logger
+        self.keys: dict[str, str] = {}  # handler key -> logger name
         self._sender = sender
 
     def filter(self, record: logging.LogRecord) -> bool:

@@ -221,7 +221,7 @@ class ProcessPool:
 
     def __init__(self) -> None:
         self.fork_server = ForkServer()
-        self.prefork: Prefork | None = None  # set while `run_queues` follows such settings
+        self.prefork: Prefork | None = None  # set while `run_queues` uses prefork settings
         self._all: set[TaskProcess] = set()
         self._idle: list[TaskProcess] = []
         self._lock = threading.Lock()  # guards taking a process from `_idle`

@@ -1,12 +1,13 @@
-"""Keeps the asyncio tasks of a workflow function in the same order in every replay.
+"""Keeps the asyncio tasks ("branches") of a workflow function in the same order in every replay.
 
-If all recorded calls of an async workflow returned immediately, its branches could continue in a different
-order in each replay. `ResultOrder` therefore holds each result back until the earlier ones are delivered, and
-gives the workflow function time to react between two results. It does so in the first execution as well as in
-replays. Unrecorded calls come after all recorded ones.
+If replayed calls returned immediately, the tasks of an async workflow could resume in a different order each
+time. `ResultOrder` therefore delivers results one at a time, in the order in which they were recorded, and
+lets the workflow react to each before it gets the next. The results of new calls come after all recorded
+ones, and are paced in the same way, even in the first execution.
 
-In a sync workflow, tasks start in a fixed order, so they replay consistently as long as each makes only one
-durable call. A task's second call raises AsyncBodyNeeded if it could race with a call of another task.
+A sync workflow can have tasks too, inside `asyncio.run()`. They start in a fixed order, so they replay
+consistently as long as each makes only one durable call. A task's second call raises AsyncBodyNeeded if it
+could race with a call of another task.
 """
 
 from __future__ import annotations
@@ -83,9 +84,10 @@ class Branches:
         return {task: scope for task, scope in (self.main | self.tasks).items() if not task.done()}
 
     def find_busy(self, functions: set[str] = OUTSIDE_WAITS) -> set[Branch]:
-        """Return the `Branch` objects of the asyncio tasks that are waiting in one of `functions`.
+        """Return the branches whose asyncio tasks are currently awaiting one of `functions`.
 
-        `functions` holds qualified names. Waits inside a durable call, such as a step, don't count.
+        `functions` holds qualified names, such as "Lock.acquire". Awaits inside a step or another durable
+        call don't count.
         """
         return {
             branch
@@ -182,7 +184,7 @@ class Caller:
 
 
 class SyncBodyTasks:
-    """The asyncio tasks that have made durable calls in one execution of a sync workflow."""
+    """Checks that the asyncio tasks of a sync workflow make their durable calls in a repeatable order."""
 
     def __init__(self) -> None:
         self._callers: dict[asyncio.Task[object], Caller] = {}
@@ -251,9 +253,10 @@ class ResultOrder:
         return number in self._indexes
 
     def get_index(self, numbers: Sequence[int]) -> int:
-        """Return where a call's result comes in the order in which the workflow must receive its results.
+        """Return a call's position among the recorded calls, ordered by the time at which they finished.
 
-        `numbers` are the call's step numbers. Return UNRECORDED if the history has no result for it.
+        Return UNRECORDED if the history has no result for it. `numbers` are the call's step numbers. If
+        several have a result, the last to finish gives the position, and the others are marked as delivered.
         """
         if len(numbers) == 1:
             return self._indexes.get(numbers[0], UNRECORDED)
@@ -274,10 +277,10 @@ class ResultOrder:
 
     @contextmanager
     def replaying(self, index: int) -> Iterator[None]:
-        """While the block replays the result at position `index`, withhold later results from the workflow.
+        """Hold back all later results while the block replays the call at position `index`.
 
-        This keeps the results in their recorded order. That call may first have to load its result, or wait
-        for the workflow to cancel it as it did originally.
+        Replaying a call can take time: it may have to load a large result, or wait to be cancelled as it was
+        originally. Later results must not overtake it in the meantime.
         """
         task = current_task()
         self._replaying[task] = index
@@ -290,9 +293,10 @@ class ResultOrder:
                 self._schedule_delivery()
 
     def reserve_place(self, task: asyncio.Task[Any] | None) -> None:
-        """Reserve an asyncio task's position in the order in which the workflow receives its calls' results.
+        """Reserve the next place in line for an asyncio task whose result has just been recorded.
 
-        Tasks whose results come later then can't overtake it, even if the event loop resumes them first.
+        A task whose result is recorded later then can't overtake it, even if the loop resumes that task
+        first.
         """
         self._reserved[task] = next(self._arrivals)
         self._schedule_delivery()

@@ -1,9 +1,12 @@
 """Hashes the arguments of a step, so that a replay notices if they have changed.
 
-A digest consists of two short keyed hashes. The second covers the arguments. Two digests are compared only if
-their first hashes are equal, which prevents false alarms. The first hash covers the hashing key (derived from
-SECRET_KEY), the run's id (which may be an argument, and differs in a fork), and the number of values that
-can't be compared, such as unsaved model instances.
+A digest consists of two short keyed hashes. The first tells whether two digests are comparable, and the
+second covers the arguments. To prevent false alarms, digests aren't comparable if they differ in any of
+these:
+
+* The hashing key, which is derived from SECRET_KEY.
+* The run's id, which may be an argument, and changes when the run is forked.
+* The number of values that can't be compared, such as unsaved model instances.
 """
 
 from __future__ import annotations
@@ -53,7 +56,7 @@ class OutlinedCall(NamedTuple):
         return first + hasher.hexdigest()
 
     def iter_spellings(self, step: StepDeclaration) -> Iterator[OutlinedCall]:
-        """Yield other ways to write the call: by position or by keyword, and with or without the defaults."""
+        """Yield equivalent forms of this call, such as `f(1)`, `f(x=1)` and `f(1, y=2)` for `f(x, y=2)`."""
         names = step.parameters
         if len(self.args) > len(names):
             return
@@ -78,7 +81,10 @@ def build_digest(run_id: str, number: int, call: Call) -> str | None:
 
 
 def has_changed(digest: str, run_id: str, number: int, step: StepDeclaration, call: Call) -> bool:
-    """Return whether the call is known to have other arguments than those of the stored digest."""
+    """Return whether the call's arguments differ from those that were hashed into `digest`.
+
+    Return False if they can't be compared, for example because SECRET_KEY has been replaced.
+    """
     outlined = OutlinedCall.of(call)
     for secret in _list_secrets():
         current = outlined.hash(run_id, number, secret)

@@ -1,11 +1,11 @@
 """Detects that a replayed workflow function no longer makes the calls that its run has recorded.
 
-The function may make a different call than the recorded one, or skip recorded calls. With asyncio tasks,
-skipping is hard to see: a renamed task finds no checkpoints, so its calls look new. A new call therefore
-waits until all recorded calls have been replayed. None of them can depend on its result, so if the replay
-stalls meanwhile, the code doesn't match the history.
+The function may make a different call than the recorded one, or skip recorded calls. Skipped calls are hard
+to detect with asyncio tasks: if a task's function is renamed, the task finds none of its checkpoints, so its
+calls look new. Every new call therefore waits until all recorded calls have been replayed. A recorded call
+can't depend on the result of a new one, so if the replay stalls, the code doesn't match the history.
 
-Calls under `keyed()` may come in any order, so they neither wait nor are waited for.
+Calls inside `keyed()` blocks may come in any order, so they take no part in this waiting.
 """
 
 from __future__ import annotations
@@ -28,8 +28,9 @@ from django_durable.workflows.replay.branches import Branches, ResultOrder
 from django_durable.workflows.replay.numbering import FIRST, Branch, Numbering, get_branch_name, is_keyed
 
 POLL_INTERVAL = 0.005  # seconds
-# A replay has stalled after this many polls without progress. Unlike seconds, they don't pass while other
-# runs block the event loop. A dry run stops no run, and may have thousands to check, so it waits less.
+# A replay has stalled after this many polls without progress. Counting polls rather than seconds ignores the
+# time for which other runs block the event loop. A dry run waits less, because it may have thousands of runs
+# to check, and a false alarm there doesn't stop a real run.
 STALL_POLLS = 200
 STALL_POLLS_OF_DRY_RUN = 10
 STALLS = 10  # stalls to sit out while a task awaits something that ends by itself, such as asyncio.sleep()
@@ -107,9 +108,9 @@ class Fit:
             raise self._context.broken_by
 
     def check_branches(self) -> None:
-        """End the execution if the history has calls of an unstarted asyncio task or `keyed()` block.
+        """End the execution if this replay has failed to start a recorded asyncio task or `keyed()` block.
 
-        This is checked before the workflow function ends or is suspended.
+        This is checked before the run ends or is suspended.
         """
         started = self._context.numbering.branches
         self._stop_at_first(
@@ -139,11 +140,11 @@ class Fit:
         return list(filter(self._is_skipped, self._context.history.values()))
 
     def find_later_call(self, *, is_from_group: bool) -> StoredCheckpoint | None:
-        """Return a recorded call beyond the point at which this replay has failed, or None.
+        """Return a recorded call which shows that an earlier execution got further than this failed replay.
 
-        Such a call shows that an earlier execution got further. Calls of unfinished asyncio tasks don't
-        count, because those tasks may just be slower this time. With `is_from_group`, neither do the calls of
-        code that has started tasks, because its failing TaskGroup may have interrupted it.
+        Return None if there is none. Ignore calls in `keyed()` blocks, and those of unfinished asyncio tasks,
+        which may just be slower this time. If the error came from an exception group (`is_from_group`), also
+        ignore code that has started tasks, because a failing TaskGroup may have interrupted it.
         """
         scopes = self._context.branches.get_unfinished().values()
         unfinished = {branch for scope in scopes for branch in scope.branches}
@@ -205,8 +206,9 @@ class Fit:
     def _find_busy(self, rows: Iterable[StoredCheckpoint]) -> set[Branch]:
         """Return the branches (asyncio tasks) that are still working, and may yet replay the calls in `rows`.
 
-        A branch that waits for a timer or I/O doesn't count if it has started a task that isn't in the
-        history. That task may be about to make the same calls under a new name.
+        Leave out a branch that is only waiting for a timer or I/O after starting a task that the history
+        doesn't know. The task's function may have been renamed, in which case it would repeat the recorded
+        calls instead of replaying them.
         """
         context = self._context
         new = self._waiting - {get_branch_name(row.key) for row in context.history.values()}

@@ -1,14 +1,16 @@
-"""Numbers the calls of a run, and finds their checkpoints in a replay.
+"""Assigns step numbers to a run's durable calls, and finds their checkpoints in a replay.
 
 Calls are numbered in the order in which they are made, so truncating the history at a number keeps all
-earlier calls. Without asyncio tasks, the number identifies a call. Calls in tasks have no fixed order, so
-their checkpoints also have a key. It consists of the task's function, the task's index among its parent's
-tasks with that function, and the call's index within the task. Other tasks don't affect the key. A project
-can choose its own key with `keyed()`.
+earlier calls. Without asyncio tasks, the number is enough to identify a call.
 
-`asyncio.wait_for()` starts a task in Python 3.11, but not in later versions. New calls are recorded as they
-happen, and a replay follows its history: it treats the awaited coroutine as a branch if that is how its calls
-were recorded, whether or not it has a task now.
+Concurrent asyncio tasks may make their calls in any order. Each task therefore has its own sequence of calls,
+a "branch", and its checkpoints also have a key. For example, "/fetch.2:3" is the third call of the second
+task that the workflow function started for `fetch()`. Other tasks don't affect the key. A project can name a
+branch itself with `keyed()`.
+
+`asyncio.wait_for()` starts a task in Python 3.11, but not in later versions. New calls are recorded the way
+the current version runs them. A replay follows the history instead: the awaited coroutine gets its own branch
+if it had one originally, whether or not it has a task now.
 
 Runs that began under older releases keep their scheme, which gives each task its own numbers (`OldNumbers`).
 """
@@ -60,9 +62,10 @@ class Branch:
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
     def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
-        """Create and return the branch for an asyncio task that this branch starts with the function `kind`.
+        """Create and return a child branch for a new asyncio task.
 
-        `in_order` says whether the task starts in the same order in every replay.
+        `kind` is the name of the task's function. `in_order` is False if a replay may start the tasks in a
+        different order, as `asyncio.as_completed()` does.
         """
         self.tasks += 1
         self.kinds[kind] = self.kinds.get(kind, 0) + 1
@@ -133,18 +136,19 @@ class NumbersInOrder:
         return number
 
     def _find_unkeyed(self, branch: Branch, call: int) -> int | None:
-        """Return the step number of a call recorded before any asyncio task or `keyed()` block made one.
+        """Return the step number of this call if it has a checkpoint without a key, or else None.
 
-        Such a checkpoint has no key, and its number is simply the position of the call in the workflow
-        function. Return None if there is no such checkpoint.
+        Checkpoints have no key until an asyncio task or a `keyed()` block makes its first call. Up to that
+        point, the workflow function's nth call simply has the number n.
         """
         recorded = None if branch.name else self._history.get(call)
         return call if recorded is not None and recorded.key is None else None
 
     def _find_by_timer(self, branch: Branch, call: int) -> int | None:
-        """Return the step number of a waiting call of which only the timeout is recorded so far, or None.
+        """Return the step number of an unfinished call from the checkpoint of its timeout, or None.
 
-        The timeout's checkpoint has the number after the call's own.
+        A call such as `recv(timeout=...)` with the number n records its timeout as step n + 1 when it starts
+        to wait, before it has a checkpoint of its own.
         """
         timer = self._recorded.get(branch.build_key(call + 1))
         recorded = None if timer is None else self._history.get(timer)
@@ -191,9 +195,9 @@ class RecordedBranches:
         return self._first.get(name, LAST) <= min(numbers)
 
     def has_task(self, name: str, kind: str) -> bool:
-        """Return whether the branch `name` has yet to replay an asyncio task that runs the function `kind`.
+        """Return whether the branch `name` has a recorded asyncio task that this replay hasn't started yet.
 
-        Such a task has calls in the run's history, but hasn't been started in this execution.
+        Only tasks that run the function named `kind` count.
         """
         return any(
             task.startswith(f"{name}/{kind}.") and task not in self._started for task in self._tasks[name]
@@ -249,12 +253,18 @@ class Numbering:
 
     @property
     def _scope(self) -> TaskScope | None:
-        """The caller's `TaskScope`, or None outside this run's async workflow and `keyed()` blocks."""
+        """The `TaskScope` of the current asyncio task or `keyed()` block.
+
+        It is None if there is no scope, or if the scope belongs to another execution.
+        """
         scope = scope_here.get()
         return scope if scope is not None and scope.numbering is self else None
 
     def start_task(self, starter: TaskScope, kind: str) -> TaskScope:
-        """Return a `TaskScope` with a new branch for an asyncio task that runs the function `kind`."""
+        """Create and return the `TaskScope` of a new asyncio task, with its own sequence of calls.
+
+        `starter` is the scope of the code that creates the task. `kind` is the name of the task's function.
+        """
         self._settle(starter, kind)
         parent = self._find_branch(starter, kind)
         branch = parent.started(kind, in_order=not compat.is_called_by_as_completed())
@@ -272,10 +282,13 @@ class Numbering:
         return self._find_branch(scope)
 
     def _settle(self, scope: TaskScope, kind: str | None = None) -> None:
-        """Decide whether the task of an `asyncio.wait_for()` gets its own branch or shares its caller's.
+        """Decide whether to number the calls inside an `asyncio.wait_for()` separately from its caller's.
 
-        This is called before the task makes a durable call, or starts a subtask of the function `kind`. If
-        the history has no such subtask in either branch, the decision is postponed.
+        Python 3.11 runs the awaited coroutine in a new task, which `scope` describes. That task shares its
+        caller's branch if the history was recorded without such a task, as on Python 3.12.
+
+        This is called before the task makes a durable call, or starts a subtask that runs the function
+        `kind`. If neither branch has such a subtask in the history, the decision is postponed.
         """
         if (wait := scope.wait_for) is None:
             return
@@ -293,9 +306,10 @@ class Numbering:
             scope.wait_for = None
 
     def _find_branch(self, scope: TaskScope, kind: str | None = None) -> Branch:
-        """Return the branch of the calling code, which is normally that of its scope.
+        """Return the branch that numbers the calling code's durable calls, which is normally `scope.branch`.
 
-        Inside an `asyncio.wait_for()` that Python 3.11 recorded as a task, return the branch of that task.
+        The exception is code inside an `asyncio.wait_for()` when a newer Python replays a history from 3.11.
+        That code originally ran in its own task, so return the branch that was recorded for the task.
         """
         branch = scope.branch
         if not self._has_keys or not (scope.wait_fors or self._recorded.find_next_task(branch)):
@@ -312,10 +326,11 @@ class Numbering:
         return branch
 
     def _resume_task(self, caller: Branch, kind: str, starting: str | None) -> Branch | None:
-        """Recreate and return the branch that Python 3.11 recorded for the task of an `asyncio.wait_for()`.
+        """Return the recorded branch of an `asyncio.wait_for()` that Python 3.11 ran as a task, or None.
 
-        Return None unless the next thing in the caller's history is a task of the function `kind`. If
-        `starting` is given, that task must also have a recorded subtask of that function.
+        Newer versions start no task, so the branch is recreated here. That happens only if the history shows
+        that `caller` next started a task for the function `kind`. If `starting` names a function, that task
+        must also have started a subtask for it.
         """
         recorded = self._recorded
         name = recorded.find_next_task(caller) or ""
@@ -324,7 +339,7 @@ class Numbering:
             return None
         if starting is not None and not recorded.has_task(name, starting):
             return None
-        caller.kinds[kind] = int(index) - 1  # Those that made no calls were counted too.
+        caller.kinds[kind] = int(index) - 1  # The recorded index also counts tasks that made no calls.
         self.branches[name] = caller.started(kind)
         return self.branches[name]
 
@@ -371,18 +386,19 @@ class Numbering:
         return self._order is not None
 
     def ordinals(self, numbers: tuple[int, ...]) -> tuple[int, ...]:
-        """Convert step numbers to the positions (from 1) at which this execution made those calls.
+        """Return the position of each given step among this execution's calls, counting from 1.
 
-        The two can differ in a workflow with asyncio tasks or `keyed()` blocks: a replayed call keeps its
-        recorded number, even if the calls come in another order this time. The positions tell which calls
-        came after a failure, and so must be repeated by a retry.
+        For example, if a replay makes its calls in the order 1, 3, 2, then step 3 has position 2. That can
+        happen with asyncio tasks or `keyed()` blocks. The positions show which calls came after a failure,
+        and so must be repeated by a retry.
         """
         return numbers if self._order is None else tuple(self._order[number] for number in numbers)
 
     def taken_from(self, ordinal: int) -> list[int]:
-        """Return the step numbers of this execution's calls, from the `ordinal`-th call (from 1) onward.
+        """Return the step numbers of all the calls that this execution made from position `ordinal` onward.
 
-        A retry uses them to delete the calls that were made after a failure. See `ordinals()`.
+        Positions count from 1; see `ordinals()`. A retry uses the result to delete the checkpoints of calls
+        that were made after a failure.
         """
         return list(self._order or ())[ordinal - 1 :]
 
@@ -406,8 +422,8 @@ class WaitFor(NamedTuple):
 class TaskScope:
     """Links an asyncio task to the `Branch` that numbers its durable calls.
 
-    Other tasks may inherit the scope through a context variable, but only the first to make a call may use
-    it.
+    The scope is kept in a context variable, so other tasks may inherit it. It belongs to the first task that
+    makes a durable call with it, and a call from any other raises UncountedTask.
     """
 
     numbering: Numbering
@@ -418,7 +434,7 @@ class TaskScope:
     runs_in: asyncio.Task[Any] | None = None  # the task that it was created for, even before any call
     wait_for: WaitFor | None = None  # set until it is decided whether the task of a wait_for() is a branch
     is_borrowed: bool = False  # whether `branch` belongs to the caller of that wait_for()
-    wait_fors: dict[FrameType, Branch] = field(default_factory=dict)  # those without a task, by frame
+    wait_fors: dict[FrameType, Branch] = field(default_factory=dict)  # wait_for() calls that have no task
 
     @property
     def branches(self) -> set[Branch]:

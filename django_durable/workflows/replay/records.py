@@ -42,21 +42,22 @@ class NonBlocking(NamedTuple):
 
 
 class OnLoop(partial[Awaitable[Any]]):
-    """A durable call that is awaited directly on the event loop, without a thread.
+    """Wraps an async function that performs a durable call on the event loop, without using a thread.
 
-    The driver calls it with a callback, `on_cancel`, to invoke if the call is cancelled. An `Operation` of an
-    async workflow may also yield one, as the last thing that it waits for.
+    `adrive()` passes the function a callback, `on_cancel`, to invoke if the call is cancelled. In an async
+    workflow, an `Operation` may also yield an `OnLoop`, but only as its final yield.
     """
 
 
 class AwaitAttempt(NamedTuple):
-    """A request to await one attempt of an async step, which returns (value, error).
+    """A request to await one attempt of an async step, and send its (value, error) back to the generator.
 
-    The driver creates the coroutine, because a call that is cancelled first would never await it.
+    It holds a function rather than a coroutine, so that cancelling the call early doesn't leave a coroutine
+    that was never awaited.
     """
 
     begin: Callable[[], Awaitable[tuple[Any, BaseException | None]]]
-    blocking: Callable[[], tuple[Any, BaseException | None]] | None = None  # makes it without an event loop
+    blocking: Callable[[], tuple[Any, BaseException | None]] | None = None  # the sync version of `begin`
 
 
 class Commit(NamedTuple):
@@ -116,7 +117,7 @@ def replayed(recorded: StoredCheckpoint) -> Any:
 
 
 def decoded(recorded: Checkpoint | StoredCheckpoint) -> Any:
-    """Decode a checkpoint into its value, or into `Raised`."""
+    """Deserialize a checkpoint, and return its value, or its error wrapped in `Raised`."""
     if recorded.error is not None:
         return Raised(serializer.decode_error(recorded.error, in_body=True), (recorded.step,))
     return None if recorded.output is None else serializer.decode(recorded.output, recorded.serialization)
@@ -131,7 +132,10 @@ def as_replayed(value: Any, output: str, tag: str) -> Any:
 
 
 def raised(error: BaseException, record: str, number: int) -> Raised:
-    """Return a `Raised` with the error as a replay would rebuild it from its serialized `record`."""
+    """Wrap the error of step `number` in `Raised`, in the same form that a replay will see.
+
+    `record` is the serialized error, as stored in the checkpoint.
+    """
     return Raised(as_recorded(error, record), (number,))
 
 
@@ -150,11 +154,11 @@ def idempotency_key(run: Run, number: StepNumber, name: str) -> str:
 
 
 def build_idempotency_key(run_id: str, restarts: int, number: int, call_key: str | None, name: str) -> str:
-    """Build a step's idempotency key.
+    """Build a step's idempotency key from the run's id, the step's number and its name.
 
-    The key includes the step's name, because a retry or a rewind may reuse its number. In an asyncio task,
-    the number may change after a crash, so the call's key is used instead. Numbering starts over after
-    continue_as_new(), so the key also includes the number of restarts.
+    The name is needed because a retry or a rewind may give the number to another step. A call in an asyncio
+    task may get a different number after a crash, so its `call_key` replaces the number. `restarts` is
+    included because numbering starts over after continue_as_new().
     """
     call = number if call_key is None else sha256(call_key.encode()).hexdigest()[:16]
     if restarts:

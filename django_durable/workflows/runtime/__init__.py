@@ -1,1 +1,1 @@
-"""The state, threads and asyncio tasks with which a workflow function executes."""
+"""Runtime support for workflow functions: their context, their threads and their asyncio tasks."""

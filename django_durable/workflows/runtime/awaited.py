@@ -16,9 +16,7 @@ class AwaitedRuns:
     def __init__(self) -> None:
         self.children: list[str] = []  # in the order in which they were started
         self.streak = 0  # how many waits have ended since the last call of another kind
-        self.ended: dict[
-            str, Any
-        ] = {}  # the results of the last poll that are unused, in order of completion
+        self.ended: dict[str, Any] = {}  # the last poll's unused results, in order of completion
         self.active: set[str] = set()  # the runs that had not ended at the last poll
         # For each child that is called directly, maps the step of its start to the step of its result.
         self.result_steps: dict[int, int] = {}
@@ -41,20 +39,19 @@ class AwaitedRuns:
         return [run_id] if position is None else self.children[position : position + count]
 
     def get_step_to_retry(self, step: int, history: Container[int]) -> int:
-        """Return the step number that a retry must delete to repeat the failed or cancelled call at `step`.
+        """Return the number of the checkpoint to delete in order to retry the call at `step`.
 
-        That is normally `step` itself. A call of a child workflow has two checkpoints, for its start and its
-        result. If the result is recorded, return that number: deleting the start would execute a second
-        child, and still replay the result of the first.
+        That is normally `step` itself. But calling a child workflow records two checkpoints: one for starting
+        the child, and one for its result. If the second exists, return its number. Deleting the first would
+        start another child, while the old child's result would still be replayed.
         """
         result = self.result_steps.get(step, step)
         return result if result in self.recorded or result in history else step
 
     def begin_wait(self, calls: int) -> None:
-        """Before a `result()` or `wait_first()`, clear the cached results of other runs if they may be stale.
+        """Clear the cached results if the workflow has made any other durable call since its last wait.
 
-        They may be if the workflow has made another durable call since its last wait. `calls` counts its
-        calls so far.
+        Call this at the start of `result()` or `wait_first()`, with the number of calls made so far.
         """
         if calls != self._last_call:
             self.streak = 0

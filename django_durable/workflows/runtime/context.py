@@ -84,7 +84,10 @@ class StepContext(NamedTuple):
 
     @property
     def is_task(self) -> bool:
-        """Whether this context belongs to a task in a separate process, rather than to a real step."""
+        """Whether this context describes a task in a separate process, rather than a step.
+
+        Such a task is executed like a step, but has no step number.
+        """
         return self.workflow_id is not None and self.number is None
 
     def remaining(self) -> float | None:
@@ -181,7 +184,10 @@ def slow_down(run: Run, refusals: int, reason: BaseException) -> None:
 
 @dataclass(slots=True)
 class Mailbox:
-    """What an execution remembers about its messages, in order to save queries and suspensions."""
+    """Caches which topics have unread messages for a run, and notes when the run last sent a message.
+
+    `recv()` uses this to skip queries, and to wait briefly for a reply instead of suspending the run.
+    """
 
     topics: frozenset[str] | None = None  # the topics that had messages at the last read; None if unknown
     expires_at: float = 0.0  # the monotonic time at which `topics` must be read again
@@ -198,23 +204,29 @@ class Mailbox:
 
 @dataclass(slots=True)
 class Throttles:
-    """The monotonic times of the last queries of progress() and cancelled(), which are rate-limited."""
+    """Tracks when progress() and cancelled() last used the database, to limit how often they do.
+
+    The times are `time.monotonic()` values.
+    """
 
     progress_written_at: float = -math.inf
     cancel_checked_at: float = -math.inf
 
 
 class WorkflowContext:
-    """The state of one execution of a run. Parts that only durable calls need are created lazily.
+    """The state of one execution of a run. Attributes that only durable calls need are created lazily.
 
-    A call takes its step number when it is made, so concurrent calls are numbered in source order. Each async
-    task counts its calls separately. Only the workflow function's own `threads` may take numbers.
+    A call gets its step number when it is made, not when it is awaited, so concurrent calls are numbered in
+    source order. Each asyncio task counts its calls separately. Only the threads that run the workflow
+    function, listed in `threads`, may make durable calls.
 
-    Once the run is lost or has diverged from its history, `broken_by` holds the error. Every later durable
-    call raises it, even if the workflow function has caught it before.
+    `broken_by` holds the exception that has ended the execution, for example because another worker took over
+    the run or the code no longer matches its history. Every later durable call raises it again, even if the
+    workflow function has caught it.
 
-    A sync workflow doesn't wait for the commit of a checkpoint or a child until it has to. In the meantime,
-    `pending_write` holds the receipt of its last write. The writer keeps the writes of an execution in order.
+    A sync workflow keeps running while a checkpoint or a child run is being committed, and waits for the
+    commit only when it has to. `pending_write` tracks its latest write. That is enough, because an
+    execution's writes are committed in order.
     """
 
     is_dry_run: ClassVar[bool] = False  # A dry run writes nothing.
@@ -323,10 +335,13 @@ class WorkflowContext:
 
     @property
     def suspends_early(self) -> bool:
-        """Whether the run may be stored as suspended as soon as it waits, before its function has exited.
+        """Whether the run can be marked as suspended in the database before its workflow function has exited.
 
-        This is False if asyncio tasks or threads may still be running its code, if the run is a Django task,
-        which must first record that it waits, or if a signal receiver may reject the suspension.
+        That lets a poll and the suspension share one commit. It isn't possible in these cases:
+
+        * Threads or asyncio tasks may still be running the workflow's code.
+        * The run is a Django task, which must first record that it is waiting.
+        * A signal receiver may reject the suspension.
         """
         is_task = workflows.get(self.run.name).may_do_without_steps
         return not (self.is_async or self.thread_calls or is_task or self.writer.has_receivers())
@@ -379,16 +394,20 @@ class WorkflowContext:
     def begin_call(
         self, name: str, title: str, *, waits: bool = True
     ) -> tuple[StepNumber, StoredCheckpoint | None]:
-        """Number a durable call and look up its checkpoint. `title` names the call in error messages."""
+        """Assign a step number to a durable call, and return (number, checkpoint).
+
+        The checkpoint is None if the call is new. `name` is the name that the checkpoint must have. `title`
+        describes the call in error messages.
+        """
         self.check_no_transaction(title)
         number = self.take_number(waits=waits)
         return number, self.find(number, name)
 
     def take_number(self, *, waits: bool = True) -> StepNumber:
-        """Assign and return the next step number.
+        """Assign and return the next step number, or raise the error that has ended the execution.
 
-        If an error has ended the execution, raise it. Otherwise, first wait for earlier writes to commit. A
-        call whose only effect is a write can pass `waits=False`.
+        First wait for the run's earlier writes to commit. A call that does nothing but submit another write
+        can skip that wait with `waits=False`, because writes are committed in order.
         """
         if threading.get_ident() not in self.threads:
             raise exceptions.AnotherThread(self.run.id)
@@ -427,11 +446,13 @@ class WorkflowContext:
         return NonBlocking(operation) if is_replay else operation
 
     def record(self, *writes: Checkpoint | Children, waits: bool = True, is_last: bool = False) -> Receipt:
-        """Submit checkpoints or new children to the writer. If a write fails, the execution ends.
+        """Submit checkpoints or new child runs to the writer, and return a `Receipt` that tracks the commit.
 
-        A sync workflow continues, and its next call waits for the commit. An async workflow waits here,
-        because its next call can't block the event loop. With `waits=False`, it must await the receipt
-        itself. `is_last` says that only the outcome follows, so that the two can share a batch.
+        In a sync workflow, return at once, and leave it to the next durable call to wait for the commit. In
+        an async workflow, that call would block the event loop, so wait here, unless the caller passes
+        `waits=False` and awaits the receipt itself. If a write fails, the execution ends.
+
+        Pass `is_last` if the run's outcome is the only write to follow, so that both can share a commit.
         """
         receipts = [Receipt(write, is_last=is_last) for write in writes]
         receipt = receipts[-1]
@@ -446,10 +467,10 @@ class WorkflowContext:
         return receipt
 
     def commit(self, write: Write, suspension: Wait | None = None) -> Any:
-        """Hand a write to the writer, wait for its commit, and return its result or raise its error.
+        """Submit a database write, wait for it to commit, and return its result or raise its error.
 
-        `suspension` describes what the run is waiting for. If that hasn't happened yet, the same batch may
-        also suspend the run, in which case this method raises Suspended.
+        When polling, for example for a message, pass what the run is waiting for as `suspension`. If the wait
+        isn't over, the run may be suspended in the same commit, and this method then raises Suspended.
         """
         receipt = Receipt(write, is_awaited=True)
         if suspension is None or not self.suspends_early:
@@ -548,10 +569,10 @@ class WorkflowContext:
         return FailureOrigin(tuple(sorted(dropped)), LAST)
 
     def check_result_wanted(self, number: int) -> None:
-        """Raise an exception if this step's result must not be recorded.
+        """Raise an exception if this step's result must be discarded rather than recorded.
 
-        That is the case if the workflow function has cancelled the call, or if cancelled() may have made the
-        step return early.
+        That is the case if the workflow function has cancelled the call. The same holds once `cancelled()`
+        has returned True, because the step may then have returned without finishing its work.
         """
         if self.was_told_to_stop and self.broken_by is not None:
             raise self.broken_by

@@ -73,10 +73,11 @@ def _unwrap(context: WorkflowContext | None, result: Any) -> Any:
 
 
 def perform(call: str, begin: Callable[[], DurableCall], *, is_async: bool = False, instead: str = "") -> Any:
-    """Run a durable call and return its value. If the caller must await the call, return a coroutine instead.
+    """Run a durable call and return its value, or return a coroutine if the caller must await it.
 
-    `begin` takes the step numbers, so calls are numbered in the order in which they are made. `instead` is
-    the name of the async variant for error messages. It defaults to the call's name with the prefix `a`.
+    `call` is the call's name, such as "sleep()". `begin` assigns the call's step numbers and returns the work
+    to do, so calls are numbered in the order in which they are made. `instead` is the async variant that
+    error messages suggest, which by default would be "asleep()".
     """
     return hosting.call_package_code(_perform, call, begin, is_async=is_async, instead=instead)
 
@@ -111,9 +112,9 @@ def _begin_with_hooks(call: str, begin: Callable[[], DurableCall]) -> Operation:
 
 
 def call_hooks(call: str, value: R) -> R:
-    """Tell the `after_calls` hooks that a call such as enqueue() has returned `value`, and return that value.
+    """Pass the name and return value of a call such as enqueue() to the `after_calls` hooks. Return `value`.
 
-    Eager mode in tests uses these hooks. They are skipped for calls that are made inside a run.
+    Tests in eager mode use these hooks to execute new runs at once. Calls inside a run skip the hooks.
     """
     if enclosing_workflow() is None:
         for hook in after_calls:
@@ -286,7 +287,10 @@ async def _adrive_or_give_up(context: WorkflowContext, begun: DurableCall, call:
 
 
 async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel: Callable[[], None]) -> Any:
-    """Run a call from async code, with its blocking parts on a thread. Return its value, or `Raised`."""
+    """Run a durable call from async code. Return its value, or its error wrapped in `Raised`.
+
+    The parts of the call that may block run on a thread.
+    """
     if isinstance(begun, OnLoop):
         return await begun(on_cancel)
     if isinstance(begun, FromRecord):

@@ -148,9 +148,10 @@ def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
 
 
 def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
-    """Warn about a query that the workflow function's own code has sent.
+    """Warn that the workflow function is querying the database outside a step.
 
-    The package may send one on its behalf, for example to load a model argument or to enter a context hook.
+    Ignore queries that django_durable causes, for example by loading a model argument or calling a context
+    hook.
     """
     if workflows.get(context.run.name).may_do_without_steps and not _has_steps(context, is_write=is_write):
         return
@@ -178,10 +179,10 @@ def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
 
 
 def _has_steps(context: WorkflowContext, *, is_write: bool) -> bool:
-    """Return whether a Django task uses durable calls, so that a query outside its steps deserves a warning.
+    """Return whether to warn about a query that a Django task makes outside a step.
 
-    If the query writes, return True once this execution has made any durable call. If it only reads, return
-    True if the run's history has a call other than an enqueue.
+    Such queries are fine unless the task also makes durable calls. A write gets a warning once this execution
+    has made one. A read gets a warning if the run's history has any call other than an enqueue.
     """
     if is_write:
         return context.calls > 0
@@ -206,7 +207,10 @@ def _find_awaiting_line(task: asyncio.Task[Any]) -> str:
 
 
 def warn_about_lost_timers(context: WorkflowContext) -> None:
-    """Warn about the asyncio timers of an async workflow that is being suspended."""
+    """Warn if a run is being suspended while an asyncio timer, such as `asyncio.sleep()`, is pending.
+
+    The timer is lost, and won't wake the run.
+    """
     now = asyncio.get_running_loop().time()
     for task, scope in context.branches.get_unfinished().items():
         line = scope.line
@@ -231,10 +235,10 @@ def _is_unawaited(call: AwaitableCall) -> bool:
 
 
 def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> None:
-    """Warn about calls that were never awaited.
+    """Warn about durable calls that the workflow function made but never awaited.
 
-    Unless the workflow function has ended, skip the coroutines that it still references, because it may await
-    them later.
+    If the function hasn't ended, warn only about the coroutines that it has discarded. It may still await the
+    others.
     """
     calls = [
         (ref(call.coroutine), call.title, call.line) for call in filter(_is_unawaited, context.unawaited)
@@ -246,7 +250,10 @@ def warn_about_unawaited_calls(context: WorkflowContext, *, has_ended: bool) -> 
 
 
 def warn_about_arguments(context: WorkflowContext, number: int, title: str) -> None:
-    """Warn that the current call is replayed with other arguments. A dry run collects such calls instead."""
+    """Warn that a replayed call's arguments differ from the recorded ones.
+
+    In a dry run, add the call to `context.fit.changed_calls` instead.
+    """
     line = find_project_line(compat.walk_stack(inspect.currentframe()))
     call = f"{title} ({line or UNKNOWN_LINE})"
     if context.is_dry_run:

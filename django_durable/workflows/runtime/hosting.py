@@ -102,7 +102,7 @@ def is_adopted() -> bool:
 
 
 def build_slot_context(using: str) -> Context:
-    """Build the `contextvars` context that is copied for each sync run."""
+    """Return the initial `contextvars.Context` for sync runs. Each run executes in its own copy of it."""
     from django_durable.runs.headers import default_context  # This import needs the models.
 
     context = default_context(using)
@@ -151,9 +151,10 @@ def show_left_loop() -> None:
 
 
 def hide_left_loop() -> None:
-    """Unregister an event loop that the project's code has left running here, so that Django allows queries.
+    """Hide an event loop that a library such as Playwright has left running in this thread.
 
-    Do nothing if the caller is inside one of that loop's tasks.
+    Django refuses sync queries while it sees a running loop. If the caller is one of the loop's own tasks,
+    the loop is really in use, and stays visible.
     """
     loop = compat.get_running_loop()
     if loop is not None and is_adopted() and asyncio.current_task(loop) is None:
@@ -161,7 +162,11 @@ def hide_left_loop() -> None:
 
 
 def call_package_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
-    """Call the package's own code, hiding any leftover event loop so that Django allows queries."""
+    """Call a django_durable function that may query the database.
+
+    If the project's code has left an event loop running in this thread, hide it during the call, because
+    Django would refuse the queries.
+    """
     is_from_project = _here.hidden_loop is None
     hide_left_loop()
     try:
@@ -172,7 +177,10 @@ def call_package_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kw
 
 
 def call_project_code(function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> R:
-    """Call the project's sync code, restoring any event loop that earlier code left in this thread."""
+    """Call a sync function of the project, such as a step.
+
+    If a library has left an event loop running in this thread, make it visible again during the call.
+    """
     show_left_loop()
     try:
         return function(*args, **kwargs)
@@ -186,10 +194,11 @@ def _hide(loop: asyncio.AbstractEventLoop) -> None:
 
 
 class Companions(Executor):
-    """Executes the `sync_to_async()` calls, such as queries, that synchronous code makes in `asyncio.run()`.
+    """An executor that gives each sync run its own helper thread for `sync_to_async()` calls.
 
-    asgiref would send those of all runs to one thread, whose connection nobody checks or resets. Instead, the
-    calling thread gets a companion thread, which lasts until its run ends.
+    Sync code makes such calls when it uses the async ORM inside `asyncio.run()`, for example. By default,
+    asgiref would send the calls of all runs to one shared thread, whose database connection is never checked
+    or reset. A helper thread (`Companion`) lasts only until its run ends.
     """
 
     def submit(self, function: Callable[P, R], /, *args: P.args, **kwargs: P.kwargs) -> Future[R]:

@@ -1,8 +1,8 @@
-"""Frees a run's worker slot while its code waits for a task, which may need that slot to start.
+"""Lends a run's worker slot to other runs while its code waits for the result of a task.
 
-A slot is a worker's capacity for one run. It is freed in the same way as during a wait for a lock
-(`database.locks`), but even if the run keeps a database connection or a process, because the wait might
-otherwise never end.
+A slot is a worker's capacity for one run. If waiting runs held all the slots, the tasks that they wait for
+could never start. `database.locks` frees slots in the same way during a wait for a lock. Unlike that module,
+this one frees the slot even if the run still holds a database connection or a process.
 """
 
 from __future__ import annotations
@@ -29,7 +29,7 @@ logger = logging.getLogger("django_durable.worker")
 
 @runtime_checkable
 class Places(locks.Pool, Protocol):
-    """The interface of a worker's thread pool through which a thread frees its slot and retakes one."""
+    """The methods of a worker's thread pool that let a thread give up its slot and get one back."""
 
     def is_full(self) -> bool: ...
 
@@ -40,14 +40,14 @@ class Places(locks.Pool, Protocol):
 
 class Loan(Protocol):
     def offer(self) -> int:
-        """Free this run's worker slot for other runs if all slots are busy.
+        """Lend this run's worker slot to other runs if the worker has no free one.
 
-        Call this regularly during the wait. Return the number of runs that wait without a slot, or 0 if this
-        one keeps its slot.
+        Call this regularly while waiting. Return 0 if the run keeps its slot. Otherwise return how many of
+        the worker's runs are now waiting without one.
         """
 
     def end(self, timeout: float) -> None:
-        """Stop lending: take the next free worker slot, or continue without one after `timeout` seconds."""
+        """Wait to get a worker slot back. After `timeout` seconds, continue without one."""
 
 
 class SlotLoan:

@@ -1,15 +1,15 @@
-"""Manages the asyncio tasks of an async workflow: their identity, their cancelled calls and their waits.
+"""Tracks the asyncio tasks of an async workflow, handles cancelled calls, and suspends the run.
 
-A task is identified when it starts, because the order in which tasks reach their calls is not deterministic.
-The run is suspended once all its active calls are waiting.
+A task is given its identity when it is created rather than at its first call, because tasks may reach their
+first calls in any order. The run is suspended once all its unfinished durable calls are waiting.
 
-`asyncio.timeout`, a failing TaskGroup or the workflow function itself may cancel a durable call. If a replay
-saw that call's result, it would take a different path. A replay therefore waits for the same cancellation,
-and makes the call only if none arrives.
+A durable call may be cancelled by `asyncio.timeout()`, a failing TaskGroup or the workflow function itself.
+If that call returned a result in a replay, the workflow would take a different path. A replay therefore waits
+for the call to be cancelled again, and executes it only if that doesn't happen.
 
-asyncio logs a task's unretrieved exception when the task is garbage collected, which is often after the
-execution has ended. For that reason, the handler that silences this package's control-flow exceptions stays
-on the loop permanently.
+`IgnoreControlFlow` keeps asyncio from logging exceptions such as Suspended as "never retrieved". It stays on
+the loop permanently, because asyncio logs them when a task is garbage collected, which is often after the
+execution has ended.
 """
 
 from __future__ import annotations
@@ -56,9 +56,9 @@ ITERATIONS_AFTER_WAIT = 3  # loop iterations before suspending, in which a branc
 class tasks_as_branches:
     """A context manager that gives each asyncio task of a workflow its own sequence of durable calls.
 
-    The error that ends an execution is raised in its durable calls. It doesn't reach a workflow function that
-    awaits something else, such as a queue which those calls were to fill. Such a workflow function is
-    cancelled.
+    It also cancels a workflow function that would hang after its execution has ended. Exceptions such as
+    Suspended are raised only by durable calls, so a function that is awaiting something else, such as an
+    `asyncio.Queue`, would never see them.
     """
 
     def __init__(self, context: WorkflowContext) -> None:
@@ -105,10 +105,10 @@ class tasks_as_branches:
         self._timer = self._loop.call_later(CHECK_INTERVAL, self._cancel_if_unmoved, awaited, deadline)
 
     def _cancel_if_unmoved(self, awaited: set[object], deadline: float) -> None:
-        """Cancel a workflow whose execution has ended, if its asyncio tasks are stuck or `deadline` is past.
+        """Cancel a workflow function that is still waiting although its execution has ended.
 
-        They are stuck if they still await only what they did at the last check (`awaited`). Otherwise they
-        may be cleaning up, so check again later.
+        `awaited` holds the futures that its asyncio tasks were awaiting when the execution ended. If a task
+        is now awaiting something else, it may be cleaning up, so check again later, up to `deadline`.
         """
         if self._task.cancelling():
             return
@@ -163,9 +163,10 @@ class AsyncCall(NamedTuple):
 
 
 async def give_up(context: WorkflowContext, call: AsyncCall, cancel: BaseException) -> None:
-    """Record that the call was cancelled, unless it has a checkpoint or the execution is ending.
+    """Record that the workflow has cancelled this call, so that a replay expects the same cancellation.
 
-    If the cancellation ends the workflow function, this call counts as the one that failed.
+    Nothing is written if the call already has a checkpoint or the execution is ending. If the cancellation
+    makes the run fail, a retry treats this call as the failed step.
     """
     context.record_failure(cancel, (call.number,))
     discard_result(context, call)
@@ -187,9 +188,10 @@ def _record(context: WorkflowContext, call: AsyncCall) -> None:
 
 
 async def give_up_again(context: WorkflowContext, call: AsyncCall) -> None:
-    """Replay a call that was cancelled, as by `asyncio.timeout()`, by waiting to be cancelled again.
+    """Replay a cancelled call by waiting for the workflow to cancel it again, as with `asyncio.timeout()`.
 
-    If that doesn't happen in time, delete the record of the cancellation, so that the call can be made.
+    If no cancellation comes in time, delete the recorded one and return, so that the call is executed after
+    all.
     """
     recorded = json.loads(context.history[call.number].output or "{}")
     if recorded["call"] != call.title:
@@ -235,9 +237,10 @@ def ignore_control_flow(loop: asyncio.AbstractEventLoop) -> None:
 
 
 async def suspend_or_linger(context: WorkflowContext, wait: Wait) -> None:
-    """Suspend an async workflow's run if all its durable calls are waiting.
+    """Mark one durable call of an async workflow as waiting, and raise Suspended if all the others are too.
 
-    Otherwise return after a pause, so that the caller can check again whether `wait` is over.
+    If other calls are still working, sleep briefly and return, so that the caller can check whether `wait` is
+    over.
     """
     await context.deliveries.wait_for_earlier(LEAVING)
     branches = context.branches

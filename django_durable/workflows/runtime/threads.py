@@ -1,9 +1,10 @@
-"""Runs the blocking calls of async code on threads, and decides when a run's code has stopped.
+"""Runs blocking work on threads for async code, and keeps a run from ending while that work continues.
 
-A thread can't be interrupted. When a durable call is cancelled, it waits for the work that it has started.
-`asyncio.to_thread()` and `sync_to_async()` don't: they abandon their call, which keeps running. The executors
-behind them therefore report each call to `track_call`, and an execution ends only after `wait_for_threads`.
-Undos, handlers, turns and limits all wait for the end of the execution.
+A thread can't be interrupted, so a cancelled durable call waits for its thread to finish. A cancelled
+`asyncio.to_thread()` or `sync_to_async()` doesn't wait, and its function keeps running. Their executors
+therefore register each call with `track_call()`, and an execution ends only after `wait_for_threads()`.
+Otherwise that function could overlap with the run's undo or failure handler, or with a run that is waiting
+for its turn or for a concurrency limit.
 """
 
 from __future__ import annotations
@@ -88,8 +89,9 @@ async def in_thread(work: Callable[[], R]) -> R:
 async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
     """Run `work` on a thread and return its result.
 
-    If the caller is cancelled after the work has started, call `on_cancel` immediately, but raise the
-    cancellation only when the work has finished. An error that ends the execution takes precedence over it.
+    If the caller is cancelled after `work` has started, call `on_cancel` at once, wait for `work` to finish,
+    and then raise CancelledError. If `work` raised a control-flow exception such as Superseded, raise that
+    instead.
     """
     future: Future[Any] = Future()
     try:

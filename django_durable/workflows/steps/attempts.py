@@ -45,7 +45,10 @@ class StepCall:
         self._started = time.monotonic()
 
     def restart_clock(self) -> None:
-        """Measure the step's duration from now on. An async call may be awaited long after it was made."""
+        """Reset the step's start time to now, so that its duration leaves out any earlier wait.
+
+        For example, an async step may be awaited long after it was called.
+        """
         self._started = time.monotonic()
 
     @property

@@ -1,11 +1,15 @@
-"""in_batches(), which calls a step with the rows of a queryset or a selection, one batch at a time.
+"""Implements in_batches(), which passes the rows of a queryset or a selection to a step, a batch at a time.
 
-A call takes two step numbers. The checkpoint at the first holds the cursor, the position reached in the rows,
-which every batch overwrites. The checkpoint at the second, n, holds the final count or the error of a batch.
-The current batch's failed attempts are stored at -n. A retry can thus delete the failure and keep the cursor.
+Each in_batches() call takes two step numbers, m and n, and stores up to three rows in the run's history:
 
-The cursor's row exists even if a failover has lost its latest value, so finding the row doesn't prove that a
-write survived. The writer checks which server committed the write instead (see `runs.ownership`).
+* Step m holds the cursor, the position reached in the rows. Every batch overwrites it.
+* Step n holds the final row count, or the error of the batch that failed.
+* Step -n holds the failed attempts of the current batch.
+
+A retry can thus delete the failure and keep the cursor.
+
+After a database failover, the cursor's row may exist but have lost its latest update. So instead of looking
+for the row, the writer checks which server committed the update (see `runs.ownership`).
 """
 
 from __future__ import annotations
@@ -165,7 +169,7 @@ class BatchLoop:
         return record_result(context, self.number, self.bound.step.name, cursor.rows)
 
     def save(self, cursor: Cursor, write: Callable[[Change], Any], *, had_failures: bool = False) -> None:
-        """Store how far the batches have got (`cursor`), and update the run's reported progress to match."""
+        """Save `cursor`, the position reached in the rows, and update the run's progress."""
         fraction = 1 if cursor.is_done else cursor.rows / max(cursor.total, cursor.rows + 1)
         set_from_step(PROGRESS, fraction)
         params = {
@@ -207,9 +211,11 @@ class BatchLoop:
             raise DeadlinePassed(self.context.run.id)
 
     def _wait_between_batches(self, pause: float) -> Operation:
-        """Sleep between two batches, and suspend the run if it is paused or should free its slot.
+        """Sleep for `pause` seconds between two batches, then suspend the run if necessary.
 
-        Yielding a `Wait` normally suspends the run. It returns only if other branches are still busy.
+        The run is suspended if its queue or workflow is paused, the worker is stopping, or it has held its
+        slot for too long. The code after a `yield Wait(...)` is reached only if other asyncio tasks of the
+        workflow are still busy, and so have prevented the suspension.
         """
         context = self.context
         if pause:

@@ -183,9 +183,9 @@ class RecordedStepCall(StepCall):
         return UserCodeRetryState(self.context.using, subject)
 
     def recover(self, error: BaseException) -> Operation:
-        """Wait after a snooze, an outage, or an atomic step's transaction conflict.
+        """Return whether to call the step again after this error without using an attempt. If so, wait first.
 
-        Return whether to repeat the call without using an attempt.
+        That applies to Snooze, to an outage, and to a transaction conflict in an atomic step.
         """
         context = self.context
         if isinstance(error, exceptions.Snooze):
@@ -198,7 +198,7 @@ class RecordedStepCall(StepCall):
         is_repeated = yield from wait_to_repeat(context, verdict, self._retries)
         is_outage_counted = verdict.fault is Fault.INFRASTRUCTURE and self._retries.outages > 0
         if is_repeated and is_outage_counted and self.step.limit_key is not None:
-            self._record_attempts(until=0.0)  # The wait for the next start may suspend the run.
+            self._record_attempts(until=0.0)  # Waiting for the rate limit again may suspend the run.
         return is_repeated
 
     def call_atomically(self) -> tuple[Any, str]:
@@ -267,9 +267,9 @@ class RecordedStepCall(StepCall):
         return self._wait(seconds, is_short=seconds > 0 and self._snoozed <= settings().suspend_after)
 
     def _wait(self, seconds: float, *, is_short: bool) -> Operation:
-        """Record the attempts so far, and wait `seconds` for the next one.
+        """Record the attempts so far, and wait `seconds` before the next one.
 
-        The run is suspended for the wait, unless `is_short` is true and its workflow isn't paused.
+        With `is_short`, sleep in the worker. Otherwise, or if the workflow is paused, suspend the run.
         """
         context = self.context
         is_short = is_short and not context.is_paused
@@ -283,7 +283,7 @@ class RecordedStepCall(StepCall):
             yield from sleep_until(context, until, self._purpose)
 
     def record_single_failure(self, error: str) -> None:
-        """Record an encoded error as the only failed attempt of this call."""
+        """Record that this call has had exactly one failed attempt. `error` is its serialized exception."""
         self.failures = 1
         self._recorded_errors = (error,)
         self._record_attempts(until=0.0)

@@ -39,9 +39,9 @@ RECHECK = 1.0  # seconds after which a call that isn't suspended notices a chang
 
 @dataclass(slots=True)
 class WaitingCalls:
-    """The times at which a run's steps that are waiting for one rate limit may start.
+    """Caches when each step call that is waiting for a rate limit may start.
 
-    They are cached so that concurrent steps don't each need a query.
+    There is one instance for each execution and limit key, so that concurrent steps can share a query.
     """
 
     dues: dict[str, float] = field(default_factory=dict)
@@ -57,11 +57,11 @@ _fronts: WeakValueDictionary[tuple[asyncio.AbstractEventLoop, str], asyncio.Lock
 
 
 def wait_in_body(context: WorkflowContext, request: StartRequest) -> Operation:
-    """Wait until the limit key allows a recorded step to start. A long wait suspends the run."""
+    """Wait until a rate limit allows a workflow's step to start. A long wait suspends the run."""
     known = _waiting.setdefault(context, {}).setdefault(request.key, WaitingCalls())
     using = context.using
     is_gated = FORMAT_HEADER in context.run.headers
-    # Pauses are limited in total, because an earlier waiter may need this run's slot to take its start.
+    # Limit the total time spent sleeping, because a run that is ahead in line may need this worker slot.
     suspends_at = time.monotonic() + settings().suspend_after
     while True:
         due: float | None = known.get_due(request.call)
@@ -94,9 +94,9 @@ def get_waiting_calls(context: WorkflowContext) -> dict[str, WaitingCalls]:
 
 
 def recheck_limits(context: WorkflowContext) -> None:
-    """Wake a just-suspended run if a rate limit has changed since its waiting steps last checked it.
+    """Wake a run that has just been suspended if a rate limit that it is waiting for has changed.
 
-    A change wakes only the runs that are already suspended, so it may have missed this one.
+    Changing a limit wakes only suspended runs, so a change just before the suspension would be missed.
     """
     for key, known in get_waiting_calls(context).items():
         wake = partial(wake_if_changed, key, list(known.dues), list(known.limits), context.using)
@@ -126,10 +126,10 @@ def wait_in_place(key: str, cost: int, step: str) -> Operation:
 
 
 async def await_in_place(key: str, cost: int, step: str, unlimited: dict[str, float]) -> None:
-    """Run `wait_in_place()` from async code. The timeout of an enclosing async step is paused.
+    """The async version of `wait_in_place()`. The wait doesn't count toward an enclosing step's timeout.
 
-    On each event loop, only one call per key queries at a time. `unlimited` caches, for RECHECK seconds,
-    which keys have no limit.
+    Callers on one event loop take turns for each key, so only the first in line polls the database.
+    `unlimited` is a cache of the keys that have no limit, whose entries expire after RECHECK seconds.
     """
     with untimed():
         async with _fronts.setdefault((asyncio.get_running_loop(), key), asyncio.Lock()):

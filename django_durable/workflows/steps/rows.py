@@ -58,7 +58,11 @@ def sort_by_key(queryset: QuerySet[Any]) -> QuerySet[Any]:
 
 
 def list_keys(rows: QuerySet[Any]) -> QuerySet[Any, Any]:
-    """Return the primary keys of the rows. With distinct(), `values_list("pk")` truncates composite ones."""
+    """Return a queryset of the rows' primary keys.
+
+    The fields of a composite key are listed by name, because `values_list("pk")` truncates such keys when
+    combined with `distinct()`.
+    """
     names = _get_key_names(rows.model)
     return rows.values_list(*names, flat=len(names) == 1)
 
@@ -81,7 +85,7 @@ def _get_key_names(model: type[Model]) -> list[str]:
 
 
 def _get_database(queryset: QuerySet[Any]) -> str:
-    """Return the database that takes the writes to these rows. A replica may lack some of them."""
+    """Return the alias of the queryset's write database, because a read replica may be missing rows."""
     return queryset.select_for_update().db
 
 

@@ -97,10 +97,10 @@ class OwnCheckpoint:
         }
 
     def write(self, statement: str = "insert_own_step", more: Mapping[str, Any] = {}) -> bool:
-        """Insert the checkpoint, lock the run, and return True.
+        """Lock the run's row and insert the checkpoint. Return False if it is already stored, else True.
 
-        Return False if the same checkpoint is already stored. Raise CommittedBefore if the stored one has a
-        different result, and Superseded if this worker no longer owns the run.
+        Raise CommittedBefore if the stored checkpoint has a different result, and Superseded if this worker
+        no longer owns the run.
         """
         context = self._context
         params = self._params
@@ -125,10 +125,9 @@ def call_self_recording(
 ) -> Any:
     """Call a step that may record its own result with `OwnCheckpoint`. The step must return a dict.
 
-    Once it has written that checkpoint, a later error no longer changes its outcome.
-
-    If it fails without one, `on_error` is called with the error and the step's arguments. It may return a
-    value to record instead. Errors that are `expected` are logged as information.
+    If the step raises after writing its checkpoint, the recorded result stands. If it raises before that,
+    `on_error` is called with the error and the step's arguments, and may return a value to record in place of
+    the error. Exceptions of the `expected` classes are logged at the INFO level.
     """
     context = required("call_self_recording()")
     declaration = step.declaration
@@ -196,11 +195,11 @@ class _SelfRecordingCall(RecordedStepCall):
 
 
 def retry_later(step: str, due: float, error: str) -> None:
-    """End this execution after a failed attempt, and put the run at the back of its queue at Unix time `due`.
+    """End this execution after a failed attempt, and schedule the run's retry for the Unix time `due`.
 
-    If the failed attempt was only replayed, return instead, because the retry is due or an operator has
-    started it early. After a crash, however, the delay may never have been stored, so the run is still
-    deferred until `due`.
+    The run then joins the back of its queue. When the retry replays this call, it simply returns, even if an
+    operator has started the retry early. The exception is a replay after a crash: the delay may never have
+    been stored, so the run is deferred until `due` again.
     """
     context = required("retry_later()")
     run = context.run
