@@ -88,7 +88,7 @@ MUTANTS = {
         in_python(strays, "adopt_stray_runs", lambda *_: []), "nothing has moved.*PENDING"
     ),
     "unfenced-progress": Mutant(
-        in_python(events, "set_from_step", fenced_only_in_steps), "without holding its claim"
+        in_python(events, "set_from_step", fenced_only_in_steps), "without holding its claim", ("progress",)
     ),
     "lost-wake-up": Mutant(in_sql("lock_waits", "FOR UPDATE SKIP LOCKED", ""), "already happened"),
     "no-token-check": Mutant(

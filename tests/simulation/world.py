@@ -27,6 +27,7 @@ from tests.simulation.features.deploys import Deploys
 from tests.simulation.features.follow_ups import FollowUps
 from tests.simulation.features.limits import Limits
 from tests.simulation.features.notifications import Notifications
+from tests.simulation.features.progress import Progress
 from tests.simulation.features.quarantine import Quarantine
 from tests.simulation.features.rates import Rates
 from tests.simulation.features.schedules import Schedules
@@ -57,8 +58,11 @@ FAMILIES = (
     Notifications,
     Deploys,
     Transactions,
+    Progress,
 )
 FEATURES = [feature for family in FAMILIES for feature in family.features]
+# The others need --feature. Adding to this list changes what most seeds do.
+RANDOM_FEATURES = [feature for feature in FEATURES if feature not in Progress.features]
 FEATURE_COUNTS = [0] * 8 + [1] * 8 + [2, 2, 2, 3]
 
 
@@ -73,7 +77,7 @@ class World(logging.Handler):
         self.model = Model(server.control)
         self.network = Network(scheduler, server, self._observe)
         self.events = self._draw(COMMANDS) + self._draw(FAULTS)
-        self.features = {*features, *self.rng.sample(FEATURES, self.rng.choice(FEATURE_COUNTS))}
+        self.features = {*features, *self.rng.sample(RANDOM_FEATURES, self.rng.choice(FEATURE_COUNTS))}
         # The families may change these, and add events.
         self.settings: dict[str, object] = {}
         self.worker_options = {"listens": False, "schedules": False}
