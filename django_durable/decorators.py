@@ -38,10 +38,10 @@ from django_durable.registry import (
     check_about,
     check_handler,
     check_not_declared,
+    check_string_list,
     check_undo,
     get_function_path,
     get_workflow_path,
-    several,
     steps,
     workflows,
 )
@@ -594,7 +594,7 @@ def _declare_workflow(
         name=path if name is None else name,
         function=function,
         origin=path,
-        aliases=several("aliases", aliases),
+        aliases=check_string_list("aliases", aliases),
         about=check_about(about, function, f"workflow {name or path!r}"),
         **fields,
     )

@@ -121,7 +121,7 @@ def get_workflow_path(function: Callable[..., Any]) -> str:
     return path
 
 
-def several(name: str, given: Iterable[str]) -> tuple[str, ...]:
+def check_string_list(name: str, given: Iterable[str]) -> tuple[str, ...]:
     """Return the strings of the option `name` as a tuple.
 
     Raise InvalidOption for a single string, which would be split into characters.

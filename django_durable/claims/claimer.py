@@ -369,7 +369,7 @@ class Claimer:
             self._add_woken(claim, request.slots, ahead=request.is_ahead)
         queued = reader.take_first(request.slots)
         claim.send()
-        woken = claim.woken
+        woken = claim.fetch_woken()
         if hints.has_woken and len(woken) < request.slots and (woken or queued is not None):
             hints.has_woken = False
         has_other_ranks = isinstance(reader, CursorReader) and len(reader.cursors) > 1
@@ -386,11 +386,11 @@ class Claimer:
         slots = request.slots
         if hints.has_woken is not False:
             self._add_woken(claim, slots)
-        if request.waits and not claim.woken:  # A claim that holds locks must not wait.
+        if request.waits and not claim.fetch_woken():  # A claim that holds locks must not wait.
             claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
         result = self._plan(reader, request, hints.limits or QueueLimits())
-        result.runs[:0] = claim.woken
-        if hints.has_woken and len(claim.woken) < slots:
+        result.runs[:0] = claim.fetch_woken()
+        if hints.has_woken and len(claim.fetch_woken()) < slots:
             # Slots were left over, so only a per-worker limit can still be holding back a woken run.
             has_worker_limit = hints.limits is not None and hints.limits.has_worker_limit
             hints.has_woken = has_worker_limit
@@ -423,19 +423,19 @@ class Claimer:
             )
         limits = QueueLimits(*found[0])
         hints.limits = limits
-        if limits.paused or (hints.has_woken is not False and len(claim.woken) == request.slots):
+        if limits.paused or (hints.has_woken is not False and len(claim.fetch_woken()) == request.slots):
             return ClaimResult([])
-        if limits.opening != expected.opening or oldest is not self.numbers.oldest:
+        if limits.query_settings != expected.query_settings or oldest is not self.numbers.oldest:
             return self._plan(reader, request, limits)
         # If the queue has just got a limit, this also drops the runs that were to be claimed ahead.
         if request.count_slots is not None and not (request.is_ahead and limits.is_only_fair):
             request.slots = request.count_slots()
-        rivals = self.cursors.get_rivals(queue)
+        rivals = self.cursors.prepare_rivals(queue)
         rivals.begin_claim()
         counter = UsageCounter(
             queue,
             limits,
-            request.slots - len(claim.woken),
+            request.slots - len(claim.fetch_woken()),
             executor=executor,
             using=self.using,
             oldest=oldest,

@@ -346,7 +346,7 @@ class Cursors(CursorSwitch):
         known = self._cursors.get(queue)
         return None if known is None or known.by_group or self._is_due(queue) else known
 
-    def get_rivals(self, queue: str) -> Rivals:
+    def prepare_rivals(self, queue: str) -> Rivals:
         """Return the tracker of other queues' runs that compete for this queue's limit keys."""
         if queue not in self._rivals:
             self._rivals[queue] = Rivals(queue)
@@ -380,7 +380,7 @@ class Cursors(CursorSwitch):
             ((snapshot, self._since),) = statements.fetch("select_snapshot", {}, self.using)
             self._seen = Snapshot.parse(snapshot)
         self.forget(queue)
-        self.get_rivals(queue).forget_cursors()
+        self.prepare_rivals(queue).forget_cursors()
         with instrument("claim.full_pass", queue=queue) as facts:
             found = self._read_whole_queue(queue, by_group)
             facts["places"] = len(found)

@@ -162,7 +162,7 @@ class LimitedClaim:
             has_new_counts = self.counter.learn_full()
             if has_new_counts:
                 self.planner.recount(self.counter.capacity)
-            elif self.planner.next_groups:
+            elif self.planner.request_groups():
                 self._read_groups()
             else:
                 knows_all_groups = self._walk()

@@ -98,12 +98,12 @@ class FrontReader:
         size = planner.window
         least = max(STRETCH, ROWS_PER_GROUP * len(planner.full_groups))
         stretch = max(size, self._grow(least) // GROWTH)
-        rows, reached = self.claim.read_window(planner.cursor, size, stretch, planner.exclusions)
+        rows, reached = self.claim.read_window(planner.request_cursor(), size, stretch, planner.exclusions)
         return Window(rows, ended=len(rows) < size and reached is None, reached=reached)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
         """Read more runs of the groups that the planner requests, and return (request, runs) pairs."""
-        seeks = planner.next_groups
+        seeks = planner.request_groups()
         starts = [GroupCursor(seek.group, *seek.after, seek.limit) for seek in seeks]
         rows = self.claim.read_groups(starts, _get_excluded_keys(planner, starts))
         found = {
@@ -198,11 +198,13 @@ class CursorReader:
             cursors, reached, rows = self._first
             return reached, self._fetch_by_cursor(cursors, [], rows)
         sizes = _size_window(planner.window, self._windows)
-        cursors, reached = self.cursors.next_cursors(planner.cursor, *sizes, self._build_filter(planner))
+        cursors, reached = self.cursors.next_cursors(
+            planner.request_cursor(), *sizes, self._build_filter(planner)
+        )
         return reached, self._read(cursors, planner)
 
     def next_groups(self, planner: Planner) -> list[tuple[Seek, list[Candidate]]]:
-        wanted = {seek: self.cursors.get_cursors(*seek) for seek in planner.next_groups}
+        wanted = {seek: self.cursors.get_cursors(*seek) for seek in planner.request_groups()}
         rows = self._read([cursor for cursors in wanted.values() for cursor in cursors], planner)
         return [
             (seek, [row for cursor in cursors for row in rows[cursor]][: seek.limit])

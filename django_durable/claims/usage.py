@@ -184,7 +184,7 @@ class OldestInFlight:
 
 def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     """Return the limit keys that have no capacity left, across all queues."""
-    known = _likely_first(limited_keys(oldest.buckets))
+    known = _truncate_keys(limited_keys(oldest.buckets))
     params = {
         "most": MAX_LIMITS,
         "keys": SEPARATOR.join(known),
@@ -201,7 +201,7 @@ def full_keys(oldest: OldestInFlight, using: str) -> list[str]:
     return keys
 
 
-def _likely_first(keys: list[str]) -> list[str]:
+def _truncate_keys(keys: list[str]) -> list[str]:
     """Return these limit keys, or only the first MAX_LIMITS in sorted order if there are more."""
     return keys if len(keys) <= MAX_LIMITS else sorted(keys)[:MAX_LIMITS]
 

@@ -226,7 +226,7 @@ def is_conflict(error: BaseException) -> bool:
     return classify_error(error) is ErrorKind.CONFLICT
 
 
-def is_locked(error: BaseException) -> bool:
+def is_timeout_or_cancel(error: BaseException) -> bool:
     """Return whether a statement timed out or was cancelled, typically while it waited for a lock."""
     return classify_error(error) is ErrorKind.TIME_LIMIT
 
@@ -293,7 +293,7 @@ def _is_read_only(using: str) -> bool:
         return is_connection_lost(error)
 
 
-def is_reachable(using: str) -> bool:
+def probe_connection(using: str) -> bool:
     """Return whether this thread can get a connection that accepts writes."""
     try:
         ((is_read_only,),) = statements.fetch("select_is_read_only", {}, using)
@@ -321,14 +321,14 @@ def wait_for_database(using: str) -> bool:
     """
     discard_connection(using)
     failures = 0
-    is_up = is_reachable(using)
+    is_up = probe_connection(using)
     if not is_up:
         with requesting_connection():
             while not is_up:
                 _raise_if_locked_out(using)
                 failures += 1
                 time.sleep(OUTAGE_BACKOFF.delay(failures))
-                is_up = is_reachable(using)
+                is_up = probe_connection(using)
     forget_losses(using)
     return failures > 0
 

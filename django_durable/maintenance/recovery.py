@@ -103,7 +103,7 @@ class Recovery:
                 [("select_lost_workers", {}), ("select_time", {})], self.using
             )
             self._allow_for_sleep(now.timestamp(), lost)
-            return self._recover(lost) if self._is_grace_over() else Recovered()
+            return self._recover(lost) if self._advance_grace_period() else Recovered()
         except Error:
             self._reached_last = -math.inf
             raise
@@ -121,7 +121,7 @@ class Recovery:
             self._reached_since = now + self.grace
         self._offset = offset
 
-    def _is_grace_over(self) -> bool:
+    def _advance_grace_period(self) -> bool:
         """Return whether the database has been reachable for the last `grace` seconds.
 
         That period starts over after a long gap between calls, as when this process has stalled.

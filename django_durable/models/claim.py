@@ -115,9 +115,11 @@ class Claim:
             "update_claimed_woken", slots=slots, ahead=ahead, lookback=lookback, oldest=oldest
         )
 
-    @property
-    def woken(self) -> list[Run]:
-        """The suspended runs that were claimed because their waits are over, in queue order."""
+    def fetch_woken(self) -> list[Run]:
+        """Return the suspended runs that were claimed because their waits are over, in queue order.
+
+        If the claim includes such runs, this sends the buffered statements first.
+        """
         if self._woken is None:
             return []
         self.send()

@@ -56,9 +56,9 @@ Rechecking. All this holds only for the plan so far. If rows have two keys, a ne
 last capacity from a planned row, whose partition then opens again; the plan may even get shorter. A row held
 by another claim uses no capacity of this worker, a row that is gone uses none at all, and a recount can
 change any capacity. So before a plan is final, each excluded bucket is tested again at the position from
-which it was excluded (`failing`). If its rows could win, the exclusion is lifted and a new pass reads from
-that position. The last pass excludes only buckets that are full from the start, so the number of passes is
-bounded; only a recount can add one.
+which it was excluded (`unsafe_exclusions`). If its rows could win, the exclusion is lifted and a new pass
+reads from that position. The last pass excludes only buckets that are full from the start, so the number of
+passes is bounded; only a recount can add one.
 
 Held rows. A row with capacity in all its buckets is picked whether or not another claim holds it. A held
 row counts toward no limit of this worker, but that affects only later picks. So a plan is correct up to the
@@ -324,7 +324,7 @@ def group_may_win(ranking: Ranking, group: str, behind: Position) -> bool:
     return pick < ranking.ledger.group_closing(group)
 
 
-def failing(ranking: Ranking, left_out: LeftOut) -> Exclusions:
+def unsafe_exclusions(ranking: Ranking, left_out: LeftOut) -> Exclusions:
     """Return the limit keys, partitions and groups in `left_out` that the claim must stop skipping.
 
     Their unread runs could go before the runs that `ranking` has chosen, or fill a slot that it left free.

@@ -101,7 +101,7 @@ class QueueLimits(NamedTuple):
         return self.counts_in_flight or self.any_keys
 
     @property
-    def opening(self) -> tuple[object, ...]:
+    def query_settings(self) -> tuple[object, ...]:
         """The settings that determine a claim's first queries, which lock the queue and count its runs.
 
         A claim builds those queries from cached settings, and repeats them if this value has changed since.

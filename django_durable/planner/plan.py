@@ -4,11 +4,11 @@ The planner makes no queries itself. The caller reads and locks what it asks for
 
     planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
     while not planner.is_final:
-        if planner.next_groups:                                    # once all groups are listed
-            for seek in planner.next_groups:
+        if planner.request_groups():                               # once all groups are listed
+            for seek in planner.request_groups():
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
         else:                                                      # until then, read in queue order
-            rows, ended = window(planner.cursor, planner.exclusions, planner.window)
+            rows, ended = window(planner.request_cursor(), planner.exclusions, planner.window)
             planner.recount(capacity_with_the_keys_of(rows))       # before the rows are read in
             planner.read(rows, ended)
         while planner.is_final and planner.to_lock:                 # if it is no longer final, read on
@@ -100,7 +100,7 @@ class Planner:
         self._is_final = False
 
     def read(self, rows: Sequence[Candidate], ended: bool, reached: Position | None = None) -> None:
-        """Give the planner the next batch of runs, which the caller has read in queue order after `cursor`.
+        """Give the planner the next batch of runs, read in queue order after `request_cursor()`.
 
         `ended` means that the queue has no more runs. If the scan skipped further runs after the last of
         `rows`, `reached` is the position at which it stopped.
@@ -122,7 +122,7 @@ class Planner:
         `positions` maps each group to a queue position at or before its first unread run. Include the groups
         that were already read or skipped. Only those in `full_groups` may be omitted.
 
-        Pass `complete=True` once every group has been listed. After that, read what `next_groups` requests
+        Pass `complete=True` once every group has been listed. After that, read what `request_groups()` returns
         instead of reading in queue order.
         """
         self._reading.add_directory(positions, complete)
@@ -172,9 +172,8 @@ class Planner:
         self._ranked()
         return self._is_final
 
-    @property
-    def cursor(self) -> Position:
-        """The queue position after which the caller should read the next batch of queued runs.
+    def request_cursor(self) -> Position:
+        """Return the queue position after which the caller should read the next batch of queued runs.
 
         It moves back when runs that were skipped turn out to be needed.
         """
@@ -209,9 +208,8 @@ class Planner:
         named = [PARTITION + name for name in full.partitions if name is not None]
         return [LIMIT_KEY + key for key in full.keys] + named
 
-    @property
-    def next_groups(self) -> list[Seek]:
-        """The reads to make next: one for each group whose unread runs might be claimed, best group first.
+    def request_groups(self) -> list[Seek]:
+        """Return the next reads: one for each group whose unread runs might be claimed, best group first.
 
         There is at most one read per free slot. The list is empty until `directory()` has been given all of
         the queue's groups.
@@ -257,7 +255,7 @@ class Planner:
         if self._reading.unread is not None:
             return self._check_by_groups(ranking, self._reading.unread)
         if not bounds.any_may_win(ranking, self._reading.cursor):
-            must_reread = self._lift_failing(ranking)
+            must_reread = self._lift_unsafe_exclusions(ranking)
             if not must_reread:
                 return True
         if self._reading.passes < MAX_PASSES:
@@ -267,22 +265,22 @@ class Planner:
         return False
 
     def _check_by_groups(self, ranking: Ranking, unread: dict[str, Position]) -> bool:
-        self._lift_failing(ranking)
+        self._lift_unsafe_exclusions(ranking)
         self._contenders = bounds.contenders(ranking, unread)
         return not self._contenders
 
-    def _lift_failing(self, ranking: Ranking) -> bool:
+    def _lift_unsafe_exclusions(self, ranking: Ranking) -> bool:
         """Stop skipping the limit keys, partitions and groups whose runs the claim might now choose.
 
         Return whether there were any.
         """
         left_out = self._reading.left_out
-        failing = bounds.failing(ranking, left_out)
-        if not any(failing):
+        unsafe = bounds.unsafe_exclusions(ranking, left_out)
+        if not any(unsafe):
             return False
         if self._reading.passes == MAX_PASSES - 1:
-            failing = Exclusions([*left_out.keys], [*left_out.partitions], [*left_out.groups])
-        self._reading.lift(failing)
+            unsafe = Exclusions([*left_out.keys], [*left_out.partitions], [*left_out.groups])
+        self._reading.lift(unsafe)
         return True
 
     def _most_loaded(self) -> BusyGroups:

@@ -230,7 +230,7 @@ class MixedBatch(Batch):
             self._add("lock_writers", {**params, **_build_fence_params(fences), "ends": ends}, read)
 
     def _lock_receivers(self, changes: Pending) -> None:
-        messages = [(receipt, change, run) for receipt, change in changes for run in change.receivers]
+        messages = [(receipt, change, run) for receipt, change in changes for run in change.recipients]
 
         def read(rows: Rows) -> None:
             self._skipped = set(rows[0][0])
@@ -393,10 +393,10 @@ def _build_fence_params(fences: Sequence[Fence]) -> dict[str, Any]:
 
 def _list_topics(changes: Pending) -> list[tuple[str, Topic]]:
     return [
-        (receipt.fence.workflow_id, (receiver, change.topic))
+        (receipt.fence.workflow_id, (recipient, change.topic))
         for receipt, change in changes
         if change.topic is not None
-        for receiver in change.receivers or [None]
+        for recipient in change.recipients or [None]
     ]
 
 

@@ -11,7 +11,7 @@ from functools import partial
 from typing import NamedTuple
 
 from django_durable.database.errors import is_unavailable
-from django_durable.database.retry import is_conflict, is_locked, run_in_transaction
+from django_durable.database.retry import is_conflict, is_timeout_or_cancel, run_in_transaction
 from django_durable.payloads.redaction import redacts
 
 MAX_TRACEBACKS = 3  # for each batch, because one cause may make all of its runs fail
@@ -38,7 +38,7 @@ def apply_to_batch(
         try:
             result.returned.extend(run_in_transaction(partial(act, part), using))
         except Exception as error:
-            if is_unavailable(error) or is_conflict(error) or is_locked(error):
+            if is_unavailable(error) or is_conflict(error) or is_timeout_or_cancel(error):
                 raise  # No run caused this error. In a bulk change, the worker retries the whole step.
             if len(part) > 1:
                 half = len(part) // 2

@@ -204,7 +204,7 @@ def _update(
     return run_in_transaction(write, using)
 
 
-def end_runs(ids: Sequence[str], error: str, using: str) -> list[str]:
+def cancel_unfinished(ids: Sequence[str], error: str, using: str) -> list[str]:
     """Cancel the unfinished runs among `ids`, wake the runs that wait for them, and return the cancelled ids.
 
     Call this in a transaction.
@@ -267,7 +267,7 @@ def _cancel(ids: Sequence[str], reason: str, using: str, own: str | None) -> lis
     others = [each for each in ids if each != own]
 
     def write() -> list[str]:
-        ended = end_runs(others, error, using)
+        ended = cancel_unfinished(others, error, using)
         send_finished_on_commit(ended, using)  # With autocommit off, Django allows this only in atomic().
         return ended
 

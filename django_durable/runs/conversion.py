@@ -15,7 +15,7 @@ from django_durable.payloads import serializer
 from django_durable.payloads.configured import covers_errors
 from django_durable.payloads.errors import seal
 from django_durable.payloads.model_references import SELECTION
-from django_durable.runs.fingerprints import Fingerprints, add_key
+from django_durable.runs.fingerprints import Fingerprints, rehash_with_secret
 from django_durable.runs.headers import SEALED_ERRORS_FORMAT
 
 # The columns that are written with the serializer which their row names.
@@ -66,11 +66,11 @@ def _hide_hashes(row: Any) -> dict[str, Any]:
         case WorkflowStatus():  # A copy has no deduplication id, so nothing looks it up by its call.
             return {"headers": {key: value for key, value in row.headers.items() if key != CALL_HEADER}}
         case Undo(key=str(key)):
-            return {"key": add_key(key)}
+            return {"key": rehash_with_secret(key)}
         case StepOutput(fingerprints=str(text)) if row.name in ENQUEUES:
             stored = Fingerprints.loads(text)
-            stored.keys = stored.keys and list(map(add_key, stored.keys))
-            stored.earlier = {add_key(key): run for key, run in stored.earlier.items()}
+            stored.keys = stored.keys and list(map(rehash_with_secret, stored.keys))
+            stored.earlier = {rehash_with_secret(key): run for key, run in stored.earlier.items()}
             return {"fingerprints": stored.dumps()}
     return {}
 

@@ -277,7 +277,7 @@ def enqueue_child(
     """
     if options.id is not None:
         return enqueue_one(name, options, given, parent, **kept)
-    own = build_child_id(parent, time=restarts + 1)
+    own = build_child_id(parent, counter=restarts + 1)
     while True:
         try:
             return enqueue_one(name, options.changed(id=own, on_conflict="reject"), given, parent, **kept)
@@ -383,11 +383,13 @@ def build_children(
     _warn_about_early_expiry(name, options)
     shared = run_params(name, options, parent)
     if not is_many:
-        return [{**shared, "id": build_child_id(parent, time=restarts + 1), "input": encoded(name, calls[0])}]
+        return [
+            {**shared, "id": build_child_id(parent, counter=restarts + 1), "input": encoded(name, calls[0])}
+        ]
     columns = _build_columns(name, options, calls, shared["headers"])
     children = []
     for index, text in enumerate(columns["inputs"]):
-        child = {**shared, "input": text, "id": build_child_id(parent, index + 1, time=restarts + 1)}
+        child = {**shared, "input": text, "id": build_child_id(parent, index + 1, counter=restarts + 1)}
         if "limit_keys" in columns:
             child["limit_key"] = columns["limit_keys"][index]
             child["partition_key"] = columns["partition_keys"][index]

@@ -118,7 +118,7 @@ def iter_fingerprints(name: str, chosen_id: str | None, *texts: str) -> Iterator
             yield hashes[0] if len(hashes) == 1 else hash_text(" ".join(hashes), None)[:LENGTH]
 
 
-def add_key(fingerprint: str, secret: Secret = None) -> str:
+def rehash_with_secret(fingerprint: str, secret: Secret = None) -> str:
     """Return a call's argument hash (`fingerprint`), hashed again with `secret` or else with SECRET_KEY.
 
     This is for encrypted copies of a run, where the original hash would let someone guess the arguments.
@@ -126,15 +126,15 @@ def add_key(fingerprint: str, secret: Secret = None) -> str:
     return hash_text(fingerprint[:LENGTH], secret or settings.SECRET_KEY)[:LENGTH] + fingerprint[LENGTH:]
 
 
-def with_copies(fingerprints: Iterable[str]) -> Iterator[str]:
+def iter_with_rehashed(fingerprints: Iterable[str]) -> Iterator[str]:
     """Yield each argument hash, and then the forms that it may have in an encrypted copy of its run.
 
-    When a fork encrypts a run's data, `add_key()` rehashes the stored hashes with a secret key. Trying every
+    When a fork encrypts a run's data, `rehash_with_secret()` is applied to the stored hashes. Trying every
     known key lets the fork recognize the calls that the original run made.
     """
     for fingerprint in fingerprints:
         yield fingerprint
-        yield from (add_key(fingerprint, secret) for secret in iter_secrets() if secret)
+        yield from (rehash_with_secret(fingerprint, secret) for secret in iter_secrets() if secret)
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:

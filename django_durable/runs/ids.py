@@ -68,47 +68,48 @@ def _next_stamp() -> int:
 
 ChildIndex = int | None  # a child's index within one call, from 1; None for a single child
 IDS_PER_QUERY = 1000
-TIMES_PER_QUERY = 100
+COUNTERS_PER_QUERY = 100
 
 
-def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, time: int = 1) -> str:
-    """Build the id of a child run, in the format "<parent id>-<step number>[.<time>][-<index>]".
+def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, counter: int = 1) -> str:
+    """Build the id of a child run, in the format "<parent id>-<step number>[.<counter>][-<index>]".
 
-    `parent` is (parent id, step number). `time` counts how often the step number has been used, for example
+    `parent` is (parent id, step number). `counter` is how often the step number has been used, for example
     by retries, and is omitted if it is 1. `index` numbers the children if the step starts several. If the id
     would be too long, the parent id is replaced by its hash.
     """
     parent_id, number = parent
-    tail = f"-{number}" + (f".{time}" if time > 1 else "") + (f"-{index}" if index else "")
+    tail = f"-{number}" + (f".{counter}" if counter > 1 else "") + (f"-{index}" if index else "")
     if len(parent_id.encode()) + len(tail) <= MAX_BYTES:
         return f"{parent_id}{tail}"
     return f"{sha256(parent_id.encode()).hexdigest()}{tail}"
 
 
 def find_free_ids(
-    parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, time: int = 1
+    parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, counter: int = 1
 ) -> list[str]:
     """Return unused run ids for the children that one step starts, one for each item of `indexes`.
 
-    Each id contains the counter `time`. If any id is taken, for example by a child from before a retry, the
+    Each id contains `counter`. If any id is taken, for example by a child from before a retry, the
     counter is increased until all the ids are free.
     """
     while True:
-        ids = [build_child_id(parent, index, time=time) for index in indexes]
+        ids = [build_child_id(parent, index, counter=counter) for index in indexes]
         if not _find_taken(ids, using):
             return ids
-        time = _find_free_time(parent, indexes[0], time, using)
+        counter = _find_free_counter(parent, indexes[0], counter, using)
 
 
-def _find_free_time(parent: tuple[str, int], first: ChildIndex, time: int, using: str) -> int:
-    """Return the lowest counter above `time` that gives an unused run id when passed to `build_child_id()`.
+def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int, using: str) -> int:
+    """Return the lowest counter above `counter` that gives an unused run id when passed to `build_child_id()`.
 
     The counter distinguishes repeated uses of a step number. Only the id of the step's first child, whose
     index is `first`, is checked.
     """
-    for start in count(time + 1, TIMES_PER_QUERY):
+    for start in count(counter + 1, COUNTERS_PER_QUERY):
         ids = {
-            build_child_id(parent, first, time=each): each for each in range(start, start + TIMES_PER_QUERY)
+            build_child_id(parent, first, counter=each): each
+            for each in range(start, start + COUNTERS_PER_QUERY)
         }
         free = [ids[each] for each in ids.keys() - _find_taken(list(ids), using)]
         if free:

@@ -85,7 +85,7 @@ class PersonalRuns:
         self._labels = set(map(_get_label, self.keys))
         self._owners: dict[str, set[str]] = {}
         self._collect([*self.rows.filter(is_about(keys)), *self.rows.filter(pk__in=ids)])
-        self.others = self._find_users()  # other runs that depend on those in self.runs
+        self.others = self._collect_dependents()  # other runs that depend on those in self.runs
 
         self._keep([run.pk for run in self.runs.values() if self._is_shared(run)], Kept.SHARED)
         self._keep_needed([*self.kept, *self.others])
@@ -143,7 +143,7 @@ class PersonalRuns:
                 owners.update(*map(self._find_owners, build_row_keys(_iter_required_rows(row))))
         return self._owners[key]
 
-    def _find_users(self) -> set[str]:
+    def _collect_dependents(self) -> set[str]:
         """Return the ids of other runs that still depend on one of the person's runs.
 
         For example, another run may be waiting for a result. Runs that have ended are included only if they
@@ -156,8 +156,8 @@ class PersonalRuns:
         unsuccessful = self.rows.filter(status__in=set(Status) - {Status.SUCCESS})
         steps = StepOutput.objects.using(self.using).filter(workflow__in=unsuccessful)
         recorded = ((step.workflow_id, used) for step, used in _iter_references(steps, self.runs))
-        for user, used in chain(recorded, self._iter_waits(), self._iter_mentions()):
-            uses[user].add(used)
+        for dependent, used in chain(recorded, self._iter_waits(), self._iter_mentions()):
+            uses[dependent].add(used)
         parents = self.rows.in_bulk({run.parent_id for run in self.runs.values() if run.parent_id})
         for run in self.runs.values():
             if (parent := parents.get(run.parent_id)) and self._remembers(parent, run):
@@ -167,10 +167,10 @@ class PersonalRuns:
                 self.needs[run.pk].add(follows)
                 if run.name == UNDO_WORKFLOW:
                     self.needs[follows].add(run.pk)
-        users = {run.pk for run in self.rows.filter(pk__in=uses) if _may_continue(run)}
-        for user in users:
-            self.needs[user] |= uses[user]
-        return users - self.runs.keys()
+        dependents = {run.pk for run in self.rows.filter(pk__in=uses) if _may_continue(run)}
+        for dependent in dependents:
+            self.needs[dependent] |= uses[dependent]
+        return dependents - self.runs.keys()
 
     def _iter_waits(self) -> Iterator[tuple[str, str]]:
         """Yield (waiting run id, awaited run id) for each wait for a result or event of the person's runs."""
@@ -263,8 +263,8 @@ class PersonalRuns:
         for each in ids:
             self._keep(self.readers[each] - self.runs.keys(), Kept.READER)
         # These runs may have passed the person's data to their steps, and a digest could confirm a guess.
-        users = parents.union(*(self.readers[each] for each in ids))
-        steps.filter(workflow_id__in=users).exclude(digest=None).update(digest=None)
+        dependents = parents.union(*(self.readers[each] for each in ids))
+        steps.filter(workflow_id__in=dependents).exclude(digest=None).update(digest=None)
         return len(ids)
 
 

@@ -141,5 +141,5 @@ def _cancel_others(new_id: str, key: str, caller: str | None, using: str) -> Non
     others = [each for each in enqueue.list_runs_in_turn(key, using) if each not in (new_id, caller)]
     if others:
         error = describe(WorkflowCancelled("", f"replaced by run {new_id}"))
-        cancelled = commands.end_runs(others, error, using)
+        cancelled = commands.cancel_unfinished(others, error, using)
         send_finished_on_commit(cancelled, using)

@@ -71,7 +71,7 @@ class Change(NamedTuple):
     params: Mapping[str, Any] = {}
     evidence: Evidence = Evidence.SERVER
     topic: str | None = None  # The change wakes the runs that wait for this topic.
-    receivers: Sequence[str] = ()  # the runs that get a message; only these are woken
+    recipients: Sequence[str] = ()  # the runs that get a message; only these are woken
     queue: str | None = None  # the queue in which it probably wakes a run
     is_poll: bool = False  # whether it looks for what a suspension in the same batch would wait for
     repeat_until: float = 0.0  # A worker repeats it while it returns no rows, until this monotonic time.

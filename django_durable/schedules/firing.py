@@ -141,7 +141,7 @@ class Scheduler:
             params = {**self.may_fire, "batch": batch, "lookback": lookback}
             rows = statements.fetch("lock_due_schedules", params, self.using)
             self._locked = [DueSchedule(*map(in_utc, row)) for row in rows]
-            fired = [fire(row) for row in self._locked]
+            fired = [plan_firing(row) for row in self._locked]
             enqueue_runs(fired, self.using)
             if fired:
                 _save_progress(fired, self.using)
@@ -149,7 +149,7 @@ class Scheduler:
         return len(fired)
 
 
-def fire(row: DueSchedule) -> Fired:
+def plan_firing(row: DueSchedule) -> Fired:
     """Return the scheduled times for which runs should start now, and when the schedule is next due.
 
     This doesn't enqueue anything. For an invalid schedule, the result's `problem` holds the error message.

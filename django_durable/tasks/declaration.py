@@ -36,11 +36,11 @@ from django_durable.registry import (
     check_about,
     check_handler,
     check_isolation,
+    check_string_list,
     explain_mismatch,
     find_row_keys,
     get_signature,
     schedulable_tasks,
-    several,
     workflows,
 )
 from django_durable.tasks import contract
@@ -277,7 +277,7 @@ def get_chosen_names(task: AnyTask) -> tuple[str, ...]:
     """Return the name and the aliases that a task was declared with."""
     if not isinstance(task, DurableTask):
         return ()
-    aliases = several("aliases", task.aliases)
+    aliases = check_string_list("aliases", task.aliases)
     return aliases if task.declared_name is None else (task.declared_name, *aliases)
 
 
@@ -493,7 +493,7 @@ def task(function: Callable[..., Any] | None = None, /, *, backend: str = "defau
         task_class = task_backend.task_class
         given = {key: value for key, value in options.items() if value is not None or key not in DEFAULTS}
         if issubclass(task_class, DurableTask):
-            aliases = several("aliases", given.pop("aliases", ()))
+            aliases = check_string_list("aliases", given.pop("aliases", ()))
             given |= {"declared_name": given.pop("name", None), "aliases": aliases, "keeps_types": True}
         _check_names(caller, given, task_class)
         return task_class(func=function, backend=backend, **(DEFAULTS | given))

@@ -433,7 +433,7 @@ class Worker:
         self.threads.start()
         self._log_start()
         while not self.requests.wants_stop:
-            is_done = self.should_exit()
+            is_done = self.check_for_exit()
             if is_done:
                 break
             self.requests.wait(QUICK_CHECK_INTERVAL if self.options.burst else CHECK_INTERVAL)
@@ -446,7 +446,7 @@ class Worker:
         code = STUCK_EXIT_CODE if self.is_stuck else self.requests.exit_code
         return ExitStatus(code, is_hung=not has_stopped)
 
-    def should_exit(self) -> bool:
+    def check_for_exit(self) -> bool:
         """Return whether the worker is stuck, is at its run or memory limit, or is done with `--burst`."""
         options = self.options
         slots = self.threads.slots

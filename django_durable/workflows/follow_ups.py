@@ -27,7 +27,7 @@ from django_durable.payloads.imports import find_stored
 from django_durable.payloads.model_references import fetch_eagerly
 from django_durable.registry import Call, StepDeclaration, WorkflowDeclaration
 from django_durable.runs.checkpoints import StepNumber, StoredCheckpoint
-from django_durable.runs.fingerprints import dump_call, iter_fingerprints, with_copies
+from django_durable.runs.fingerprints import dump_call, iter_fingerprints, iter_with_rehashed
 from django_durable.runs.headers import build_follow_up, build_handler_headers, build_serializer_headers
 from django_durable.runs.writes import Change
 from django_durable.workflows.calls.base import add_headers
@@ -111,7 +111,7 @@ def _fingerprint(context: WorkflowContext, step: StepDeclaration, key: str, call
     except NotSerializable:  # Only the project's serializer can encode the arguments.
         return key
     if UNDO_HEADER in json.loads(context.run.headers):
-        fingerprints = list(with_copies(fingerprints))
+        fingerprints = list(iter_with_rehashed(fingerprints))
         undos = Undo.objects.using(context.using).filter(workflow_id=context.run.id).exclude(key=None)
         undos = undos.filter(Q(key__in=fingerprints) | Q(idempotency_key=key))
         for row in retry_on_outage(lambda: list(undos), context.using):

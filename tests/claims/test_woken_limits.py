@@ -28,7 +28,7 @@ class Worker:
         mine = WorkerIdentity.load(self.executor, "default").new_claim()
         woken_claim = WorkflowStatus.objects.claim(queue, mine)
         woken_claim.add_woken(slots)
-        return sorted(run.id for run in woken_claim.woken)
+        return sorted(run.id for run in woken_claim.fetch_woken())
 
 
 @pytest.fixture

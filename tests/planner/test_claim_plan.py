@@ -23,7 +23,7 @@ def planned(planner: Planner) -> list[str]:
 class TestFinalPlan:
     def test_a_plan_is_not_final_before_any_rows_are_read(self):
         planner = Planner(FreeCapacity(1))
-        assert (planner.is_final, planner.plan, planner.cursor) == (False, [], HEAD)
+        assert (planner.is_final, planner.plan, planner.request_cursor()) == (False, [], HEAD)
 
     @pytest.mark.parametrize(
         "capacity", [FreeCapacity(0), FreeCapacity(3, queue=0), FreeCapacity(3, queue=-2)]
@@ -61,7 +61,7 @@ class TestFinalPlan:
     def test_the_cursor_advances_to_the_last_scanned_position(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(1, "b")], ended=False, reached=(0, 9))
-        assert (planner.is_final, planner.cursor) == (False, (0, 9))
+        assert (planner.is_final, planner.request_cursor()) == (False, (0, 9))
 
     def test_each_read_window_is_twice_as_large_as_the_previous_one(self):
         planner = Planner(FreeCapacity(20))
@@ -109,18 +109,18 @@ class TestExclusions:
         planner.read(rows_of("b", "c"), ended=False)
         assert planner.is_final
         planner.recount(FreeCapacity(2, keys={"a": 1}))
-        assert (planner.is_final, planner.cursor, planner.exclusions.keys) == (False, HEAD, [])
+        assert (planner.is_final, planner.request_cursor(), planner.exclusions.keys) == (False, HEAD, [])
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
         assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
 
     def test_a_read_requested_before_a_recount_reset_the_cursor_does_not_advance_it(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
-        assert planner.cursor == (0, 5)
+        assert planner.request_cursor() == (0, 5)
         planner.recount(FreeCapacity(1, keys={"a": 1}))
         assert not planner.is_final
         planner.read([row(6, "b")], ended=False)
-        assert planner.cursor == HEAD
+        assert planner.request_cursor() == HEAD
 
 
 class TestLocking:
@@ -173,7 +173,7 @@ class TestLocking:
         planner.read([], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2"])
         planner.held(["w2"])
-        assert (planner.is_final, planner.cursor) == (False, (0, 2))
+        assert (planner.is_final, planner.request_cursor()) == (False, (0, 2))
         planner.read([row(3, "b")], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w3"])
 
@@ -182,7 +182,7 @@ class TestGroupListing:
     def test_a_plan_is_final_without_reading_rows_if_every_group_is_full(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1), "k:b": (0, 2)}, complete=True)
-        assert (planner.is_final, planner.next_groups) == (True, [])
+        assert (planner.is_final, planner.request_groups()) == (True, [])
 
     def test_a_partial_list_of_groups_does_not_make_the_plan_final(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
@@ -215,27 +215,27 @@ class TestGroupListing:
             "k:e": (0, 40),
         }
         planner.directory(places, complete=True)
-        assert [seek.group for seek in planner.next_groups] == ["k:e", "k:b"]
-        assert [seek.after for seek in planner.next_groups] == [(0, 39), (0, 29)]
+        assert [seek.group for seek in planner.request_groups()] == ["k:e", "k:b"]
+        assert [seek.after for seek in planner.request_groups()] == [(0, 39), (0, 29)]
 
     def test_reading_a_group_continues_after_its_last_row_until_it_ends(self):
         planner = Planner(FreeCapacity(4))
         planner.directory({"": (0, 1)}, complete=True)
         planner.read_group("", [row(1), row(2)], ended=False)
-        assert planner.next_groups[0].after == (0, 2)
+        assert planner.request_groups()[0].after == (0, 2)
         planner.read_group("", [row(3)], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2", "w3"])
 
     def test_a_read_requested_before_a_recount_does_not_advance_the_position_of_its_group(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
         planner.directory({"p:a": (0, 1)}, complete=True)
-        seek = planner.next_groups[0]
+        seek = planner.request_groups()[0]
         planner.recount(FreeCapacity(2, keys={"k": 1}))
         assert not planner.is_final
         planner.read_group(seek.group, [row(7, None, "a")], ended=True)
-        assert [seek.after for seek in planner.next_groups] == [(0, 0)]
+        assert [seek.after for seek in planner.request_groups()] == [(0, 0)]
         planner.read_group(seek.group, [], ended=False)
-        assert [seek.after for seek in planner.next_groups] == [(0, 0)]
+        assert [seek.after for seek in planner.request_groups()] == [(0, 0)]
 
     def test_reading_a_single_group_before_groups_are_listed_raises_an_error(self):
         with pytest.raises(ValueError, match="'k:a' was read on its own"):
@@ -252,12 +252,12 @@ class TestGroupListing:
         planner.gone(["w1", "w2", "w10"])
         for group in ("p:b", "p:c", "p:d"):
             planner.read_group(group, [], ended=True)
-        assert [(seek.group, seek.after) for seek in planner.next_groups] == [("p:a", (0, 3))]
+        assert [(seek.group, seek.after) for seek in planner.request_groups()] == [("p:a", (0, 3))]
         assert planner.exclusions.keys == ["k"]
         planner.read_group("p:a", [row(5, None, "a")], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w5"])
         planner.recount(FreeCapacity(4, queue=2, keys={"k": 1}))
-        assert next(seek.after for seek in planner.next_groups if seek.group == "p:a") <= (0, 3)
+        assert next(seek.after for seek in planner.request_groups() if seek.group == "p:a") <= (0, 3)
 
 
 class TestStoppedBy:
@@ -293,4 +293,8 @@ class TestStoppedBy:
     def test_the_queue_is_not_reported_as_exhausted_if_rows_were_excluded(self):
         planner = Planner(FreeCapacity(9, keys={"a": 0}))
         planner.read([], ended=True)
-        assert (planner.is_final, planner.cursor, planner.stopped_by.queue_ended) == (True, END, False)
+        assert (planner.is_final, planner.request_cursor(), planner.stopped_by.queue_ended) == (
+            True,
+            END,
+            False,
+        )

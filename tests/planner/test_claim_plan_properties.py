@@ -47,7 +47,7 @@ def test_an_intermediate_plan_never_exceeds_capacity(block):
         planner = Planner(world.capacity, fair=world.fair, busy=world.busy, served=world.served)
         reader = Reader(world)
         for rows in world.windows[:-1]:
-            planner.read(*reader.window(planner.cursor, planner.exclusions, rows))
+            planner.read(*reader.window(planner.request_cursor(), planner.exclusions, rows))
             assert not overrun(planner.plan, world.capacity), seed
 
 
@@ -81,7 +81,7 @@ def test_a_plan_that_is_not_final_could_still_be_changed_by_an_unread_row(block)
             continue  # whatever has no name has no room, which no exclusion can say: read on to no avail
         planner = Planner(world.capacity, fair=world.fair, busy=world.busy, served=world.served)
         size = random.Random(seed).randint(0, 9)
-        read, ended, _ = Reader(world).window(planner.cursor, planner.exclusions, size)
+        read, ended, _ = Reader(world).window(planner.request_cursor(), planner.exclusions, size)
         planner.read(read, ended)
         if not planner.is_final:
             plan = [row.id for row in planner.plan]

@@ -126,7 +126,7 @@ class Claim:
 
     def _read(self) -> None:
         self.reads += 1
-        if self.planner.next_groups:
+        if self.planner.request_groups():
             self._read_groups()
         elif self._is_time_to_walk():
             self._walk()
@@ -139,7 +139,7 @@ class Claim:
         return after is not None and self.reads > after and self.reads % 2 == 1
 
     def _read_groups(self) -> None:
-        keys, seeks = self.planner.exclusions.keys, self.planner.next_groups
+        keys, seeks = self.planner.exclusions.keys, self.planner.request_groups()
         self.sought += len(seeks)
         for group, after, limit in seeks:
             rows, ended = self.reader.group(group, after, keys, limit)
@@ -155,7 +155,9 @@ class Claim:
     def _read_window(self) -> None:
         sizes = self.world.windows
         size = sizes.pop(0) if len(sizes) > 1 else sizes[0]
-        rows, ended, reached = self.reader.window(self.planner.cursor, self.planner.exclusions, size)
+        rows, ended, reached = self.reader.window(
+            self.planner.request_cursor(), self.planner.exclusions, size
+        )
         self._count(rows)
         self.planner.read(rows, ended, reached)
 

@@ -29,7 +29,7 @@ def comes(kind, other):
         send("w", "hello", "t")
     elif kind == "message from a body":
         message = {"topic": "t", "payload": "1", "idempotency_key": None, "receivers": ["w"]}
-        assert write(change(other, "insert_sent_messages", message, topic="message t", receivers=["w"]))
+        assert write(change(other, "insert_sent_messages", message, topic="message t", recipients=["w"]))
     elif kind == "event":
         assert write(change(other, "insert_event", EVENT, topic="event other key"))
     elif kind == "event from a transaction":
@@ -171,5 +171,5 @@ def claim_woken():
     }
     woken_claim = WorkflowStatus.objects.claim("default", mine)
     woken_claim.add_woken(5)
-    runs = woken_claim.woken
+    runs = woken_claim.fetch_woken()
     assert [run.id for run in runs] == ["w"]

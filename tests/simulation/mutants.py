@@ -256,7 +256,7 @@ MUTANTS = {
         in_every_statement("s.paused_at IS NULL AND s.problem", "s.problem"), "is paused", ("schedule",)
     ),
     "schedule-fires-early": Mutant(
-        in_source(firing.fire, "first > row.now", "False"), "before its time", ("schedule",)
+        in_source(firing.plan_firing, "first > row.now", "False"), "before its time", ("schedule",)
     ),
     "never-quarantined": Mutant(
         both(

@@ -94,16 +94,16 @@ def test_a_burst_worker_polls_again_before_exiting_if_a_run_ended_during_its_las
     poller, active = supervisor.threads.poller, supervisor.threads.slots.active
     echo.enqueue(1)
     execution = Execution(*claim_ready(1))
-    assert not supervisor.should_exit()
+    assert not supervisor.check_for_exit()
     active.add([execution], "sync")
     poller.last_full_poll = FullPoll(
         1, found=False
     )  # it looked while the run was about to put another in line
     active.remove(execution, "succeeded")
-    assert not supervisor.should_exit()
-    assert not supervisor.should_exit()
+    assert not supervisor.check_for_exit()
+    assert not supervisor.check_for_exit()
     poller.last_full_poll = FullPoll(2, found=False)
-    assert supervisor.should_exit()
+    assert supervisor.check_for_exit()
 
 
 def test_a_burst_worker_exits_if_other_workers_have_filled_the_limit():

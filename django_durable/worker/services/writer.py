@@ -167,14 +167,14 @@ class ResultWriter(Writer, Service):
     def _flush(self, send: Send | None = None, *, holds_outcomes: bool = False) -> None:
         """Send the writes that are due now. If the database fails, keep the unsent ones and raise."""
         now = time.monotonic()
-        receivers = _list_receivers(self._queue.copy()) if self._postponed else ()
+        recipients = _list_recipients(self._queue.copy()) if self._postponed else ()
         if not holds_outcomes:
             self._queue.extendleft(reversed(self._held))
             self._held = []
             self._outcomes_due = now + OUTCOME_INTERVAL
         for fence, postponed in self._postponed.items():
             # A run that is waiting for a message takes it in the batch that sends it.
-            if postponed.due <= now or fence.workflow_id in receivers:
+            if postponed.due <= now or fence.workflow_id in recipients:
                 self._queue.extendleft(reversed(postponed.receipts))
                 postponed.receipts = []
         left = len(self._queue)
@@ -334,8 +334,8 @@ def _is_success(receipt: Receipt) -> bool:
     return type(receipt.write) is Ending and type(receipt.write.outcome) is Completed
 
 
-def _list_receivers(receipts: Iterable[Receipt]) -> set[str]:
-    return {run for receipt in receipts if type(receipt.write) is Change for run in receipt.write.receivers}
+def _list_recipients(receipts: Iterable[Receipt]) -> set[str]:
+    return {run for receipt in receipts if type(receipt.write) is Change for run in receipt.write.recipients}
 
 
 def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
@@ -345,7 +345,7 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
     for write in [receipt.write for receipt in receipts]:
         if type(write) is Children:
             queues.add(write.runs[0]["queue"])
-        elif type(write) is Change and write.queue and not active.issuperset(write.receivers):
+        elif type(write) is Change and write.queue and not active.issuperset(write.recipients):
             queues.add(write.queue)
     return queues
 

@@ -34,7 +34,13 @@ from django_durable.payloads import serializer
 from django_durable.registry import Call
 from django_durable.runs.checkpoints import Checkpoint, StoredCheckpoint
 from django_durable.runs.enqueue import build_children
-from django_durable.runs.fingerprints import LENGTH, Fingerprints, dump_call, iter_fingerprints, with_copies
+from django_durable.runs.fingerprints import (
+    LENGTH,
+    Fingerprints,
+    dump_call,
+    iter_fingerprints,
+    iter_with_rehashed,
+)
 from django_durable.runs.tasks import find_task
 from django_durable.runs.writes import Change, Children, ChildrenRejected, Evidence, Write
 from django_durable.signals import workflow_enqueued
@@ -93,7 +99,7 @@ class Enqueue(NamedTuple):
         SECRET_KEY. If such a hash is among the `recorded` ones, return it instead.
         """
         chosen_id = None if self.options is None else self.options.id
-        fingerprints = with_copies(iter_fingerprints(self.name, chosen_id, *texts))
+        fingerprints = iter_with_rehashed(iter_fingerprints(self.name, chosen_id, *texts))
         current = next(fingerprints)
         if not recorded or current in recorded:
             return current

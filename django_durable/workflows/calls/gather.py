@@ -20,7 +20,7 @@ from django_durable.database import statements
 from django_durable.database.retry import retry_on_outage
 from django_durable.exceptions.messages import quoted
 from django_durable.models.workflow import WorkflowStatus
-from django_durable.registry import several
+from django_durable.registry import check_string_list
 from django_durable.runs.tasks import AnyTaskResult, find_task
 from django_durable.workflows.calls import results
 from django_durable.workflows.calls.base import RunAddress, by_database, find_databases, record_result
@@ -129,7 +129,9 @@ def wait_first(runs: Sequence[AnyRun], topics: Iterable[str], timeout: timedelta
     """
     ids = _ids("wait_first()", runs)
     seconds = check_timeout("wait_first()", timeout)
-    topics = tuple(dict.fromkeys(check_identifier("topic", each) for each in several("topics", topics)))
+    topics = tuple(
+        dict.fromkeys(check_identifier("topic", each) for each in check_string_list("topics", topics))
+    )
     if not (ids or topics) or len(set(ids)) < len(ids):
         raise exceptions.InvalidOption("wait_first() needs one or more runs or topics, and no run twice")
     context = required("wait_first() with topics") if topics else current()

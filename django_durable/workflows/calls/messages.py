@@ -59,8 +59,8 @@ def send(
     def write(number: int) -> None:
         change = base.build_change(context, number, SEND, "insert_sent_messages", {**row, "receivers": ids})
         wakes = f"message {row['topic']}" if ids else None
-        receivers = context.commit(change._replace(topic=wakes, receivers=ids, queue=context.run.queue))
-        _warn_about_ended(receivers, row["topic"])
+        recipients = context.commit(change._replace(topic=wakes, recipients=ids, queue=context.run.queue))
+        _warn_about_ended(recipients, row["topic"])
         if not context.is_async:
             context.mailbox.sent_at_call = context.calls
 
@@ -70,22 +70,22 @@ def send(
 def _deliver(runs: Sequence[RunAddress], row: dict[str, Any]) -> None:
     """Deliver a message from outside a workflow function, in the caller's transaction if there is one.
 
-    Nothing is committed until all receivers are found. Databases and ids are sorted to prevent deadlocks.
+    Nothing is committed until all recipients are found. Databases and ids are sorted to prevent deadlocks.
     """
     with ExitStack() as transactions:
         for using, given in sorted(base.by_database(runs).items()):
             transactions.enter_context(transaction(using))
             ids = sorted(set(given))
-            receivers = statements.fetch("lock_receivers", {"ids": ids}, using)
-            if missing := set(ids) - {workflow_id for workflow_id, _ in receivers}:
+            recipients = statements.fetch("lock_receivers", {"ids": ids}, using)
+            if missing := set(ids) - {workflow_id for workflow_id, _ in recipients}:
                 raise WorkflowNotFound(min(missing))
-            _warn_about_ended(receivers, row["topic"])
+            _warn_about_ended(recipients, row["topic"])
             sent = statements.fetch("insert_messages", {**row, "receivers": ids}, using)
-            wake_waiters((), using, [(receiver, f"message {row['topic']}") for (receiver,) in sent])
+            wake_waiters((), using, [(recipient, f"message {row['topic']}") for (recipient,) in sent])
 
 
-def _warn_about_ended(receivers: Rows, topic: str | None) -> None:
-    for workflow_id, status, *_ in receivers:
+def _warn_about_ended(recipients: Rows, topic: str | None) -> None:
+    for workflow_id, status, *_ in recipients:
         if status in FINAL:
             logger.warning(ENDED, topic, workflow_id, status)
 

@@ -17,7 +17,7 @@ from django_durable.workflows.calls.patience import Patience, get_poll_interval
 from django_durable.workflows.replay.branches import LEAVING
 from django_durable.workflows.runtime.context import WorkflowContext
 from django_durable.workflows.runtime.tasks import LINGER, suspend_soon
-from django_durable.workflows.runtime.threads import on_thread, wait_uncancellable
+from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_uncancellable
 
 
 @dataclass(slots=True, eq=False)
@@ -127,7 +127,7 @@ class Watcher:
         while True:
             await self._wait_for_other_branches()
             calls = list(self._callers)
-            remaining = await on_thread(partial(self._poll, context, calls), lambda: None)
+            remaining = await in_thread_to_completion(partial(self._poll, context, calls), lambda: None)
             for call in calls:
                 if call.value.done() and call in self._callers:
                     self._release(call)

@@ -252,7 +252,7 @@ class ResultOrder:
         """Return whether the history shows that the call with this step number has ended."""
         return number in self._indexes
 
-    def get_index(self, numbers: Sequence[int]) -> int:
+    def take_index(self, numbers: Sequence[int]) -> int:
         """Return a call's position among the recorded calls, ordered by the time at which they finished.
 
         Return UNRECORDED if the history has no result for it. `numbers` are the call's step numbers. If

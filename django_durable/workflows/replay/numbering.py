@@ -61,7 +61,7 @@ class Branch:
     was_cancelled: bool = False
     path: tuple[int, ...] = ()  # its position in the nesting of tasks, for `OldNumbers`
 
-    def started(self, kind: str = "task", *, in_order: bool = True) -> Branch:
+    def create_child(self, kind: str = "task", *, in_order: bool = True) -> Branch:
         """Create and return a child branch for a new asyncio task.
 
         `kind` is the name of the task's function. `in_order` is False if a replay may start the tasks in a
@@ -267,7 +267,7 @@ class Numbering:
         """
         self._settle(starter, kind)
         parent = self._find_branch(starter, kind)
-        branch = parent.started(kind, in_order=not compat.is_called_by_as_completed())
+        branch = parent.create_child(kind, in_order=not compat.is_called_by_as_completed())
         self.has_tasks = True
         if compat.is_called_by_wait_for():
             return TaskScope(self, branch, wait_for=WaitFor(starter, parent, kind))
@@ -340,7 +340,7 @@ class Numbering:
         if starting is not None and not recorded.has_task(name, starting):
             return None
         caller.kinds[kind] = int(index) - 1  # The recorded index also counts tasks that made no calls.
-        self.branches[name] = caller.started(kind)
+        self.branches[name] = caller.create_child(kind)
         return self.branches[name]
 
     def find_nearest(self, name: str) -> Branch | None:

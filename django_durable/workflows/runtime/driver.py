@@ -38,7 +38,7 @@ from django_durable.workflows.runtime import hosting, tasks
 from django_durable.workflows.runtime.context import WorkflowContext, current, enclosing_workflow
 from django_durable.workflows.runtime.guards import expect_await, warn_if_thread_of_body
 from django_durable.workflows.runtime.tasks import AsyncCall
-from django_durable.workflows.runtime.threads import on_thread, wait_for_commit
+from django_durable.workflows.runtime.threads import in_thread_to_completion, wait_for_commit
 
 P = ParamSpec("P")
 R = TypeVar("R")
@@ -136,7 +136,7 @@ def _begin_async(
         raise
     finally:
         context.numbering.noted = None
-    index = context.deliveries.get_index(numbers) if context.history else UNRECORDED
+    index = context.deliveries.take_index(numbers) if context.history else UNRECORDED
     return _adrive(context, begun, AsyncCall(call, numbers[0], index) if numbers else None)
 
 
@@ -300,13 +300,13 @@ async def adrive(context: WorkflowContext | None, begun: DurableCall, on_cancel:
         request = _advance(operation, None)
     else:
         operation = begun
-        request = await on_thread(partial(_advance, operation, None), on_cancel)
+        request = await in_thread_to_completion(partial(_advance, operation, None), on_cancel)
     while not isinstance(request, _Finished):
         answer = await _await(context, request, on_cancel)
         if isinstance(request, Commit | OnLoop):  # All that's left is to return, which doesn't block.
             request = _advance(operation, answer)
         else:
-            request = await on_thread(partial(_advance, operation, answer), on_cancel)
+            request = await in_thread_to_completion(partial(_advance, operation, answer), on_cancel)
     return request.value
 
 

@@ -86,7 +86,7 @@ async def in_thread(work: Callable[[], R]) -> R:
     return await sync_to_async(work, thread_sensitive=True)()
 
 
-async def on_thread(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
+async def in_thread_to_completion(work: Callable[[], Any], on_cancel: Callable[[], None]) -> Any:
     """Run `work` on a thread and return its result.
 
     If the caller is cancelled after `work` has started, call `on_cancel` at once, wait for `work` to finish,
@@ -118,7 +118,7 @@ async def on_thread_uncancellable(work: Callable[[], None]) -> None:
 
     while not done:
         with suppress(asyncio.CancelledError):
-            await on_thread(run_and_mark, lambda: None)
+            await in_thread_to_completion(run_and_mark, lambda: None)
 
 
 async def wait_for_commit(receipt: Receipt, on_cancel: Callable[[], None]) -> None:

@@ -138,8 +138,10 @@ async def every_call(rounds):
 def test_an_async_workflow_replays_recorded_calls_without_switching_threads(drain, monkeypatch):
     run = every_call.enqueue(2)
     drain()
-    on_thread, calls = driver.on_thread, []
-    monkeypatch.setattr(driver, "on_thread", lambda *given: calls.append(1) or on_thread(*given))
+    in_thread_to_completion, calls = driver.in_thread_to_completion, []
+    monkeypatch.setattr(
+        driver, "in_thread_to_completion", lambda *given: calls.append(1) or in_thread_to_completion(*given)
+    )
     send(run, "end")
     drain()
     assert (run.result(), len(calls)) == ([0, 0, 0, 1, 1, 1], 1)

@@ -80,7 +80,7 @@ def make_attempt(message: Message, idempotency_key: str = "") -> AttemptRecord:
         try:
             return _conclude(attempt, request, state, value)
         finally:
-            outcomes.confirm(attempt)
+            outcomes.rewrite_if_uncommitted(attempt)
 
 
 def create_attempt(message: Message, key: str) -> Attempt:

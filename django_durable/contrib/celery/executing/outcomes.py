@@ -75,7 +75,7 @@ def commit(
     keep_trying(write_when_unlocked)
 
 
-def confirm(attempt: Attempt) -> None:
+def rewrite_if_uncommitted(attempt: Attempt) -> None:
     """Write the attempt's outcome again if it was first written in a transaction that the task left open.
 
     That transaction is rolled back here, unless one of the task's hooks has committed it. The second write

@@ -149,7 +149,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         no_ack: bool = True,
         on_interval: Callable[[], object] | None = None,
     ) -> Any:
-        is_hidden = self._check_wait([task_id], timeout)
+        is_hidden = self._prepare_wait([task_id], timeout)
         with waits.ResultWait(timeout, on_interval) as wait:
             poll = partial(super().wait_for, task_id, None, 0, no_ack, wait.pause)
             meta = call_on_thread(poll) if is_hidden else poll()
@@ -165,12 +165,12 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         **kwargs: Any,
     ) -> Any:
         task_ids = list(task_ids)
-        is_hidden = self._check_wait(task_ids, timeout)
+        is_hidden = self._prepare_wait(task_ids, timeout)
         wait = waits.ResultWait(timeout, kwargs.pop("on_interval", None))
         results = super().get_many(task_ids, None, 0, on_interval=wait.pause, **kwargs)
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
-    def _check_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
+    def _prepare_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
         """Check that the caller may wait for these tasks. Return whether it must poll on another connection.
 
         Another connection is needed if the caller's transaction can't see new commits (REPEATABLE READ).
