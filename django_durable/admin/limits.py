@@ -93,7 +93,8 @@ class LimitAdmin(DurableAdmin):
         return text
 
     def _lift(self, request: HttpRequest, key: str) -> str:
-        if not Limit.objects.using(self.using).lift(key):
+        was_on_hold = Limit.objects.using(self.using).lift(key)
+        if not was_on_hold:
             return _("Limit key '%(key)s' was not on hold.") % {"key": key}
         text = _("Lifted the hold on limit key '%(key)s'.") % {"key": key}
         log(request, [Limit(key=key)], text)

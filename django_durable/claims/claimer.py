@@ -386,11 +386,14 @@ class Claimer:
         slots = request.slots
         if hints.has_woken is not False:
             self._add_woken(claim, slots)
-        if request.waits and not claim.fetch_woken():  # A claim that holds locks must not wait.
-            claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
+        if request.waits:
+            holds_locks = bool(claim.fetch_woken())
+            if not holds_locks:  # A claim that holds locks must not wait.
+                claim.add("lock_behind_other_claims", peer_timeout=f"{PEER_TIMEOUT * 1000:.0f}ms")
         result = self._plan(reader, request, hints.limits or QueueLimits())
-        result.runs[:0] = claim.fetch_woken()
-        if hints.has_woken and len(claim.fetch_woken()) < slots:
+        woken = claim.fetch_woken()
+        result.runs[:0] = woken
+        if hints.has_woken and len(woken) < slots:
             # Slots were left over, so only a per-worker limit can still be holding back a woken run.
             has_worker_limit = hints.limits is not None and hints.limits.has_worker_limit
             hints.has_woken = has_worker_limit
@@ -423,7 +426,10 @@ class Claimer:
             )
         limits = QueueLimits(*found[0])
         hints.limits = limits
-        if limits.paused or (hints.has_woken is not False and len(claim.fetch_woken()) == request.slots):
+        if limits.paused:
+            return ClaimResult([])
+        woken = claim.fetch_woken()
+        if hints.has_woken is not False and len(woken) == request.slots:
             return ClaimResult([])
         if limits.query_settings != expected.query_settings or oldest is not self.numbers.oldest:
             return self._plan(reader, request, limits)
@@ -435,7 +441,7 @@ class Claimer:
         counter = UsageCounter(
             queue,
             limits,
-            request.slots - len(claim.fetch_woken()),
+            request.slots - len(woken),
             executor=executor,
             using=self.using,
             oldest=oldest,

@@ -162,7 +162,9 @@ class LimitedClaim:
             has_new_counts = self.counter.learn_full()
             if has_new_counts:
                 self.planner.recount(self.counter.capacity)
-            elif self.planner.request_groups():
+                continue
+            seeks = self.planner.request_groups()
+            if seeks:
                 self._read_groups()
             else:
                 knows_all_groups = self._walk()

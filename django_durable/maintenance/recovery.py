@@ -103,7 +103,8 @@ class Recovery:
                 [("select_lost_workers", {}), ("select_time", {})], self.using
             )
             self._allow_for_sleep(now.timestamp(), lost)
-            return self._recover(lost) if self._advance_grace_period() else Recovered()
+            is_grace_over = self._advance_grace_period()
+            return self._recover(lost) if is_grace_over else Recovered()
         except Error:
             self._reached_last = -math.inf
             raise
@@ -122,7 +123,7 @@ class Recovery:
         self._offset = offset
 
     def _advance_grace_period(self) -> bool:
-        """Return whether the database has been reachable for the last `grace` seconds.
+        """Record that the database is reachable, and return whether it has been for the last `grace` seconds.
 
         That period starts over after a long gap between calls, as when this process has stalled.
         """
@@ -138,12 +139,18 @@ class Recovery:
         until = time.monotonic() + LONGEST_PASS
         orphans = self._expired_orphans([executor for executor, is_registered in lost if not is_registered])
         has_crashed = any(is_registered for _, is_registered in lost)
-        while has_crashed and self._recover_one(done):
+        while has_crashed:
+            found_worker = self._recover_one(done)
+            if not found_worker:
+                break
             if time.monotonic() > until:
                 done.is_cut_short = True
                 break
         for orphan in orphans:
-            while not done.is_cut_short and self._recover_orphan(orphan, done):
+            while not done.is_cut_short:
+                has_more = self._recover_orphan(orphan, done)
+                if not has_more:
+                    break
                 done.is_cut_short = time.monotonic() > until
         for executor in done.executors:
             executor_lost.send_robust(Executor, executor=executor, successor=None)
@@ -181,7 +188,8 @@ class Recovery:
         done.names.update(name for (name,) in statements.fetch("insert_lost_worker", params, self.using))
         if has_more:
             return True
-        if delete_executor(executor, self.using):
+        was_deleted = delete_executor(executor, self.using)
+        if was_deleted:
             done.executors.append(executor)
         else:
             done.left.add(executor)

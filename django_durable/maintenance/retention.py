@@ -108,7 +108,8 @@ class Pruner:
             start = self._reached.pop(rule, None) or self._begin_pass(rule)
             count, reached = self._prune(rule, start) if start else (0, None)
             if reached is not None:
-                self._reached[rule], done.is_cut_short = reached, True
+                self._reached[rule] = reached
+                done.is_cut_short = True
             done.runs[rule.status] += count
         done.starts = self._prune_starts()
         done.is_cut_short = done.is_cut_short or done.starts >= self.batch or self._bucket != ""

@@ -128,7 +128,8 @@ class SettableQuerySet(PinnedQuerySet[M]):
             if name not in fields:
                 hint = suggestion(option, [*self.fields_by_option, *fields], "names")
                 raise InvalidLimit(what, f"unknown option {option!r}{hint}")
-            if (other := options.setdefault(name, option)) != option:
+            other = options.setdefault(name, option)
+            if other != option:
                 raise InvalidLimit(what, f"{option} and {other} are mutually exclusive; pass only one")
         try:
             return {name: to_field_type(each, fields[name], given[each]) for name, each in options.items()}

@@ -159,7 +159,8 @@ def build_promotion_time() -> models.Func:
 def set_latest(name: str) -> None:
     """Make a version the latest, as after a rollback. Raise DoesNotExist if it is not registered."""
     versions = AppVersion.objects.using(routing.current())
-    if not versions.filter(pk=name).update(promoted_at=build_promotion_time()):
+    updated = versions.filter(pk=name).update(promoted_at=build_promotion_time())
+    if not updated:
         known = ", ".join(map(repr, versions.values_list("pk", flat=True)[:10]))
         raise AppVersion.DoesNotExist(
             f"version {name!r} is not registered (registered: {known or 'none'}). "

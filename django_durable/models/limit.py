@@ -173,7 +173,8 @@ def count_waiting_steps(using: str, *, by_limit: bool = False) -> Counter[str]:
 def _wake_waiters(keys: Collection[str], using: str) -> None:
     """Wake steps that wait for these limit keys, because a changed limit may let them start earlier."""
     prefixes = text_array(key[:-1] for key in keys if key.endswith("*"))
-    if statements.fetch("update_woken_by_limit", {"keys": text_array(keys), "prefixes": prefixes}, using):
+    woken = statements.fetch("update_woken_by_limit", {"keys": text_array(keys), "prefixes": prefixes}, using)
+    if woken:
         notify_workers(using)
 
 
@@ -278,7 +279,8 @@ class LimitQuerySet(SettableQuerySet["Limit"]):
         if connections[using].in_atomic_block:
             # Lock the limit before the hold, as steps do, or a later set() could deadlock with one of them.
             list(Limit.objects.using(using).filter(pk__in=hold).select_for_update(no_key=True))
-        if not hold.delete()[0]:
+        deleted = hold.delete()[0]
+        if not deleted:
             return False
         _wake_waiters([key], using)
         notify_workers(using, ANYTHING if _is_key_of_task(key) else RUNS_AND_TIMERS)

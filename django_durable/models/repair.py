@@ -46,7 +46,9 @@ def repair_database(using: str) -> None:
     """
     if connections[using].vendor != "postgresql":
         return
-    had_foreign_xids = _has_runs(using) and _replace_foreign_xids(using)
+    had_foreign_xids = False
+    if _has_runs(using):
+        had_foreign_xids = _replace_foreign_xids(using)
     if had_foreign_xids or find_lagging_sequences(using, most=SAMPLE_SIZE):
         for sequence, highest in find_lagging_sequences(using).items():
             _advance(sequence, highest, using)

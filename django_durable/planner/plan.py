@@ -4,8 +4,9 @@ The planner makes no queries itself. The caller reads and locks what it asks for
 
     planner = Planner(capacity, fair=queue.fair, busy=in_flight_by_group)
     while not planner.is_final:
-        if planner.request_groups():                               # once all groups are listed
-            for seek in planner.request_groups():
+        seeks = planner.request_groups()
+        if seeks:                                                  # once all groups are listed
+            for seek in seeks:
                 planner.read_group(seek.group, *rows_of(seek, planner.exclusions.keys))
         else:                                                      # until then, read in queue order
             rows, ended = window(planner.request_cursor(), planner.exclusions, planner.window)

@@ -115,7 +115,8 @@ class Scheduler:
         taken = 0
         for _ in range(self.batch):
             try:
-                if not self._fire_batch(1, lookback):
+                fired = self._fire_batch(1, lookback)
+                if not fired:
                     break
             except Exception as error:
                 if is_connection_lost(error) or is_read_only(error) or not self._locked:
@@ -225,12 +226,16 @@ def enqueue_extra_run(row: DueSchedule, using: str) -> str:
     Raise Deduplicated if an unfinished run has the same deduplication id.
     """
     options = _merge_options(row.workflow, row.queue, row.options, row.serialization, None)
-    rejecting, queue = options.changed(on_duplicate="reject"), options.queue or DEFAULT_QUEUE
+    rejecting = options.changed(on_duplicate="reject")
+    queue = options.queue or DEFAULT_QUEUE
     own_id = _build_run(row, row.now).id
-    while not enqueue_runs([Fired(row, [row.now], None)], using):
-        if find_existing(row.workflow, own_id, rejecting, queue, using, given=row.input):
-            break
-    return own_id
+    while True:
+        enqueued = enqueue_runs([Fired(row, [row.now], None)], using)
+        if enqueued:
+            return own_id
+        existing = find_existing(row.workflow, own_id, rejecting, queue, using, given=row.input)
+        if existing:
+            return own_id
 
 
 def _fills_keys(workflow: str) -> bool:

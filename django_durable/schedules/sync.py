@@ -107,7 +107,10 @@ def sync_after_migrate(
     ):
         sync(using)
         for row in Schedule.objects.using(using).filter(pk__in=declared_elsewhere(using)):
-            if row.paused_at is None or _move_pause(row):
+            may_delete = True
+            if row.paused_at is not None:
+                may_delete = _move_pause(row)
+            if may_delete:
                 row.delete()
             elif verbosity:
                 (stdout or sys.stdout).write(NOT_MOVED.format(name=quoted(row.name)))

@@ -109,7 +109,8 @@ class EagerDrain(Drain):
             _enqueued.difference_update(new)
             # If a run was executed without an error and is delayed, it snoozes, and may do so forever.
             ids = (new - self.executed.keys()) | self.errors.keys()
-            if not sum(_skip_delays(ids, using) for using in self.databases):
+            skipped = sum(_skip_delays(ids, using) for using in self.databases)
+            if not skipped:
                 return
         raise EndlessDrain(ENDLESS)
 

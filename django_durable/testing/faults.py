@@ -116,12 +116,14 @@ class CrashPoints:
         if context is None:
             return
         # The trial's transaction keeps the callbacks pending until the drain calls them, after this hook.
-        callbacks, key = compat.get_commit_hooks(connections[context.using]), (context.run.id, step.number)
+        callbacks = compat.get_commit_hooks(connections[context.using])
+        key = (context.run.id, step.number)
         if moment == "before":
             self._earlier_callbacks[key] = len(callbacks)
         elif moment == "committed" and len(callbacks) <= self._earlier_callbacks[key]:
             return
-        if self._reach(moment, context, step.name):
+        should_crash = self._reach(moment, context, step.name)
+        if should_crash:
             if moment == "committed":
                 del callbacks[self._earlier_callbacks[key] :]
             raise Crash(context.fence)
@@ -133,7 +135,8 @@ class CrashPoints:
         elif ending is None or isinstance(ending, ContinuedAsNew):
             if error is ending and (skipped := context.fit.find_skipped()):
                 self.divergences.append(SKIPPED.format(context.run.name, skipped[0].name, skipped[0].step))
-            if self._reach("end", context):
+            should_crash = self._reach("end", context)
+            if should_crash:
                 context.broken_by = Crash(context.fence)
 
     def _reach(self, moment: str, context: WorkflowContext, step: str = "") -> bool:

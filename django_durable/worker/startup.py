@@ -150,10 +150,8 @@ def fit_to_connections(options: WorkerOptions) -> WorkerOptions:
     If connections are scarce, warn that runs will have to wait for them. If very few are left, also turn off
     listening for notifications, which needs its own connection.
 
-    This calls `prepare_database()` first. Raise ImproperlyConfigured if that fails, or if there are too few
-    connections to run a worker.
+    Raise ImproperlyConfigured if there are too few connections to run a worker.
     """
-    prepare_database(options.using)
     limits = _find_connection_limits(options.using)
     if not limits:
         return options

@@ -78,8 +78,10 @@ def blame(
     # The worker itself causes the next two kinds of error, so they count even if wrapped in Fail.
     for cause in filter(is_stale, walk_causes(error)):
         return Verdict(Fault.INFRASTRUCTURE, cause)  # The code would not have seen it on a new connection.
-    if stopping is not None and _was_stopped_with_worker(error, stopping):
-        return Verdict(Fault.INFRASTRUCTURE, error)  # Platforms such as Heroku send TERM to every process.
+    if stopping is not None:
+        was_stopped = _was_stopped_with_worker(error, stopping)
+        if was_stopped:  # Platforms such as Heroku send TERM to every process.
+            return Verdict(Fault.INFRASTRUCTURE, error)
     if is_atomic:
         for cause in causes:
             if is_conflict(cause) or is_own_timeout(cause):

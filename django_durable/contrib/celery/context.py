@@ -122,8 +122,8 @@ def recover_connection(error: BaseException) -> bool:
     """
     if not integration.is_transient(error) or has_atomic_block():
         return False
-    lost = [alias for alias in get_aliases() if integration.discard_if_lost(alias)]
-    return bool(lost)
+    were_lost = [integration.discard_if_lost(alias) for alias in get_aliases()]
+    return any(were_lost)
 
 
 def keep_trying(action: Callable[[], R]) -> R:
@@ -142,9 +142,12 @@ def _keep_trying(action: Callable[[], R]) -> R:
             try:
                 return action()
             except Exception as error:
-                if attempt is None and recover_connection(error) and not failures:
-                    continue
-                if attempt is None or not is_interruption(error) or has_atomic_block():
+                if attempt is None:
+                    can_repeat = recover_connection(error)
+                    if can_repeat and not failures:
+                        continue
+                    raise
+                if not is_interruption(error) or has_atomic_block():
                     raise
                 if not failures:
                     outage.enter_context(integration.pausing_timeouts())

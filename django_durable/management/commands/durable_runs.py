@@ -126,12 +126,15 @@ class Command(DurableCommand):
             self.stdout.write("\n".join(describe_run(run)))
 
     def _change(self, using: str, options: dict[str, Any]) -> None:
-        verb, done = options["verb"], VERBS[options["verb"]][0]
+        verb = options["verb"]
+        done = VERBS[verb][0]
         chosen = SelectedRuns(verb, options, using)
         count = chosen.count
         if not count:
             reject_misspelt_names(options, using)
-        has_warned = verb == "resume" and self._warn_about_paused_queue(options["queue"] or [], using)
+        has_warned = False
+        if verb == "resume":
+            has_warned = self._warn_about_paused_queue(options["queue"] or [], using)
         undone = f"{chosen.undone:,} of them would be undone, and could never be resumed"
         if options["dry_run"]:
             self.stdout.write(f"{count:,} would be {done}")

@@ -129,7 +129,8 @@ class Command(DurableCommand):
         return "goes on" if schedules.resume(name) else "was not paused"
 
     def _delete(self, name: str) -> str:
-        if not schedules.delete(name):
+        was_deleted = schedules.delete(name)
+        if not was_deleted:
             raise CommandError(f"there is no schedule {name!r}")
         return "deleted"
 

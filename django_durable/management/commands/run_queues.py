@@ -128,7 +128,7 @@ class Command(BaseCommand):
 
     def _run_worker(self, options: dict[str, Any]) -> ExitStatus:
         # These imports need the database driver, which has been checked by now.
-        from django_durable.worker.startup import fit_to_connections
+        from django_durable.worker.startup import fit_to_connections, prepare_database
         from django_durable.worker.worker import Worker
 
         using = _parse_options(options).using
@@ -141,6 +141,7 @@ class Command(BaseCommand):
             forks.start_fork_server(parsed, self.requests)
             _collect_garbage_less_often()
         try:
+            prepare_database(parsed.using)
             parsed = fit_to_connections(parsed)
         except ImproperlyConfigured as error:
             raise CommandError(str(error)) from None

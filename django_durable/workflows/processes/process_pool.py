@@ -234,7 +234,8 @@ class ProcessPool:
         """Return a process for one call. Pass it to `give_back()` or `remove()` afterwards."""
         if limits.reuses_process:
             for process in self._take_idle():
-                if process.can_take(limits):
+                is_usable = process.can_take(limits)
+                if is_usable:
                     return process
                 self.retire([process])
         process = TaskProcess(self.fork_server, is_reused=limits.reuses_process)

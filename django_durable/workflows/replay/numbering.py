@@ -360,8 +360,10 @@ class Numbering:
 
     def take(self) -> StepNumber:
         scope = self._scope
-        if scope is not None and scope.belongs_to_another_task():
-            raise UncountedTask(self.workflow_id)
+        if scope is not None:
+            is_owner = scope.record_call()
+            if not is_owner:
+                raise UncountedTask(self.workflow_id)
         branch = self._find_calling_branch(scope)
         if not branch.is_ordered:
             raise UnorderedTask(self.workflow_id)
@@ -440,15 +442,15 @@ class TaskScope:
     def branches(self) -> set[Branch]:
         return {self.branch, *self.wait_fors.values()}
 
-    def belongs_to_another_task(self) -> bool:
-        """Return whether an asyncio task other than the current one owns this scope.
+    def record_call(self) -> bool:
+        """Record a call in this scope, and return whether the current asyncio task owns the scope.
 
         If the scope has no owner yet, the current task becomes its owner.
         """
         task = current_task()
         self.task = self.task or task
         self.has_called = True
-        return self.task is not task
+        return self.task is task
 
 
 def current_task() -> asyncio.Task[Any] | None:

@@ -222,7 +222,8 @@ class RecordedStepCall(StepCall):
             if output is None or is_ending:
                 raise
             retry.remember_outage(error, context.using)  # The lookup may replace the connection.
-            if not self.has_committed(output):
+            was_committed = self.has_committed(output)
+            if not was_committed:
                 raise
             shown = type(error) if redacts() else error
             logger.error(FAILED_AFTER_COMMIT, self.step.title, context.run.id, shown, exc_info=not redacts())

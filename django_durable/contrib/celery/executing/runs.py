@@ -86,7 +86,8 @@ def _enqueue_for_caller(message: Message) -> None:
     try:
         enqueue(message, None)
     except Error as error:
-        if not recover_connection(error):
+        can_repeat = recover_connection(error)
+        if not can_repeat:
             raise
         if WorkflowStatus.objects.using(get_database(message.queue)).filter(pk=message.id).exists():
             raise  # Either only the response was lost, or the caller reuses an id.
