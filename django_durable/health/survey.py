@@ -322,7 +322,7 @@ class Survey:
                     "Run '%(id)s' should have stopped %(time)s ago, but its code still runs on %(worker)s."
                 )
                 text %= {"id": run, "time": _round(late), "worker": worker}
-                todo = _("restart that worker, and give the call that blocks a timeout.")
+                todo = _("restart that worker, and add a timeout to the blocking call.")
                 yield Problem("not_stopping", self._escalate(Severity.STUCK, late), text, todo, run=run)
 
     def _find_obstacles(self) -> Iterator[Problem]:
