@@ -123,7 +123,7 @@ class Planner:
         `positions` maps each group to a queue position at or before its first unread run. Include the groups
         that were already read or skipped. Only those in `full_groups` may be omitted.
 
-        Pass `complete=True` once every group has been listed. After that, read what `request_groups()` returns
+        Pass `complete=True` once every group has been listed. Then read what `request_groups()` returns
         instead of reading in queue order.
         """
         self._reading.add_directory(positions, complete)

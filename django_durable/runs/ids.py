@@ -101,7 +101,7 @@ def find_free_ids(
 
 
 def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int, using: str) -> int:
-    """Return the lowest counter above `counter` that gives an unused run id when passed to `build_child_id()`.
+    """Return the lowest value above `counter` for which `build_child_id()` gives an unused run id.
 
     The counter distinguishes repeated uses of a step number. Only the id of the step's first child, whose
     index is `first`, is checked.
