@@ -119,6 +119,7 @@ class Claimer:
     def __init__(self, executor_id: UUID, using: str) -> None:
         self._identity = WorkerIdentity.load(executor_id, using)
         self.using = using
+        self._runs = WorkflowStatus.objects.db_manager(using)
         self.hints: defaultdict[str, QueueHints] = defaultdict(QueueHints)
         self.cursors = Cursors(using)
         self.wake_cursors = TimerCursors(using)
@@ -285,7 +286,7 @@ class Claimer:
     def _claim(self, queue: str, request: ClaimRequest) -> ClaimResult:
         hints = self.hints[queue]
         batch = request.batch
-        claim = WorkflowStatus.objects.db_manager(self.using).claim(queue, self.identity.new_claim(), batch)
+        claim = self._runs.claim(queue, self.identity.new_claim(), batch)
         reader, arrivals = self._choose_reader(claim, with_batch=bool(batch) and not hints.needs_plan)
         result = self._take(reader, request)
         if result.met_peers:

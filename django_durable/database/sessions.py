@@ -87,8 +87,9 @@ def changes_session(statement: str) -> bool:
     Changes that are made inside stored functions aren't detected.
     """
     lowered = statement.lower()
-    if any(marker in lowered for marker in _CHANGE_MARKERS):
-        return _SESSION_CHANGE.search(statement) is not None
+    for marker in _CHANGE_MARKERS:
+        if marker in lowered:
+            return _SESSION_CHANGE.search(statement) is not None
     return _SESSION_CHANGE.match(statement) is not None
 
 

@@ -50,7 +50,7 @@ def find_loaded(module_name: str, qualname: str) -> object:
     """Return an object from a loaded module, or None, without triggering `__getattr__` or lazy objects."""
     found: object = sys.modules.get(module_name)
     for name in qualname.split("."):
-        if not issubclass(type(found), ModuleType | type):
+        if not issubclass(type(found), (ModuleType, type)):
             return None
         found = vars(found).get(name)
     return found

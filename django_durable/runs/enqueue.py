@@ -494,7 +494,7 @@ def _choose_subject(params: dict[str, Any]) -> str:
 
     It says whether they should look for runs to claim, for new start times and deadlines, or for both.
     """
-    has_time = any(params[name] is not None for name in ("run_at", "expires_at", "expires_in", "deadline"))
+    has_time = bool(params["run_at"] or params["expires_at"] or params["expires_in"] or params["deadline"])
     if not has_time and params["delay"] is not None and params["delay"] != _in_seconds(0):
         return TIMERS
     is_scheduled = isinstance(params.get("starts"), list)
@@ -507,6 +507,8 @@ def _choose_subject(params: dict[str, Any]) -> str:
 def _announce(ids: list[str], params: dict[str, Any], using: str, *, queue_exists: bool) -> None:
     if not queue_exists:
         warn_about_missing_queue(params["queue"], Queue.objects.using(using).values_list("name", flat=True))
+    if not workflow_enqueued.receivers:
+        return
     with short_lock_waits(None):
         workflow_enqueued.send_robust(WorkflowStatus, ids=ids, name=params["name"], queue=params["queue"])
 

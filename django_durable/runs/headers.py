@@ -248,7 +248,8 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
     if has_defaults:
         # The body may change the defaults and then be executed again in this context.
         _has_defaults.set(False)
-        if headers == "{}" and not tenants.is_installed():
+        may_have_locale = LANGUAGE_HEADER in headers or TIMEZONE_HEADER in headers
+        if not (may_have_locale or settings().context or tenants.is_installed()):
             return UNCHANGED
     given = json.loads(headers) if isinstance(headers, str) else headers
     return _overridden(given, workflow_id, has_defaults=has_defaults)

@@ -32,6 +32,8 @@ def keeps_types(task: AnyTask) -> bool:
 
 
 def normalize_call(task: AnyTask, args: Sequence[Any], kwargs: Mapping[str, Any]) -> TaskCall:
+    if SCALARS.issuperset(map(type, (*args, *kwargs, *kwargs.values()))):  # the usual case
+        return TaskCall(list(args), dict(kwargs), is_json=True)
     normalizer = _Normalizer(task, f"the arguments of task {task.module_path!r}")
     return TaskCall(normalizer.normalize(args), normalizer.normalize(kwargs), normalizer.is_json)
 
@@ -41,6 +43,8 @@ def normalize_result(task: AnyTask, value: Any) -> Any:
 
     Raise TypeError or ValueError if it can't be stored.
     """
+    if type(value) in SCALARS:
+        return value
     normalizer = _Normalizer(task, "the result")
     converted = normalizer.normalize(value)
     if not normalizer.is_json and _has_default_serializer():

@@ -18,7 +18,7 @@ from django.utils.module_loading import import_string
 
 from django_durable.conf import settings
 from django_durable.core.header_keys import TASK_HEADER
-from django_durable.core.options import OnDuplicate, Options
+from django_durable.core.options import Options
 from django_durable.database.statements import aware, is_storable
 from django_durable.exceptions import InvalidIdentifier, InvalidOption
 from django_durable.exceptions.messages import closest, did_you_mean, quoted
@@ -63,6 +63,7 @@ from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication
 from django_durable.workflows.runtime.driver import is_plain_call, perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
+RUN_DEFAULTS = Options(on_duplicate="return_existing")
 # This maps database functions to their Python equivalents. None stands for the default run ids.
 ID_FUNCTIONS = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
@@ -162,7 +163,7 @@ class DurableBackend(BaseBackend):
                 raise InvalidOption("on_duplicate needs unique, which says what counts as a duplicate")
             if getattr(task, "interval", None) or getattr(task, "max_interval", None):
                 build_retry_policy(self.get_retry_options(task))  # The other one may come from the settings.
-            if (limits := get_limits(task)) is not None:
+            if (limits := get_limits(task, self)) is not None:
                 isolated_steps.add((task.module_path, limits.reuses_process))
         except (InvalidOption, InvalidIdentifier) as error:
             raise InvalidTask(str(error)) from error
@@ -256,8 +257,8 @@ class DurableBackend(BaseBackend):
     def _build_options(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any], ids: list[str]
     ) -> Options:
-        on_duplicate: OnDuplicate = self.option(task, "on_duplicate") or "return_existing"
-        return Options(
+        given = {name: self.option(task, name) for name in PLAIN_OPTIONS}
+        given.update(
             id=self._generate_id(),
             queue=task.queue_name,
             priority=int(task.priority),
@@ -266,17 +267,17 @@ class DurableBackend(BaseBackend):
             timeout=self._get_run_timeout(task),
             limit_key=self._fill_key(task, "limit_key", args, kwargs),
             partition_key=self._fill_key(task, "partition_key", args, kwargs),
-            deduplication_id=ids[0] if ids else None,
-            on_duplicate=on_duplicate if ids else "return_existing",
-            **{name: self.option(task, name) for name in PLAIN_OPTIONS},
         )
+        if ids:
+            given.update(deduplication_id=ids[0], on_duplicate=self.option(task, "on_duplicate") or None)
+        return RUN_DEFAULTS.changed(**{name: value for name, value in given.items() if value is not None})
 
     def _get_run_timeout(self, task: AnyTask) -> Any:
         """Return the timeout of the task's whole run, or None.
 
         An isolated task has none, because its `timeout` applies to each attempt instead.
         """
-        if get_limits(task) is not None:
+        if get_limits(task, self) is not None:
             return None
         if self.options.get("isolated"):  # The task has opted out of the project's limits.
             return getattr(task, "timeout", None)

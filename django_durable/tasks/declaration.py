@@ -326,10 +326,13 @@ def check_values(options: Mapping[str, Any]) -> None:
 def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits | None:
     """Return the time and memory limits for each attempt of a task that runs in a separate process.
 
-    Return None if the task isn't `isolated`. Raise InvalidOption if its limits are invalid.
+    Return None if the task isn't `isolated`. Raise InvalidOption if its limits are invalid. Passing the
+    task's `backend` saves looking it up.
     """
+    if backend is None or backend.alias != task.backend:
+        backend = task.get_backend()
     own = {name: value for name in ISOLATION if (value := getattr(task, name, None)) is not None}
-    defaults = dict((backend or task.get_backend()).options)
+    defaults = dict(backend.options)
     isolated = own.get("isolated", defaults.get("isolated")) or False
     if not isolated and not own:
         return None

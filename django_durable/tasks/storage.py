@@ -88,7 +88,7 @@ def begin_enqueue(
     if context is None or find_task(context.run.name) is not None:
         return at_once(lambda: enqueue_directly(backend, task, call, options, ids, hashes))
     name = get_run_name(task)
-    headers = _build_call_headers(task, call)
+    headers = _build_call_headers(backend, task, call)
 
     def insert(number: int, calls: Sequence[Call]) -> list[str]:
         identified = inherit_rows(context, _identify(task, options, headers, ids, hashes))
@@ -114,15 +114,15 @@ def enqueue_directly(
     hashes: list[str],
 ) -> TaskResult[..., Any]:
     """Enqueue a task and return its TaskResult, without recording the enqueue as a step of a calling run."""
-    headers = _build_call_headers(task, call)
+    headers = _build_call_headers(backend, task, call)
     options = _identify(task, options, headers, ids, hashes)
     arguments = (tuple(call.args), call.kwargs)
     run = enqueue_unrecorded(get_run_name(task), options, arguments, headers, makes_queue=True)
     return _announce(backend, task, call, run)
 
 
-def _build_call_headers(task: AnyTask, call: TaskCall) -> dict[str, Any]:
-    headers = build_headers(task)
+def _build_call_headers(backend: BaseTaskBackend, task: AnyTask, call: TaskCall) -> dict[str, Any]:
+    headers = build_headers(task, backend)
     if not call.is_json:
         headers[FORMAT_HEADER] = max(TYPES_FORMAT, headers.get(FORMAT_HEADER, 0))
     return headers
@@ -157,14 +157,14 @@ def _announce(
     return result
 
 
-def build_headers(task: AnyTask) -> dict[str, Any]:
+def build_headers(task: AnyTask, backend: BaseTaskBackend | None = None) -> dict[str, Any]:
     """Return the headers that store the task's options that have no column in the run's row."""
     run_after = None if task.run_after is None else task.run_after.isoformat()
     stored: dict[str, Any] = {"backend": task.backend, "run_after": run_after}
     if changes := get_isolation_changes(task):
         stored["isolation"] = changes
     headers = {TASK_HEADER: stored, **build_handler_headers(get_handler(task), task.queue_name)}
-    if get_limits(task) is None:
+    if get_limits(task, backend) is None:
         return headers
     return {**headers, FORMAT_HEADER: REUSE_FORMAT if changes.get("isolated") == REUSE else ISOLATION_FORMAT}
 
