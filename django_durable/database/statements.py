@@ -52,9 +52,12 @@ class _RawTransaction:
     may_sort: bool = True
 
     def add_settings(self, statements: Sequence[Statement], *, has_begun: bool) -> Script:
-        opening = [] if has_begun else [("begin", None), ("set_plans_and_timeouts", None)]
-        script, self.may_sort = _switch_sorts(statements, may_sort=self.may_sort or not has_begun)
-        return [*opening, *script]
+        if has_begun:
+            script, self.may_sort = _switch_sorts(statements, may_sort=self.may_sort)
+            return script
+        opening, may_sort = _choose_plan_settings(statements)
+        script, self.may_sort = _switch_sorts(statements, may_sort=may_sort)
+        return [("begin", None), (opening, None), *script]
 
 
 class StatementResult(NamedTuple):
@@ -143,7 +146,7 @@ def send(statements: Sequence[Statement], using: str) -> list[StatementResult]:
     connection = connections[using]
     require_postgresql(connection)
     with own_statements(connection), connection.cursor() as cursor, mark_own_errors():
-        is_open = not connection.get_autocommit()
+        is_open = not connection.autocommit
         own = _raw_transaction.get()
         if own is not None and own.using == using:
             script = own.add_settings(statements, has_begun=_has_begun(connection))
@@ -198,16 +201,22 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
         and not is_impatient
     ):
         return [*script, *statements]
-    script.append(("set_plans_and_timeouts", None))
+    opening, may_sort = _choose_plan_settings(statements)
+    script.append((opening, None))
     if is_impatient:
         script.append(("set_short_lock_timeout", None))
-    switched, may_sort = _switch_sorts(statements, may_sort=True)
+    switched, _ = _switch_sorts(statements, may_sort=may_sort)
     script += switched
-    if is_open and not may_sort:
-        script.append(("set_sorts_allowed", None))
     if is_open:
         script.append(("set_plans_as_before", None))
     return script
+
+
+def _choose_plan_settings(statements: Sequence[Statement]) -> tuple[str, bool]:
+    """Choose the planner settings to start with. Return their statement, and whether they allow sorts."""
+    if statements and PlannerSetting.NO_SORTS in sql.load_planner(statements[0][0]):
+        return "set_plans_without_sorts", False
+    return "set_plans_and_timeouts", True
 
 
 def _switch_sorts(statements: Sequence[Statement], *, may_sort: bool) -> tuple[Script, bool]:

@@ -295,9 +295,9 @@ def test_jit_is_disabled_whenever_sorts_are_disabled():
     """A plan with a forbidden sort looks so expensive that compiling it would take the server a second."""
     with connection.cursor() as cursor:
         cursor.execute("SET LOCAL jit = on")
-        cursor.execute(sql.load("set_sorts_forbidden"))
+        cursor.execute(sql.load("set_plans_without_sorts"))
         cursor.execute("SELECT current_setting('enable_sort'), current_setting('jit')")
         assert cursor.fetchone() == ("off", "off")
-        cursor.execute(sql.load("set_sorts_allowed"))
+        cursor.execute(sql.load("set_plans_as_before"))
         cursor.execute("SELECT current_setting('enable_sort'), current_setting('jit')")
         assert cursor.fetchone() == ("on", "on")

@@ -146,6 +146,7 @@ def explain(name: str, wanted: Wanted, places: dict[str, Any], *, is_general: bo
             text = kept.use
         if sql.PlannerSetting.NO_SORTS in sql.load_planner(name):
             cursor.execute(sql.load("set_sorts_forbidden"))
+            cursor.execute("SET LOCAL jit = off")
         cursor.execute(f"EXPLAIN (ANALYZE, BUFFERS, TIMING OFF) {text}", _placed(wanted.params, places))
         plan = "\n".join(line for (line,) in cursor.fetchall())
         if is_general:

@@ -27,6 +27,7 @@ SETTINGS = (
     "begin",
     "set_read_committed",
     "set_plans_and_timeouts",
+    "set_plans_without_sorts",
     "set_plans_as_before",
     "set_short_lock_timeout",
     "set_sorts_forbidden",
