@@ -59,6 +59,7 @@ class Listener(Service):
         self._received: list[str] = []
         self._interrupt_reader: socket.socket | None = None
         self._interrupt_writer: socket.socket | None = None
+        self._selector: selectors.BaseSelector | None = None  # lasts as long as the connection
         self._last_received = 0.0
         self._has_warned = False
         # This mirrors the senders' throttles. It never has more permits than any of them.
@@ -160,9 +161,10 @@ class Listener(Service):
         self.is_listening = False
         discard_connection(self.using)
         self._received.clear()
-        for end in (self._interrupt_writer, self._interrupt_reader):
-            if end is not None:
-                end.close()
+        for resource in (self._selector, self._interrupt_writer, self._interrupt_reader):
+            if resource is not None:
+                resource.close()
+        self._selector = None
         self._interrupt_writer = None
         self._interrupt_reader = None
 
@@ -209,13 +211,14 @@ class Listener(Service):
         """Collect notifications. Return False if none arrived before the timeout or an interrupt."""
         raw = self._raw
         interrupt = self._open_interrupt_pair()
-        with compat.wrap_database_errors(connections[self.using]), selectors.DefaultSelector() as selector:
-            for end in (raw, interrupt):
-                selector.register(end.fileno(), selectors.EVENT_READ)
-            selector.select(seconds)
-        with suppress(BlockingIOError):
-            interrupt.recv(64)
         with compat.wrap_database_errors(connections[self.using]):
+            if self._selector is None:
+                self._selector = selectors.DefaultSelector()
+                self._selector.register(raw.fileno(), selectors.EVENT_READ)
+                self._selector.register(interrupt, selectors.EVENT_READ)
+            for key, _ in self._selector.select(seconds):
+                if key.fileobj is interrupt:
+                    interrupt.recv(64)
             arrived = list(_read_payloads(raw.pgconn))
         self._received += arrived
         return bool(arrived)
