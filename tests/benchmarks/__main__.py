@@ -61,7 +61,7 @@ def main() -> None:
     if given.scripted:
         sizes["scripted"] = True
     if given.benchmark == "ordinary":
-        sizes = {"rounds": given.rounds, "scale": given.scale}
+        sizes = {"rounds": given.rounds, "scale": given.scale, "one_core": given.one_core}
     benchmark.run(given.quick, tuple(given.only), **sizes).write(given.json)
 
 
@@ -92,6 +92,9 @@ def arguments() -> argparse.Namespace:
     )
     parser.add_argument(
         "--rounds", type=int, default=3, help="ordinary and shapes only: report the median of this many"
+    )
+    parser.add_argument(
+        "--one-core", action="store_true", help="ordinary only: confine each worker to one core (Linux)"
     )
     parser.add_argument("--json", metavar="FILE")
     parser.add_argument("--postgres", choices=("embedded", "system"), default="embedded")

@@ -4,6 +4,8 @@ In each round, each side gets a new database and one worker process. The jobs ar
 the worker starts. Time runs from the first job to the last, by the database's clock. The loop calls the same
 function without a queue, and its "enqueue" is an ORM insert.
 
+With `--one-core`, `taskset` confines each worker to one core, so that its threads share that core's caches.
+
 Rates are medians. A ratio is the median of the side's rate divided by the loop's in the same round.
 """
 
@@ -33,7 +35,7 @@ COUNT_SAVED = "SELECT count(saved_at) FROM shop_order"
 SUMMARIZE = "SELECT bool_and(saves = 1), max(saved_at) - min(saved_at) FROM shop_order"
 
 
-def run(quick: bool, only: Sequence[str], rounds: int, scale: float) -> Report:
+def run(quick: bool, only: Sequence[str], rounds: int, scale: float, one_core: bool = False) -> Report:
     if django.VERSION < (6, 0):
         raise SystemExit("This benchmark needs Django 6.0 or later, and therefore Python 3.12 or later.")
     if unknown := set(only) - set(SIDES):
@@ -41,7 +43,9 @@ def run(quick: bool, only: Sequence[str], rounds: int, scale: float) -> Report:
     versions = {name: _get_version(name) for name in ["loop", *(only or SIDES)]}
     jobs = max(round((100 if quick else 2000) * scale), 2)
     report = Report("ordinary")
-    results = [{name: _measure(name, jobs) for name in versions} for _ in range(1 if quick else rounds)]
+    results = [
+        {name: _measure(name, jobs, one_core) for name in versions} for _ in range(1 if quick else rounds)
+    ]
     for measure in ("jobs", "enqueues"):
         for name in versions:
             report.add(
@@ -63,7 +67,7 @@ def _get_version(name: str) -> str:
         raise SystemExit(f"The side {name!r} needs the extra `peers`: pip install -e '.[peers]'") from None
 
 
-def _measure(name: str, jobs: int) -> dict[str, float]:
+def _measure(name: str, jobs: int, one_core: bool) -> dict[str, float]:
     """Run one round of one side, and return its jobs and its enqueues per second."""
     server = {key: connection.settings_dict[key] for key in ("ENGINE", "HOST", "PORT", "USER")}
     environment = os.environ | {
@@ -76,6 +80,8 @@ def _measure(name: str, jobs: int) -> dict[str, float]:
         enqueues = float(subprocess.check_output([*manage, "enqueue_orders", str(jobs)], env=environment))
         database.execute("VACUUM ANALYZE")
         command = [*manage, *SIDES[name].worker.split()]
+        if one_core:
+            command = ["taskset", "-c", str(min(os.sched_getaffinity(0))), *command]
         with subprocess.Popen(command, env=environment, stdout=subprocess.DEVNULL) as worker:
             try:
                 _wait_for_jobs(database, worker, jobs)
