@@ -140,17 +140,11 @@ def _watch(sender: object, connection: BaseDatabaseWrapper, **_: object) -> None
 
 
 def _check_query(execute: Callable[..., Any], sql: Any, *rest: Any) -> Any:
-    context = current()
-    if context is not None and not _is_plain_task(context):
+    if (context := current()) is not None:
         context.await_children()  # The query may look for a run that the body has just started.
         if isinstance(sql, str) and (query := QUERY.match(sql)):
             _warn_about_query(context, is_write=bool(query["write"]))
     return execute(sql, *rest)
-
-
-def _is_plain_task(context: WorkflowContext) -> bool:
-    """Return whether the run is a Django task that has never made a durable call."""
-    return not (context.calls or context.history) and workflows.get(context.run.name).may_do_without_steps
 
 
 def _warn_about_query(context: WorkflowContext, *, is_write: bool) -> None:
