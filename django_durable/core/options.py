@@ -6,7 +6,7 @@ from __future__ import annotations
 
 import json
 import re
-from collections.abc import Callable, Iterable, Mapping
+from collections.abc import Callable, Container, Mapping
 from dataclasses import dataclass, field, fields
 from datetime import UTC, datetime, timedelta
 from enum import Enum, Flag, auto
@@ -120,7 +120,7 @@ def _check_attributes(name: str, attributes: object) -> object:
     return attributes
 
 
-@dataclass(frozen=True, kw_only=True)
+@dataclass(frozen=True, slots=True, kw_only=True)
 class Options:
     """The options of one enqueue. None means the default of the workflow function or the queue."""
 
@@ -177,15 +177,13 @@ class Options:
     def __post_init__(self) -> None:
         self._clean(DECLARATIONS)
 
-    def _clean(self, names: Iterable[str]) -> None:
+    def _clean(self, names: Container[str]) -> None:
         """Validate and normalize the options in `names`. Raise InvalidOption if any two options conflict."""
-        values = vars(self)
-        for name in names:
-            check = DECLARATIONS[name].check
-            if check is not None and values[name] is not DEFAULTS[name]:
-                values[name] = check(name, values[name])
+        for name, default, check in _CHECKS:
+            if name in names and (value := getattr(self, name)) is not default:
+                object.__setattr__(self, name, check(name, value))
         for one, other in (("delay", "run_at"), ("expires_in", "expires_at")):
-            if values[one] is not None and values[other] is not None:
+            if getattr(self, one) is not None and getattr(self, other) is not None:
                 raise InvalidOption(f"{one} and {other} are mutually exclusive; pass only one")
         if self.ordered and self.limit_key is None:
             raise InvalidOption(
@@ -212,13 +210,13 @@ class Options:
     def changed(self, **given: Any) -> Options:
         """Return a copy with these options changed. Raise InvalidOption, with a hint, for an unknown name."""
         for name in given:
-            if name not in DECLARATIONS:
+            if name not in NAMES:
                 raise InvalidOption(f"unknown option {name!r}{suggestion(name, NAMES)}")
-        options = object.__new__(type(self))  # replace() would validate the other options again.
-        values = vars(options)
-        values.update(vars(self), **given)
         if "timeout" in given:
-            values["inherits_deadline"] = given["timeout"] is not None
+            given["inherits_deadline"] = given["timeout"] is not None
+        options = object.__new__(type(self))  # replace() would validate the other options again.
+        for name in self.__dataclass_fields__:
+            object.__setattr__(options, name, given[name] if name in given else getattr(self, name))
         options._clean(given)
         return options
 
@@ -227,7 +225,11 @@ DECLARATIONS: dict[str, Declaration] = {
     each.name: each.metadata[Declaration] for each in fields(Options) if each.name != "inherits_deadline"
 }
 NAMES = tuple(DECLARATIONS)
-DEFAULTS = {each.name: each.default for each in fields(Options)}
+_CHECKS = [
+    (each.name, each.default, check)
+    for each in fields(Options)
+    if each.name in DECLARATIONS and (check := DECLARATIONS[each.name].check)
+]
 
 
 @cache

@@ -5,7 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable, Mapping, Sequence
 from copy import deepcopy
 from datetime import datetime
-from functools import cached_property
+from functools import cached_property, lru_cache
 from typing import Any
 from uuid import uuid4
 
@@ -63,7 +63,6 @@ from django_durable.tasks.uniqueness import list_call_hashes, list_deduplication
 from django_durable.workflows.runtime.driver import is_plain_call, perform, twin
 
 OPTIONS = ("id_function", *OWN_OPTIONS)
-RUN_DEFAULTS = Options(on_duplicate="return_existing")
 # This maps database functions to their Python equivalents. None stands for the default run ids.
 ID_FUNCTIONS = {"RandomUUID": uuid4, "UUID4": uuid4, "UUID7": None}
 
@@ -257,20 +256,24 @@ class DurableBackend(BaseBackend):
     def _build_options(
         self, task: AnyTask, args: list[Any], kwargs: dict[str, Any], ids: list[str]
     ) -> Options:
-        given = {name: self.option(task, name) for name in PLAIN_OPTIONS}
-        given.update(
-            id=self._generate_id(),
+        options = _create_shared_options(
             queue=task.queue_name,
             priority=int(task.priority),
-            run_at=None if task.run_after is None else aware(task.run_after),
-            about=list_row_keys(task, args, kwargs) or None,
             timeout=self._get_run_timeout(task),
-            limit_key=self._fill_key(task, "limit_key", args, kwargs),
-            partition_key=self._fill_key(task, "partition_key", args, kwargs),
+            **{name: self.option(task, name) for name in PLAIN_OPTIONS},
         )
+        per_call = {
+            "id": self._generate_id(),
+            "run_at": None if task.run_after is None else aware(task.run_after),
+            "about": list_row_keys(task, args, kwargs) or None,
+            "limit_key": self._fill_key(task, "limit_key", args, kwargs),
+            "partition_key": self._fill_key(task, "partition_key", args, kwargs),
+        }
         if ids:
-            given.update(deduplication_id=ids[0], on_duplicate=self.option(task, "on_duplicate") or None)
-        return RUN_DEFAULTS.changed(**{name: value for name, value in given.items() if value is not None})
+            per_call["deduplication_id"] = ids[0]
+            per_call["on_duplicate"] = self.option(task, "on_duplicate")
+        changes = {name: value for name, value in per_call.items() if value is not None}
+        return options.changed(**changes) if changes else options
 
     def _get_run_timeout(self, task: AnyTask) -> Any:
         """Return the timeout of the task's whole run, or None.
@@ -300,6 +303,12 @@ class DurableBackend(BaseBackend):
                 f"{function.__name__}, which is not supported. Use {known} or a Python function."
             )
         return ID_FUNCTIONS[function.__name__]
+
+
+@lru_cache(typed=True)
+def _create_shared_options(**values: Any) -> Options:
+    """Return the options that all calls of a task share. They are cached, because validating them is slow."""
+    return Options(on_duplicate="return_existing", **values)
 
 
 def _unknown_option(alias: str, name: str) -> checks.CheckMessage:
