@@ -12,7 +12,14 @@ if TYPE_CHECKING or find_spec("django.tasks"):
     from django.tasks.backends.immediate import ImmediateBackend
     from django.tasks.base import Task, TaskContext, TaskError, TaskResult, TaskResultStatus
     from django.tasks.exceptions import InvalidTask, TaskResultDoesNotExist
-    from django.tasks.signals import log_task_finished, task_enqueued, task_finished, task_started
+    from django.tasks.signals import (
+        log_task_finished,
+        log_task_started,
+        task_enqueued,
+        task_finished,
+        task_started,
+    )
+    from django.tasks.signals import logger as task_logger
     from django.utils.json import normalize_json
 elif not find_spec("django_tasks"):
     raise ModuleNotFoundError(
@@ -28,7 +35,14 @@ else:
     from django_tasks.base import Task, TaskContext, TaskError, TaskResult, TaskResultStatus
     from django_tasks.exceptions import InvalidTaskError as InvalidTask
     from django_tasks.exceptions import TaskResultDoesNotExist
-    from django_tasks.signals import log_task_finished, task_enqueued, task_finished, task_started
+    from django_tasks.signals import (
+        log_task_finished,
+        log_task_started,
+        task_enqueued,
+        task_finished,
+        task_started,
+    )
+    from django_tasks.signals import logger as task_logger
     from django_tasks.utils import normalize_json
 
 P = ParamSpec("P")
@@ -63,9 +77,11 @@ __all__ = [
     "TaskResultDoesNotExist",
     "TaskResultStatus",
     "log_task_finished",
+    "log_task_started",
     "normalize_json",
     "task_backends",
     "task_enqueued",
     "task_finished",
+    "task_logger",
     "task_started",
 ]

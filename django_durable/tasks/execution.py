@@ -33,7 +33,7 @@ from django_durable.registry import workflows
 from django_durable.runs.headers import restored
 from django_durable.runs.tasks import BaseTaskDeclaration
 from django_durable.tasks.arguments import normalize_result
-from django_durable.tasks.attempts import Retry, build_context
+from django_durable.tasks.attempts import Retry, TaskContext, build_context
 from django_durable.tasks.backend import DurableBackend
 from django_durable.tasks.contract import (
     AnyTask,
@@ -41,8 +41,10 @@ from django_durable.tasks.contract import (
     TaskResult,
     TaskResultStatus,
     log_task_finished,
+    log_task_started,
     task_backends,
     task_finished,
+    task_logger,
     task_started,
 )
 from django_durable.tasks.declaration import (
@@ -64,8 +66,10 @@ from django_durable.tasks.storage import (
     build_first_result,
     build_headers,
     build_result,
+    get_claimed_task,
     import_task,
 )
+from django_durable.workflows.current_run import get_run_context
 from django_durable.workflows.processes.channel import Target
 from django_durable.workflows.processes.isolated import acall_in_process, call_in_process
 from django_durable.workflows.processes.process import convert_soft_timeout
@@ -74,7 +78,6 @@ from django_durable.workflows.runtime.context import (
     StepContext,
     WorkflowContext,
     around_steps,
-    enclosing_workflow,
     running_workflow,
     step_here,
 )
@@ -115,7 +118,7 @@ class TaskDeclaration(BaseTaskDeclaration):
             return None
         if isinstance(error, Retry) and error.after is not None:
             return error.after
-        backend = build_first_result(run, [], {}).task.get_backend()  # using() may have changed it.
+        backend = get_claimed_task(run).get_backend()  # using() may have changed it.
         options = backend.get_retry_options(self.task) if isinstance(backend, DurableBackend) else {}
         policy, backoff = build_retry_policy(options), options.get("backoff")
         if not (isinstance(error, Retry) or policy.allows(error)):
@@ -128,6 +131,8 @@ class TaskDeclaration(BaseTaskDeclaration):
         return isinstance(outcome, Completed) and compat.is_only_receiver(task_finished, log_task_finished)
 
     def log_finished(self, run: Run) -> None:
+        if not _is_observed(task_finished, log_task_finished):
+            return
         # The log line uses only the id, path and status.
         result = create_result(self.task, [], {}, id=run.id, status=TaskResultStatus.SUCCESSFUL)
         task_finished.send_robust(None, task_result=result)
@@ -204,7 +209,7 @@ def _wrap(task: AnyTask) -> Callable[..., Any]:
         attempt = TaskAttempt.begin(args, kwargs)
         with attempt.enter_step():
             if attempt.target is None:
-                value = _call(task, attempt.run, attempt.result, args, kwargs)
+                value = _call(task, (*attempt.context_args, *args), kwargs)
             else:
                 value = call_in_process(attempt.target, args, kwargs)
         return _unwrap(task, value)
@@ -222,7 +227,7 @@ def _wrap_async(task: AnyTask) -> Callable[..., Any]:
         attempt = await sync_to_async(TaskAttempt.begin)(args, kwargs)
         with attempt.enter_step():
             if attempt.target is None:
-                value = await _acall(task, attempt.run, attempt.result, args, kwargs)
+                value = await _acall(task, (*attempt.context_args, *args), kwargs)
             else:
                 value = await acall_in_process(attempt.target, args, kwargs)
         return _unwrap(task, value)
@@ -230,17 +235,13 @@ def _wrap_async(task: AnyTask) -> Callable[..., Any]:
     return body
 
 
-def _call(
-    task: AnyTask, run: Run, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> Any:
+def _call(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
     hosting.show_left_loop()
-    return _normalize(task, task.func(*build_context(task, result, run.max_attempts), *args, **kwargs))
+    return _normalize(task, task.func(*args, **kwargs))
 
 
-async def _acall(
-    task: AnyTask, run: Run, result: TaskResult[..., Any], args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> Any:
-    return _normalize(task, await task.func(*build_context(task, result, run.max_attempts), *args, **kwargs))
+async def _acall(task: AnyTask, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Any:
+    return _normalize(task, await task.func(*args, **kwargs))
 
 
 def _normalize(task: AnyTask, value: Any) -> Any:
@@ -264,14 +265,12 @@ def _unwrap(task: AnyTask, value: Any) -> Any:
 
 
 def _load_result(
-    args: tuple[Any, ...], kwargs: dict[str, Any]
-) -> tuple[WorkflowContext, TaskResult[..., Any]]:
-    """Return the WorkflowContext and Django's TaskResult for the task that is currently executing."""
-    context = enclosing_workflow()
-    assert context is not None, "a task's body is called by a worker"
-    if context.run.attempt:  # Earlier attempts are stored in the run's row.
-        return context, _read_result(context.run)
-    return context, build_first_result(context.run, list(args), kwargs)
+    task: AnyTask, run: Run, args: tuple[Any, ...], kwargs: dict[str, Any]
+) -> TaskResult[..., Any]:
+    """Return Django's TaskResult for a task whose attempt is starting."""
+    if run.attempt:  # Earlier attempts are stored in the run's row.
+        return _read_result(run)
+    return build_first_result(task, run, list(args), kwargs)
 
 
 def _read_result(run: Run) -> TaskResult[..., Any]:
@@ -280,12 +279,14 @@ def _read_result(run: Run) -> TaskResult[..., Any]:
 
 def bind_task(args: tuple[Any, ...], kwargs: dict[str, Any]) -> Callable[[], Any]:
     """In an isolated task's process, return a function that calls the task with these arguments."""
-    context, result = _load_result(args, kwargs)
-    _isolated_task.set((result.task.module_path, set()))
+    run = get_run_context().run
+    task = get_claimed_task(run)
+    context_args = build_context(task, _load_result(task, run, args, kwargs), run.max_attempts)
+    _isolated_task.set((task.module_path, set()))
     if _warn_about_step not in around_steps:
         around_steps.append(_warn_about_step)
-    call = _acall if iscoroutinefunction(result.task.func) else _call
-    return partial(call, result.task, context.run, result, args, kwargs)
+    call = _acall if iscoroutinefunction(task.func) else _call
+    return partial(call, task, (*context_args, *args), kwargs)
 
 
 def _warn_about_step(step: StepContext) -> AbstractContextManager[None]:
@@ -302,12 +303,13 @@ class TaskAttempt:
     It sends `task_started`, and decides whether to run the task in a separate process.
     """
 
-    def __init__(self, context: WorkflowContext, result: TaskResult[..., Any]) -> None:
+    def __init__(self, context: WorkflowContext) -> None:
         self.context = context
         self.run = context.run
-        self.result = result
-        self.task = result.task
-        backend = _get_shared_backend(result.backend) if context.in_worker else None  # A test may patch it.
+        self.task = get_claimed_task(self.run)
+        self.context_args: tuple[TaskContext, ...] = ()  # the first argument, if the task takes a context
+        # Outside a worker, a test may have patched the backend.
+        backend = _get_shared_backend(self.task.backend) if context.in_worker else None
         # A run that recorded calls before its task became isolated has to replay them in the worker.
         self.limits = None if context.history or context.is_dry_run else get_limits(self.task, backend)
         self.target: Target | None = None
@@ -316,13 +318,16 @@ class TaskAttempt:
 
     @classmethod
     def begin(cls, args: tuple[Any, ...], kwargs: dict[str, Any]) -> TaskAttempt:
-        attempt = cls(*_load_result(args, kwargs))
+        attempt = cls(get_run_context())
         if attempt.context.history:  # The arguments used to fit, so a deploy has changed the function.
             try:
                 check_call(attempt.task, args, kwargs)
             except TypeError as mismatch:
                 raise ArgumentMismatch(str(mismatch)) from None
-        _send(task_started, attempt.result)
+        if attempt.task.takes_context or _is_observed(task_started, log_task_started):
+            result = _load_result(attempt.task, attempt.run, args, kwargs)
+            attempt.context_args = build_context(attempt.task, result, attempt.run.max_attempts)
+            _send(task_started, result)
         return attempt
 
     def _may_start_process(self) -> bool:
@@ -354,6 +359,11 @@ class TaskAttempt:
                 yield
         finally:
             step_here.reset(token)
+
+
+def _is_observed(signal: Signal, log_receiver: Callable[..., None]) -> bool:
+    """Return False if the signal's only receiver is Django's `log_receiver`, and INFO lines aren't logged."""
+    return task_logger.isEnabledFor(logging.INFO) or not compat.is_only_receiver(signal, log_receiver)
 
 
 def _send(signal: Signal, result: TaskResult[..., Any]) -> None:

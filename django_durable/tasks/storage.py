@@ -194,9 +194,15 @@ def build_result(run: WorkflowStatus) -> TaskResult[..., Any]:
     return result
 
 
-def build_first_result(run: Run, args: list[Any], kwargs: dict[str, Any]) -> TaskResult[..., Any]:
+def get_claimed_task(run: Run) -> AnyTask:
+    """Return the task of a claimed run, with the options that it was enqueued with."""
+    return _rebuild_task(run.name, run.queue, -run.rank, run.headers)
+
+
+def build_first_result(
+    task: AnyTask, run: Run, args: list[Any], kwargs: dict[str, Any]
+) -> TaskResult[..., Any]:
     """Build the TaskResult for a run's first attempt, without querying the database."""
-    task = _rebuild_task(run.name, run.queue, -run.rank, run.headers)
     started_at = _match_use_tz(run.started_at)
     return create_result(
         task,
