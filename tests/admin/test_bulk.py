@@ -58,7 +58,7 @@ def test_the_confirmation_page_names_the_filter_and_counts_the_runs(admin_client
 
 
 @pytest.mark.usefixtures("_few_at_once")
-def test_a_bulk_action_on_a_search_with_an_equals_sign_requires_an_upgraded_worker(admin_client):
+def test_a_bulk_action_is_left_to_upgraded_workers_if_its_search_term_contains_an_equals_sign(admin_client):
     ExecutorFactory(format=5)
     failed(3, raised=ConnectionError("status=502"))
     assert not ask(admin_client, "retry", q="502").context["lacks_worker"]
@@ -137,7 +137,7 @@ def test_the_confirmation_page_warns_if_no_worker_can_execute_a_background_bulk_
 
 @pytest.mark.usefixtures("_few_at_once")
 @pytest.mark.parametrize("count", [2, 3])
-def test_a_bulk_command_appears_on_the_page_of_each_run(admin_client, drain, count):
+def test_a_bulk_retry_or_cancel_is_listed_in_the_activity_log_of_an_affected_run(admin_client, drain, count):
     QueueFactory(name="mail", paused_at=Now())
     *_, run = failed(count, queue="mail", raised=ConnectionError("no answer"))
     for command, form in (("retry", {}), ("cancel", {"reason": "wrong address"})):
@@ -167,7 +167,7 @@ class TestSearchTypeIsPreserved:
         queued(id="shown", queue="mail", deduplication_id="customer-7")
         queued(id="other", queue="mail", partition_key="customer-7")
 
-    def test_the_search_type_is_kept_when_a_bulk_action_is_confirmed(self, admin_client):
+    def test_confirming_a_bulk_action_does_not_widen_its_search_to_other_runs(self, admin_client):
         address = ask(admin_client, "cancel", q="customer-7").context["address"]
         control.cancel("shown")
         admin_client.post(address)
@@ -230,9 +230,7 @@ class TestErrorInOneRun:
     def cancel(self, client):
         return client.post(ask(client, "cancel", queue="mail").context["address"], follow=True)
 
-    def test_an_error_in_one_run_does_not_stop_the_request_from_changing_the_others(
-        self, admin_client, caplog
-    ):
+    def test_a_bulk_cancel_that_fails_for_one_run_still_cancels_the_others(self, admin_client, caplog):
         told = [str(message) for message in self.cancel(admin_client).context["messages"]]
         assert "4 runs" in told[0]
         assert "failed for 1" in told[1]

@@ -26,7 +26,9 @@ def visit(db):
     )
 
 
-def test_batches_that_are_in_progress_show_their_progress(admin_client, visit):
+def test_the_admin_and_durable_runs_show_the_progress_of_a_run_that_processes_rows_in_batches(
+    admin_client, visit
+):
     run = visit.enqueue()
     drain()
     assert shown(admin_client, run)["percent"] == 20
@@ -36,7 +38,7 @@ def test_batches_that_are_in_progress_show_their_progress(admin_client, visit):
     assert "progress: 20 %" in told
 
 
-def test_the_pauses_between_batches_count_as_waiting(admin_client, visit):
+def test_the_admin_counts_pauses_between_batches_of_rows_as_waiting_time(admin_client, visit):
     run = visit.enqueue()
     for _ in range(4):
         drain()
@@ -54,7 +56,7 @@ def test_the_run_again_button_is_disabled_for_a_run_created_by_enqueue_selection
 
 
 @pytest.mark.parametrize("wait", ["message", "message with a timeout", "event"])
-def test_a_run_that_timed_out_says_what_it_was_waiting_for(admin_client, wait):
+def test_the_admin_and_durable_runs_show_what_a_timed_out_run_was_waiting_for(admin_client, wait):
     other = echo.using(delay=9000).enqueue(1)
     waits = {
         "message": lambda: recv("confirmation"),

@@ -290,7 +290,7 @@ def test_the_run_count_of_a_worker_links_to_its_runs(admin_client):
 
 
 @pytest.mark.parametrize("url", [QUEUES, LIMITS, f"{QUEUES}add/", "/admin/durable/workflowstatus/"])
-def test_a_page_uses_a_stylesheet_and_has_no_script_of_its_own(admin_client, url):
+def test_admin_pages_use_the_stylesheet_and_have_no_inline_styles_or_click_handlers(admin_client, url):
     LimitFactory()
     html = admin_client.get(url).content.decode()
     assert "django_durable/admin.css" in html

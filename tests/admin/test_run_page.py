@@ -274,7 +274,7 @@ class TestCommands:
         found = [(entry.by, entry.text) for entry in shown(admin_client, run)["activity"]]
         assert found == [("admin", "Cancelled"), ("admin", "Queued again")]
 
-    def test_a_quarantined_run_shows_its_lost_workers_and_where_they_died(self, admin_client):
+    def test_the_page_of_a_quarantined_run_lists_each_worker_that_died_while_executing_it(self, admin_client):
         run = run_in(Status.MAX_RECOVERY_ATTEMPTS_EXCEEDED, worker=ExecutorFactory(hostname="web-1", pid=7))
         found = shown(admin_client, run)
         assert found["headline"] == "Lost its worker 3 times"
@@ -494,7 +494,7 @@ class TestSteps:
         shift(timedelta(minutes=13))
         assert [(row.title, row.duration[:5]) for row in rows(admin_client, run)] == [("Queued", "3 min")]
 
-    def test_no_retry_time_is_shown_while_the_limit_key_of_a_failed_step_is_on_hold(self, admin_client):
+    def test_no_retry_time_is_shown_while_the_limit_key_of_a_failed_step_is_paused(self, admin_client):
         @step(limit_key="stripe", max_attempts=2, interval=0)
         def charge():
             Limit.objects.hold("stripe", until=600)

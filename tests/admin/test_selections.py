@@ -59,7 +59,7 @@ def test_enqueue_selection_stores_which_rows_match_and_deletes_that_list_when_th
     assert (run.result(timeout=0), amounts(), StreamEntry.objects.count()) == (8, ONCE, 0)
 
 
-def test_a_failed_run_and_its_fork_keep_the_selection_until_they_are_deleted(change):
+def test_a_fork_can_process_the_selected_rows_after_the_failed_original_run_is_deleted(change):
     run = enqueue_selection(change, CHOSEN, pause=60)
     drain()
     shift(60)
@@ -81,7 +81,7 @@ def test_a_fork_fails_if_the_original_run_already_consumed_its_row_selection(cha
     assert amounts() == ONCE
 
 
-def test_a_rejected_enqueue_leaves_no_selection(change):
+def test_enqueue_selection_stores_no_selected_rows_if_the_enqueue_is_rejected(change):
     enqueue_selection(change.using(id="taken"), CHOSEN.none())
     with pytest.raises(WorkflowIDInUse):
         enqueue_selection(change.using(id="taken"), CHOSEN)

@@ -269,7 +269,7 @@ def test_concurrent_agents_repeat_no_call_on_replay(support):
     assert support.done == first == {"model": 6, "look_up": 2, "refund": 2}
 
 
-def test_usage_is_stored_in_the_attributes_of_the_run_and_keeps_the_other_attributes(support):
+def test_token_usage_is_stored_in_the_attributes_of_the_run_and_keeps_the_other_attributes(support):
     support.agent = support.deployed(approve=True)
     run = support.workflow.using(attributes={"customer": 3}).enqueue("My cup is broken")
     drain()
@@ -283,7 +283,7 @@ def test_usage_is_stored_in_the_attributes_of_the_run_and_keeps_the_other_attrib
 
 
 @pytest.mark.parametrize("pause", [0, 10])
-def test_usage_that_two_agent_runs_share_is_counted_once(support, monkeypatch, pause):
+def test_token_usage_that_two_agent_runs_share_is_counted_once(support, monkeypatch, pause):
     monkeypatch.setattr(usage, "PAUSE", pause)
 
     def respond(messages, info):
@@ -304,7 +304,9 @@ def test_usage_that_two_agent_runs_share_is_counted_once(support, monkeypatch, p
 
 
 @pytest.mark.parametrize("limit", [None, 2500])
-def test_usage_of_agents_inside_concurrent_tools_survives_replays_and_counts_toward_limits(support, limit):
+def test_token_usage_of_agents_inside_concurrent_tools_survives_replays_and_counts_toward_limits(
+    support, limit
+):
     async def find(messages, info):
         await asyncio.sleep(0)
         return ModelResponse(parts=[TextPart("found")], usage=RequestUsage(input_tokens=1000))

@@ -114,7 +114,9 @@ def test_a_full_concurrency_limit_on_the_providers_key_does_not_delay_a_model_re
     assert run.result() == "Hello"
 
 
-def test_a_hold_on_a_provider_without_a_limit_delays_its_requests(greeting, waits, monkeypatch):
+def test_pausing_a_providers_limit_key_delays_model_requests_even_if_no_limit_is_set(
+    greeting, waits, monkeypatch
+):
     take_start = limits.take_start
 
     def lift_afterwards(request, using):

@@ -26,7 +26,7 @@ def respond(messages, info):
 
 
 @pytest.mark.parametrize("carries_usage", [False, True])
-def test_usage_is_kept_when_the_run_continues_as_new(carries_usage):
+def test_token_usage_is_summed_across_continue_as_new(carries_usage):
     agent = Agent(FunctionModel(respond), name="chat", capabilities=[DjangoDurability()])
 
     @workflow(name="chat")

@@ -78,7 +78,7 @@ def test_a_missing_async_version_is_reported(monkeypatch):
     assert (lacking(control), lacking(Handle)) == ({"pause"}, {"status"})
 
 
-def test_the_name_of_an_async_version_matches_its_attribute_name():
+def test_each_async_function_has_the_name_under_which_it_is_exposed():
     for place in PLACES:
         for name in doors(place):
             if twin_of(name) in doors(place):

@@ -104,7 +104,7 @@ def test_replacing_a_task_inside_an_atomic_block_fails_the_task():
 
 
 @pytest.mark.skipif("result_chord_expires" not in DEFAULTS, reason="Celery 5.7 added the setting.")
-def test_a_finished_chord_is_kept_for_result_chord_expires(new_app):
+def test_the_result_chord_expires_setting_decides_how_long_a_finished_chord_is_stored(new_app):
     from django_durable.contrib.celery.models import Chord
 
     app = new_app(result_chord_expires=3600)

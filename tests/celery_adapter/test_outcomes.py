@@ -197,7 +197,7 @@ def test_a_soft_time_limit_does_not_fail_a_task_that_has_returned():
 
 
 @pytest.mark.parametrize("ending", ["return", "raise", "retry"])
-def test_a_terminated_task_stays_revoked_although_its_code_runs_on(app, task, ending):
+def test_a_terminated_task_stays_revoked_although_its_code_keeps_running(app, task, ending):
     @task(bind=True)
     def charge(self):
         app.control.revoke(self.request.id, terminate=True)

@@ -26,7 +26,7 @@ def test_a_chord_waits_for_a_paused_member_without_calling_its_errback():
 
 
 @pytest.mark.parametrize("end_hold", [lambda: shift(3600), lambda: Limit.objects.lift("celery:flaky")])
-def test_a_hold_blocks_starts_and_retries_even_for_a_task_without_a_rate_limit(end_hold, capsys):
+def test_pausing_a_tasks_limit_key_blocks_new_calls_and_retries_even_without_a_rate_limit(end_hold, capsys):
     retrying = flaky.delay(1)
     drain()
     call_command("durable_limits", "hold", "celery:flaky", "1h")
@@ -42,7 +42,7 @@ def test_a_hold_blocks_starts_and_retries_even_for_a_task_without_a_rate_limit(e
     assert retrying.state == queued.state == "SUCCESS"
 
 
-def test_a_hold_on_a_celery_task_does_not_block_a_workflow_with_the_same_name():
+def test_pausing_a_celery_tasks_limit_key_does_not_block_a_workflow_with_the_same_name():
     workflow(name="shop.sync")(lambda: None).enqueue()
     Limit.objects.hold("celery:shop.sync", 3600)
     assert drain() == 1
@@ -50,7 +50,7 @@ def test_a_hold_on_a_celery_task_does_not_block_a_workflow_with_the_same_name():
 
 @pytest.mark.slow
 @pytest.mark.django_db(transaction=True)
-def test_a_worker_starts_a_task_when_its_hold_expires():
+def test_a_worker_starts_a_task_when_the_pause_on_its_limit_key_expires():
     run = retrieve(add.delay(1, 2).id)
     Limit.objects.hold("celery:add", 3)
     until = read_holds("default")["celery:add"]
@@ -63,7 +63,7 @@ def test_a_worker_starts_a_task_when_its_hold_expires():
     assert run.record.started_at >= until
 
 
-def test_discarding_a_half_done_chord_calls_neither_its_body_nor_its_errback():
+def test_durable_discard_calls_neither_the_callback_nor_the_errback_of_a_half_finished_chord():
     chord([add.s(1, 2), add.s(3, 4).set(countdown=60)])(total.s().on_error(echo.si("errback")))
     drain()
     call_command("durable_discard", "--noinput")

@@ -86,7 +86,7 @@ def test_query_task_describes_only_the_given_tasks_that_a_worker_has(app):
     ]
 
 
-def test_a_delayed_task_is_scheduled_on_one_worker_of_its_queue(app):
+def test_inspect_scheduled_lists_a_delayed_task_under_only_one_worker_of_its_queue(app):
     @workflow(queue="celery")
     def not_a_task():
         pass

@@ -46,7 +46,7 @@ def test_a_task_is_stored_as_a_run_with_the_same_name_and_id(app):
     assert (result.get(), by_name.get(), retrieve(result.id).status) == (3, 7, "SUCCESS")
 
 
-def test_a_rollback_discards_the_task_and_its_new_queue():
+def test_a_task_sent_in_a_rolled_back_transaction_never_runs_and_its_queue_stays_usable():
     with transaction.atomic():
         echo.apply_async(["lost"], queue="mail")
         transaction.set_rollback(True)
@@ -56,7 +56,7 @@ def test_a_rollback_discards_the_task_and_its_new_queue():
 
 
 @pytest.mark.parametrize("options", [{}, {"compression": "zlib"}], ids=str)
-def test_arguments_keep_the_types_that_celery_keeps(options):
+def test_uuid_datetime_decimal_and_bytes_arguments_keep_their_types(options):
     value = {"id": uuid4(), "at": datetime.now(UTC), "sum": Decimal("1.10"), "$": [b"\xff", "\0", 0.1]}
     result = echo.apply_async([value], **options)
     drain()
@@ -64,7 +64,7 @@ def test_arguments_keep_the_types_that_celery_keeps(options):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_queue_is_created_again_after_the_rollback_or_flush_of_a_projects_test(
+def test_tasks_can_still_be_sent_after_a_rollback_or_flush_removes_their_queue(
     django_capture_on_commit_callbacks, django_assert_num_queries
 ):
     with transaction.atomic():
@@ -206,7 +206,7 @@ def test_failure_hooks_get_the_arguments_of_the_attempt_that_timed_out(app):
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_rate_limit_holds_across_workers():
+def test_a_rate_limit_is_enforced_across_workers():
     for number in range(3):
         project.limited.delay(number)
     echo.delay("other")
@@ -320,7 +320,7 @@ def test_revoking_no_id_or_an_unknown_one_is_not_an_error(app, caplog):
     assert (app.AsyncResult("unknown").state, caplog.text) == ("REVOKED", "")
 
 
-def test_terminating_a_task_without_a_time_limit_warns_that_it_runs_on(app, caplog):
+def test_terminating_a_task_without_a_time_limit_cancels_its_run_and_suggests_setting_one(app, caplog):
     @app.task(name="stubborn", bind=True, shared=False)
     def stubborn(self):
         app.control.revoke(self.request.id, terminate=True)
@@ -482,7 +482,7 @@ def test_a_crash_does_not_skip_the_countdown_of_a_retry(monkeypatch):
 
 
 @pytest.mark.parametrize("countdown", [0, 0.01])
-def test_a_retry_lets_queued_tasks_go_first(app, monkeypatch, countdown):
+def test_a_retrying_task_goes_behind_the_tasks_that_are_already_queued(app, monkeypatch, countdown):
     @app.task(name=f"poll_{countdown}", bind=True, shared=False)
     def poll(self, countdown):
         if len(calls) < 3:

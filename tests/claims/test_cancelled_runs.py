@@ -83,7 +83,7 @@ def test_a_worker_row_is_kept_while_its_cancelled_run_is_still_executing(cancell
     assert delete_executor(cancelled.executor, "default")
 
 
-def test_a_resumed_run_starts_only_after_its_previous_execution_has_stopped(cancelled, claim):
+def test_a_cancelled_run_that_is_resumed_is_not_claimed_until_its_code_has_stopped(cancelled, claim):
     control.resume(cancelled.id)
     assert queue_delayed().total() == 0
     assert claim() == []
@@ -118,7 +118,7 @@ def test_a_cancelled_run_is_not_pruned_before_its_code_stops(cancelled):
     assert pruner.run_once().total == 1
 
 
-def test_a_different_execution_cannot_free_the_slot_of_a_cancelled_run(cancelled, claim):
+def test_freeing_the_slot_of_a_cancelled_run_with_the_wrong_claim_token_has_no_effect(cancelled, claim):
     echo.enqueue(2)
     free_slot(cancelled.fence._replace(token=ExecutorFactory.create().id))
     assert claim() == []

@@ -114,7 +114,7 @@ def test_no_active_run_has_a_claim_number_below_the_cached_oldest_one():
     assert missed(HISTORIES) == []
 
 
-def test_claims_that_count_from_the_oldest_run_match_the_reference_implementation():
+def test_claims_that_skip_dead_rows_when_counting_limit_usage_match_the_reference():
     assert differences(range(200, size(205, thorough=260))) == []
 
 
@@ -209,7 +209,7 @@ def test_claims_under_a_limit_stop_reading_dead_rows_after_the_first_three_claim
 
 
 @pytest.mark.usefixtures("new_tables")
-def test_every_claim_reads_the_dead_rows_if_the_oldest_run_is_unknown(monkeypatch):
+def test_every_claim_reads_dead_rows_if_the_oldest_active_run_is_not_cached(monkeypatch):
     monkeypatch.setattr(OldestInFlight, "get", lambda self, bucket: FROM_START)
     with graveyard({"concurrency": 5}), override_settings(DURABLE=ALWAYS):
         assert min(buffers_of_claims()) > FEW

@@ -60,14 +60,14 @@ def test_polls_that_find_newly_enqueued_runs_do_not_trigger_another_full_scan(po
     assert poll.passes == 1
 
 
-def test_a_manually_queued_row_is_found_by_the_next_full_scan(poll):
+def test_a_run_that_the_cursors_missed_is_found_by_the_next_full_scan(poll):
     poll()
     WorkflowStatus.objects.filter(pk=echo.enqueue().id).update(enqueued_xid=3)
     assert poll(INTERVAL) == []
     assert len(poll(INTERVAL * cursors.FULL_PASS_FACTOR)) == 1
 
 
-def test_an_interval_of_0_makes_every_poll_a_full_scan():
+def test_a_full_discovery_interval_of_0_makes_every_poll_a_full_scan():
     with override_settings(DURABLE={"CURSORS": "always", "FULL_DISCOVERY_INTERVAL": 0}):
         poll = Poll()
         for _ in range(3):
@@ -167,7 +167,7 @@ def test_a_queue_that_needs_too_many_cursors_is_read_without_them_for_a_while(po
 
 
 @pytest.mark.parametrize("setting", ["on", "off"])
-def test_a_claim_from_cursors_leaves_the_settings_of_the_session_unchanged(poll, setting):
+def test_a_claim_that_uses_cursors_leaves_the_sessions_enable_sort_setting_unchanged(poll, setting):
     met = []
 
     def note(**_: object) -> None:

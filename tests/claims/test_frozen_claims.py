@@ -74,7 +74,7 @@ def test_these_tests_cover_every_locking_statement_of_a_claim():
     assert locking - NOT_IN_A_CLAIM == set(ASKED) - {"select_queue_limits"}  # It may follow a batch's locks.
 
 
-def test_a_drain_sets_no_idle_timeout_on_the_transaction_of_a_test(db):
+def test_the_drain_helper_sets_no_idle_timeout_on_the_calling_tests_transaction(db):
     Queue.objects.set("default", concurrency=2)
     echo.enqueue(1)
     assert drain() == 1

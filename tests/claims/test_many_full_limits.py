@@ -51,7 +51,7 @@ def times(part: str, sent: CaptureQueriesContext) -> int:
 
 
 class TestKeys:
-    def test_full_keys_are_found_whatever_characters_they_contain(self):
+    def test_full_limit_keys_are_found_whatever_characters_they_contain(self):
         rows = [running(key, seq) for seq, key in enumerate(STRANGE)]
         keys = {name: {"max_running": 1} for key in STRANGE for name in (key, f"{key}!")}
         QueueWorld(rows, keys=keys).load()
@@ -59,7 +59,7 @@ class TestKeys:
         assert full_keys(known) == sorted(STRANGE)
         assert full_keys(known) == sorted(STRANGE)
 
-    def test_a_key_is_full_when_its_concurrency_or_its_rate_is_used_up(self):
+    def test_a_limit_key_is_full_when_its_concurrency_or_its_rate_is_used_up(self):
         keys = {
             "runs": {"max_running": 2},
             "has room": {"max_running": 2},
@@ -83,12 +83,12 @@ class TestKeys:
         QueueWorld(rows, keys=keys, starts=[(limit_bucket(key), age) for key, age in starts]).load()
         assert full_keys() == ["both, runs", "both, started", "runs", "started", "waits"]
 
-    def test_no_key_is_full_without_limits_or_without_runs_in_flight(self):
+    def test_no_limit_key_is_reported_as_full_if_there_are_no_limits_or_no_active_runs(self):
         assert full_keys() == []
         QueueWorld(keys={"a": {"max_running": 1}}).load()
         assert full_keys() == []
 
-    def test_the_query_for_full_keys_caches_each_keys_oldest_claim_number_and_counts_runs_from_there(self):
+    def test_the_query_for_full_limit_keys_caches_each_keys_oldest_active_run_and_counts_from_it(self):
         QueueWorld([running("a", 1), running("a", 2)], keys={"a": {"max_running": 2}}).load()
         first, second = WorkflowStatus.objects.order_by("claim_seq").values_list("claim_seq", flat=True)
         oldest = OldestInFlight()
@@ -102,7 +102,9 @@ class TestKeys:
         oldest.record(limit_bucket("a"), 3 * second)
         assert full_keys(oldest) == []
 
-    def test_a_claim_respects_all_limits_when_there_are_more_keys_than_one_query_checks(self, monkeypatch):
+    def test_a_claim_respects_all_limits_when_there_are_more_limit_keys_than_one_query_checks(
+        self, monkeypatch
+    ):
         monkeypatch.setattr(usage, "MAX_LIMITS", 20)
         names = [f"full{number:02}" for number in range(40)]
         rows = [running(key, 100 + seq) for seq, key in enumerate(names)]
@@ -112,7 +114,7 @@ class TestKeys:
         assert full_keys() == names[:20]
         assert [run.id for run in claimer_of(world).claim(HERE, 1).runs] == ["w41"] == world.expected()
 
-    def test_the_query_for_full_keys_sends_cached_claim_numbers_for_a_bounded_number_of_keys(
+    def test_the_query_for_full_limit_keys_sends_cached_claim_numbers_for_a_bounded_number_of_keys(
         self, monkeypatch
     ):
         monkeypatch.setattr(usage, "MAX_LIMITS", 2)
@@ -125,7 +127,7 @@ class TestKeys:
         assert times("'a\x1fb'", sent) == 1
 
     @pytest.mark.parametrize("fair", [False, True])
-    def test_a_claim_that_meets_many_full_keys_queries_them_once_and_skips_their_runs(self, fair):
+    def test_a_claim_finds_many_full_limit_keys_with_one_query_and_skips_their_runs(self, fair):
         names = [f"full{number:02}" for number in range(60)]
         rows = [running(key, 9000 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=names[seq % 60]) for seq in range(1, 3000)]
@@ -141,7 +143,7 @@ class TestKeys:
         assert claims.stopped_by is not None
         assert not claims.stopped_by.queue_ended
 
-    def test_the_next_claim_takes_runs_of_keys_that_have_capacity_again(self):
+    def test_the_next_claim_takes_runs_of_limit_keys_that_have_capacity_again(self):
         names = [f"full{number:02}" for number in range(25)]
         rows = [running(key, 9000 + seq) for seq, key in enumerate(names)]
         rows += [Row(f"w{seq}", seq, key=key) for seq, key in enumerate(names, 1)]
@@ -187,7 +189,7 @@ class TestPartitions:
         assert self.named(partition_concurrency=2, partition_worker_concurrency=1) == {"mine", "both"}
         assert self.named(concurrency=1, partition_rate_limit=1) == set()
 
-    def test_a_claim_that_meets_many_full_partitions_queries_them_once_and_respects_other_limits(self):
+    def test_a_claim_finds_many_full_partitions_with_one_query_and_respects_other_limits(self):
         names = [None, *(f"full{number:02}" for number in range(60))]
         rows = [running(name, 9000 + seq, of_key=False) for seq, name in enumerate(names)]
         rows += [Row(f"w{seq}", seq, partition=names[seq % 61]) for seq in range(1, 2000)]

@@ -63,7 +63,7 @@ def test_a_pattern_must_have_exactly_one_star_at_its_end(key):
         Limit.objects.set(key, max_running=1, pattern=True)
 
 
-def test_start_rejects_a_key_limited_by_a_pattern_and_hold_rejects_a_pattern():
+def test_a_pattern_limit_cannot_be_paused_and_its_runs_cannot_be_started_inline():
     Limit.objects.set("c:*", max_running=1, pattern=True)
     with pytest.raises(InvalidOption, match="c:1"):
         echo.using(limit_key="c:1").start(1)
@@ -71,7 +71,7 @@ def test_start_rejects_a_key_limited_by_a_pattern_and_hold_rejects_a_pattern():
         Limit.objects.hold("c:*", 60)
 
 
-def test_pruning_keeps_the_records_of_a_pattern_rate_limit_until_their_window_ends():
+def test_pruning_keeps_the_start_times_that_a_pattern_rate_limit_still_counts():
     Limit.objects.set("c:*", max_starts=1, per=3600, pattern=True)
     enqueue("c:1", "c:2")
     assert drain() == 2
@@ -106,7 +106,7 @@ class TestDisplay:
         claim_by_key()
         return runs[-1]
 
-    def test_in_use_reports_the_busiest_key_for_a_pattern_and_exact_usage_for_a_key(self, queued):
+    def test_the_usage_reported_for_a_pattern_limit_is_that_of_its_busiest_limit_key(self, queued):
         def get_usage(keys=None):
             return {
                 use.key: (use.max_running, use.running, use.waiting) for use in Limit.objects.in_use(keys)
@@ -121,7 +121,7 @@ class TestDisplay:
         assert {row["key"]: row.get("pattern") for row in listed} == {"c:*": True, "c:9": None}
         assert "limited by c:*" in durable_limits("clear", "c:9")
 
-    def test_why_waiting_reports_the_key_and_the_admin_redirects_to_its_pattern_limit(
+    def test_why_waiting_names_the_full_limit_key_whose_admin_url_redirects_to_the_pattern_limit(
         self, queued, admin_client
     ):
         (reason,) = [reason for reason in control.why_waiting(queued.id) if reason.cause == "limit_full"]
@@ -134,7 +134,9 @@ class TestDisplay:
 @pytest.mark.parametrize("fair", [False, True])
 @pytest.mark.parametrize("pruned", [0, 3000])
 @pytest.mark.usefixtures("new_tables")
-def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_of_many_full_keys(fair, pruned, execute):
+def test_the_cost_of_a_claim_does_not_grow_with_the_backlog_behind_many_full_limit_keys(
+    fair, pruned, execute
+):
     keys = [f"c:{number}" for number in range(1000)]
     running = {"status": Status.PENDING, "executor": PEER, "holds_slot": True}
     if pruned:  # The statistics show a nearly empty table, and the index of the runs in flight is large.

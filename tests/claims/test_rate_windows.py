@@ -68,17 +68,17 @@ def claims() -> bool:
     return bool(claim_ready(5))
 
 
-def test_a_start_counts_toward_a_rate_limit_until_its_window_has_passed(clocks_were_put, bucket):
+def test_a_run_started_within_the_rate_limits_window_counts_toward_the_limit(clocks_were_put, bucket):
     start(bucket, WINDOW - HALF_AN_HOUR)
     assert not claims()
 
 
-def test_a_start_stops_counting_toward_a_rate_limit_after_its_window(clocks_were_put, bucket):
+def test_a_run_started_before_the_rate_limits_window_does_not_count_toward_the_limit(clocks_were_put, bucket):
     start(bucket, WINDOW + HALF_AN_HOUR)
     assert claims()
 
 
-def test_reported_rate_limit_usage_includes_only_starts_within_the_window(clocks_were_put):
+def test_reported_rate_limit_usage_includes_only_runs_started_within_the_window(clocks_were_put):
     Limit.objects.set("k", max_starts=5, per=WINDOW)
     for ago in (WINDOW - HALF_AN_HOUR, WINDOW + HALF_AN_HOUR):
         start(limit_bucket("k"), ago)
@@ -86,7 +86,9 @@ def test_reported_rate_limit_usage_includes_only_starts_within_the_window(clocks
     assert shown.starts == 1
 
 
-def test_rate_limit_records_are_pruned_after_their_window(clocks_were_put, bucket):
+def test_the_start_times_stored_for_a_rate_limit_are_pruned_once_they_leave_its_window(
+    clocks_were_put, bucket
+):
     start(bucket, WINDOW - HALF_AN_HOUR)
     pruner = Pruner("default", {})
     assert pruner.run_once().starts == 0

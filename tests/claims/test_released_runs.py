@@ -86,7 +86,7 @@ def test_releasing_a_run_does_not_refund_the_rate_limit_usage_of_another_run(cla
     assert RateStart.objects.count() == 1
 
 
-def test_a_release_by_a_stale_execution_does_not_refund_rate_limit_usage(claimer: Claimer) -> None:
+def test_releasing_a_run_with_a_stale_claim_token_does_not_refund_rate_limit_usage(claimer: Claimer) -> None:
     enqueued(1)
     mine = claimed(claimer)
     release(mine)

@@ -143,7 +143,7 @@ def test_a_claim_inside_a_transaction_is_rejected(poll):
     assert in_status("PENDING") == set()
 
 
-def test_a_signal_receiver_runs_in_the_transaction_of_the_claim(poll):
+def test_a_transition_signal_receiver_runs_in_the_transaction_of_the_claim(poll):
     enqueue(1)
 
     def refuse(verb: str, **_: object) -> None:

@@ -92,7 +92,7 @@ def test_a_queue_that_has_never_had_work_gets_no_cursors(claimer):
 
 
 @pytest.mark.parametrize("groups", [5, 50])
-def test_a_claim_that_lists_many_groups_to_get_past_blocked_runs_turns_cursors_on(
+def test_cursors_are_turned_on_when_a_claim_lists_many_limit_keys_to_get_past_blocked_runs(
     claimer, monkeypatch, groups
 ):
     monkeypatch.setattr(cursors, "MANY_GROUPS", 10)
@@ -105,7 +105,7 @@ def test_a_claim_that_lists_many_groups_to_get_past_blocked_runs_turns_cursors_o
     assert claimer.cursors.is_used_for("default") == (groups == 50)
 
 
-def test_a_fair_queue_that_lists_its_groups_once_per_round_needs_no_cursors(claimer, monkeypatch):
+def test_a_fair_queue_does_not_turn_on_cursors_just_because_it_has_many_partitions(claimer, monkeypatch):
     monkeypatch.setattr(cursors, "MANY_GROUPS", 10)
     Queue.objects.set("default", fair=True)
     for number in range(200):

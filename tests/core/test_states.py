@@ -38,7 +38,7 @@ def test_the_source_statuses_of_a_transition_are_sorted():
     assert sources("cancel") == sorted(ACTIVE | {PARKED})
 
 
-def test_sources_does_not_list_an_unknown_or_empty_status_for_cancel():
+def test_the_cancel_transition_is_not_allowed_from_an_unknown_or_empty_status():
     assert "NONSENSE" not in sources("cancel")
     assert "" not in sources("cancel")
 

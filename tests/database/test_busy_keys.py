@@ -118,7 +118,7 @@ def test_queries_for_ordered_runs_skip_dead_index_entries(oldest):
     )
 
 
-def test_queries_for_rate_limit_waiters_skip_dead_index_entries(settings, monkeypatch):
+def test_queries_for_steps_waiting_on_a_rate_limit_skip_dead_index_entries(settings, monkeypatch):
     settings.DURABLE = {"FULL_DISCOVERY_INTERVAL": 600}
     monkeypatch.setattr(oldest_waiters, "_expires", 0)
     Limit.objects.set("busy", rate_limit=1, rate_period=3600)
@@ -126,7 +126,7 @@ def test_queries_for_rate_limit_waiters_skip_dead_index_entries(settings, monkey
     assert 0 < count_entries_after_many_uses(wait_for_rate, "durable_rate_waiter_line") < USES / 2
 
 
-def test_an_ordered_run_that_commits_late_still_blocks_the_next_run_of_its_key(oldest):
+def test_an_ordered_run_that_commits_late_still_blocks_the_next_run_of_its_limit_key(oldest):
     ordered = echo.using(limit_key="busy", ordered=True)
     with ThreadPoolExecutor(1) as other:
         other.submit(transaction.set_autocommit, False).result()

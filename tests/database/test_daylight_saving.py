@@ -99,7 +99,7 @@ def test_a_timeout_counts_a_day_as_24_hours(door):
     assert due_in(run, AHEAD, "deadline")
 
 
-def test_a_deferral_counts_a_day_as_24_hours():
+def test_the_delay_of_a_deferred_run_counts_a_day_as_24_hours():
     run = echo.enqueue(1)
     (claimed,) = claim_ready(1)
     outcome = Deferred(AHEAD.total_seconds(), failures=1)
@@ -127,7 +127,7 @@ def test_a_lease_counts_a_day_as_24_hours():
     assert is_near(executor, "lease_expires_at", AHEAD)
 
 
-def test_shift_counts_a_day_as_24_hours():
+def test_the_shift_test_helper_counts_a_day_as_24_hours():
     run = echo.using(delay=AHEAD + AHEAD).enqueue(1)
     shift(AHEAD)
     assert due_in(run, AHEAD)

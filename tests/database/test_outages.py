@@ -193,7 +193,7 @@ def fail_on_another_alias(statement="SELECT 1", **settings):
     return caught.value
 
 
-def test_a_refusal_by_another_database_is_not_an_outage_even_if_the_thread_is_not_connected(db):
+def test_failing_to_connect_to_another_database_is_not_an_outage_of_the_queue_database(db):
     assert not judged_by_a_thread_without_a_connection(fail_on_another_alias(NAME="no_such_database"))
 
 

@@ -88,7 +88,7 @@ def test_the_plan_tests_cover_every_statement_on_a_big_table():
         if state in WITHOUT_DEAD_ROWS or not (wanted.walks_graves or (wanted.is_full_pass and state == DEAD))
     ],
 )
-def test_a_statement_touches_few_buffers(plans, state, statement):
+def test_each_statement_stays_within_its_budget_of_postgres_buffers(plans, state, statement):
     for facts in (plans[state][statement + how] for how in HOW):
         # The rows of a burst have not been vacuumed, so even an index-only scan visits them.
         visits = re.findall(r"Heap Fetches: (\d+)", facts["plan"]) if state in (IDLE, EMPTY) else []

@@ -61,7 +61,7 @@ def test_a_claim_reads_only_the_runs_that_it_takes_before_the_table_is_analyzed(
 
 @pytest.mark.django_db(transaction=True)
 @pytest.mark.usefixtures("new_tables")
-def test_next_due_reads_only_a_few_index_entries_even_before_the_table_is_analyzed(execute):
+def test_finding_the_next_due_run_reads_few_index_entries_even_before_the_table_is_analyzed(execute):
     echo.using(delay=3600).enqueue_many([((1,), {})] * 3000)
     connection.close()
     with transaction.atomic():

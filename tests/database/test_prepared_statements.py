@@ -74,7 +74,7 @@ class TestPlansAreKept:
         assert kept() == {"select_queue_limits_0": (2, 0)}
         assert limits_of("none") == []
 
-    def test_a_plan_is_dropped_after_its_lifetime_and_made_again(self, clock):
+    def test_a_statement_is_prepared_again_after_its_plan_expires(self, clock):
         limits_of("mail"), limits_of("mail")
         clock[0] += LONG_LIFETIME
         limits_of("mail")
@@ -209,7 +209,7 @@ class TestLostPlans:
         assert limits_of("mail") == []
         assert kept() == {}
 
-    def test_a_failed_transaction_neither_makes_nor_drops_plans(self, clock):
+    def test_an_aborted_transaction_neither_prepares_nor_deallocates_statements(self, clock):
         limits_of("mail"), limits_of("mail"), statements.fetch("select_snapshot", {}, "default")
         clock[0] += LONG_LIFETIME
         with transaction.atomic():

@@ -23,5 +23,5 @@ from django_durable.database.sessions import changes_session
         ('UPDATE "orders" SET "attempts" = 1', False),
     ],
 )
-def test_changes_session_returns_whether_a_statement_changes_session_state(statement, is_change):
+def test_statements_that_change_session_state_are_distinguished_from_those_that_do_not(statement, is_change):
     assert changes_session(statement) is is_change

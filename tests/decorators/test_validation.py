@@ -41,7 +41,7 @@ def takes(order: int, /, gift: bool = False, *lines: Any, note: str, **more: Any
         ((1, True), {"note": "a", "gift": True}, False),
     ],
 )
-def test_a_call_is_checked_against_the_signature(args, kwargs, fits):
+def test_check_call_rejects_arguments_that_do_not_fit_the_workflows_signature(args, kwargs, fits):
     declared = workflow(takes)
     if fits:
         declared.check_call(args, kwargs)

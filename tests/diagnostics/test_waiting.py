@@ -39,7 +39,7 @@ def worker():
 
 class TestCausesThatNeedAnOperator:
     @pytest.mark.usefixtures("worker")
-    def test_a_pause_is_reported_with_its_start_time_and_what_to_do(self):
+    def test_why_waiting_says_since_when_a_queue_has_been_paused_and_suggests_resuming_it(self):
         run = queued()
         Queue.objects.filter(pk="default").pause()
         first, *_ = control.why_waiting(run.pk)
@@ -108,7 +108,7 @@ class TestLimits:
         assert others == []
         assert not reason.needs_you
 
-    def test_a_full_limit_key_holds_only_its_own_runs_back(self):
+    def test_a_full_limit_key_is_the_wait_reason_only_for_runs_with_that_key(self):
         LimitFactory(key="acme", max_running=1)
         run_in(Status.PENDING, limit_key="acme")
         reason = control.why_waiting(queued(limit_key="acme").pk)[0]
@@ -116,7 +116,7 @@ class TestLimits:
         assert "limit key 'acme' (1 of 1 running)" in str(reason)
         assert causes(queued()) == [Cause.NEXT]
 
-    def test_a_full_partition_holds_only_its_own_runs_back(self):
+    def test_a_full_partition_is_the_wait_reason_only_for_runs_in_that_partition(self):
         queue = QueueFactory.create(partition_concurrency=1)
         run_in(Status.PENDING, queue=queue.name, partition_key="p")
         assert causes(queued(queue=queue.name, partition_key="p"))[0] == Cause.LIMIT_FULL

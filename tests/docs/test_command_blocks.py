@@ -286,7 +286,7 @@ def test_documented_pip_commands_use_existing_extras():
     assert set(asked.split(",")) <= set(project["optional-dependencies"])
 
 
-def test_the_line_for_requirements_names_the_project_and_its_extras():
+def test_the_documented_requirements_line_uses_the_real_package_name_and_extras():
     project = tomllib.loads((ROOT / "pyproject.toml").read_text())["project"]
     (line,) = blocks("text", "docs/installing.md")
     requirement = Requirement(line.strip())

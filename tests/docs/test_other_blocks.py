@@ -73,7 +73,7 @@ def test_no_code_block_in_the_docs_lacks_a_test():
 
 @pytest.mark.parametrize("language", ["", "dockerfile", "python", "sh", "text"])
 @pytest.mark.parametrize("fence", ["```", "   ```", "~~~"])
-def test_a_block_that_no_test_covers_is_reported(fence, language):
+def test_a_code_block_on_a_new_docs_page_is_reported_as_needing_a_test(fence, language):
     (block,) = parse("docs/new.md", f"{fence}{language}\n   ls\n{fence}\n")
     assert needs_a_test(block)
 

@@ -69,7 +69,7 @@ def test_delay_and_apply_async_raise_errors_that_suggest_enqueue(call, instead):
     assert not hasattr(label, "nothing")
 
 
-def test_the_error_for_an_option_among_the_arguments_suggests_using():
+def test_passing_an_option_as_a_workflow_argument_raises_an_error_that_suggests_the_using_method():
     with pytest.raises(TypeError, match=r"\.using\(priority=…\)\.enqueue"):
         workflow(name="messages.one")(lambda item: None).enqueue(1, priority=3)
 
@@ -129,7 +129,7 @@ def test_gather_and_wait_first_explain_that_each_argument_must_be_a_run():
 
 
 @pytest.mark.django_db
-def test_the_error_for_result_in_a_transaction_mentions_drain_and_atomic_requests():
+def test_waiting_for_a_result_in_a_transaction_raises_an_error_that_mentions_drain():
     run = pack.enqueue(1)
     with pytest.raises(InsideTransaction, match=r"drain\(\).*ATOMIC_REQUESTS"):
         run.result()

@@ -102,7 +102,7 @@ def broken():
 
 
 @pytest.mark.usefixtures("_runs")
-def test_the_deep_check_accepts_waiting_runs_and_gaps_in_step_numbers_left_by_a_retry():
+def test_the_deep_health_check_accepts_waiting_runs_and_gaps_in_step_numbers_left_by_a_retry():
     assert problems(HOUR, deep=True) == []
     control.retry("parent")
     assert [row.number for row in control.steps("parent")] == [1, 2, 4]
@@ -127,7 +127,7 @@ def test_the_deep_check_accepts_waiting_runs_and_gaps_in_step_numbers_left_by_a_
         ("DELETE FROM durable_workflow_status WHERE id = 'sleeper'", {"missing_run": ["sleeper"]}),
     ],
 )
-def test_the_deep_check_names_the_damaged_run(execute, damage, expected):
+def test_the_deep_health_check_names_the_damaged_run(execute, damage, expected):
     execute(damage)
     assert broken() == expected
     assert problems() == []
@@ -152,7 +152,7 @@ def test_a_limit_that_is_exceeded_is_reported_unless_it_was_lowered_after_the_ru
 
 
 @pytest.mark.django_db(transaction=True)
-def test_the_deep_check_needs_no_write_access(execute):
+def test_the_deep_health_check_needs_no_write_access(execute):
     execute("SET default_transaction_read_only = on")
     try:
         assert problems(HOUR, deep=True) == []

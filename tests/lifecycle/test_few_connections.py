@@ -84,7 +84,7 @@ def test_a_connection_that_the_code_returns_to_the_pool_is_reset(start):
         assert cursor.fetchone() == (True,)
 
 
-def test_a_slot_keeps_its_pooled_connection_while_the_workflow_iterates_over_a_query(start):
+def test_a_workflow_keeps_its_pooled_connection_while_it_iterates_over_a_query(start):
     for name in "abc":
         Probe.note("", name)
     run = iterates_and_awaits.enqueue()

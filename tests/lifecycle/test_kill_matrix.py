@@ -16,7 +16,7 @@ TO_THE_OWN_MAIL = [None, "trace", 1, None, None, None, None, None, 2, 2, [4, 6],
 RESULT = [*TO_THE_OWN_MAIL, ["helper"], 1, None, "SUCCESS", 4, True, 2, [8, 10]]
 
 
-def test_each_durable_call_takes_effect_once_if_the_worker_is_killed_at_it(start):
+def test_each_operation_of_a_workflow_takes_effect_once_if_the_worker_is_killed_during_it(start):
     post = helper.using(id="helper", queue="helpers").enqueue()
     runs = {everything.enqueue(post.id, moment).id: moment for moment in MOMENTS}
     keep_alive(start, lambda: settled(runs))
@@ -27,7 +27,7 @@ def test_each_durable_call_takes_effect_once_if_the_worker_is_killed_at_it(start
         check(run, moment)
 
 
-def test_each_async_durable_call_takes_effect_once_if_the_worker_is_killed_at_it(start):
+def test_each_operation_of_an_async_workflow_takes_effect_once_if_the_worker_is_killed_during_it(start):
     post = helper.using(id="helper", queue="helpers").enqueue()
     runs = {everything_async.enqueue(post.id, moment).id: moment for moment in ASYNC_MOMENTS}
     keep_alive(start, lambda: settled(runs))

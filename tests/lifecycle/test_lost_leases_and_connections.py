@@ -87,7 +87,7 @@ def test_an_idle_worker_keeps_working_after_its_connections_are_cut(start):
     assert "Traceback" not in worker.lines
 
 
-def test_a_limit_holds_while_a_killed_worker_is_replaced(start):
+def test_a_limit_is_enforced_while_a_killed_worker_is_replaced(start):
     """B028: what it ran counts until it is taken over, so no two run together at any moment."""
     Queue.objects.filter(pk="default").update(concurrency=1)
     gated.enqueue_many([(("g",), {})] * 3)

@@ -182,7 +182,7 @@ class TestPruner:
         finally:
             other.close()
 
-    def test_rate_limit_records_are_deleted_when_no_limit_needs_them(self, db):
+    def test_stored_start_times_are_pruned_once_no_rate_limit_counts_them(self, db):
         LimitFactory.create(key="k", max_starts=1, window=timedelta(hours=2))
         RateStart.objects.bulk_create(
             [RateStart(bucket="limit\x1fk", started_at=ago(hours * 3600)) for hours in (9, 5, 3, 1)]
@@ -192,7 +192,7 @@ class TestPruner:
         Limit.objects.all().delete()
         assert Pruner("default", {}).run_once().starts == 1
 
-    def test_rate_limit_records_are_kept_for_the_window_of_their_own_limit(self, db):
+    def test_stored_start_times_are_kept_for_the_window_of_their_own_rate_limit(self, db):
         LimitFactory.create(key="k", max_starts=1, window=timedelta(days=30))
         QueueFactory.create(
             name="q",
@@ -212,7 +212,7 @@ class TestPruner:
         assert [left[bucket] for bucket in buckets] == [3, 1, 2, 1]
 
     @pytest.mark.parametrize("batch", [1, 3, 100])
-    def test_repeated_pruning_deletes_the_old_records_of_all_rate_limits_and_then_stops(
+    def test_repeated_pruning_deletes_the_expired_start_times_of_all_rate_limits_and_then_stops(
         self, db, monkeypatch, batch
     ):
         monkeypatch.setattr(retention_module, "BUCKETS", 2)

@@ -64,7 +64,7 @@ def test_a_due_run_gets_the_same_column_values_as_an_enqueued_run(db):
     assert run.enqueued_xid == enqueued.enqueued_xid
 
 
-def test_a_batch_queues_the_earliest_due_runs_and_leaves_the_rest_for_the_next_batch(db):
+def test_enqueue_delayed_queues_the_earliest_due_runs_up_to_its_batch_size(db):
     runs = [delayed(-10 + number) for number in range(5)]
     enqueue_delayed("default", batch=2)
     assert in_line() == [run.id for run in runs[:2]]

@@ -75,7 +75,7 @@ def test_a_run_that_slept_and_was_then_recovered_from_a_dead_worker_does_not_exp
     assert run.result() == "done"
 
 
-def test_a_released_run_expires_only_if_it_has_no_checkpoint(db):
+def test_a_run_returned_to_the_queue_expires_only_if_it_has_no_recorded_step(db):
     @step
     def first():
         return 1

@@ -131,7 +131,7 @@ def test_a_rate_limited_step_resumes_after_the_clock_is_set_back(set_clock_back)
     assert second.status == Status.SUCCESS
 
 
-def test_all_rate_limit_records_in_the_future_are_corrected(execute):
+def test_all_future_start_times_stored_for_rate_limits_are_corrected(execute):
     execute("""
         INSERT INTO durable_rate_start (bucket, started_at)
         SELECT 'bucket ' || least(n, 1100), now() + '1 year' FROM generate_series(1, 1800) AS n

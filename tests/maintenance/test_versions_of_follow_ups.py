@@ -63,7 +63,7 @@ def test_undos_and_failure_handlers_are_left_to_a_live_worker_of_their_runs_app_
 
 
 @pytest.mark.parametrize("old_worker", ["is gone", "stops after the cancel", "serves another queue"])
-def test_undos_and_handlers_run_on_the_latest_version_if_theirs_has_no_worker(shop, old_worker):
+def test_undos_and_failure_handlers_use_the_latest_app_version_if_their_own_has_no_worker(shop, old_worker):
     worker = ExecutorFactory.create(app_version="1", queues=["other"] if "another" in old_worker else [])
     if old_worker == "is gone":
         worker.delete()
@@ -74,7 +74,7 @@ def test_undos_and_handlers_run_on_the_latest_version_if_theirs_has_no_worker(sh
     assert shop.log == ["refund on 2", "close on 2"]
 
 
-def test_undos_and_handlers_return_to_their_version_when_its_worker_restarts(shop):
+def test_undos_and_failure_handlers_use_their_runs_app_version_if_its_worker_comes_back(shop):
     control.cancel(shop.run.id)
     shop.work("1")
     assert shop.log == ["refund on 1", "close on 1"]

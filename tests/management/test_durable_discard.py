@@ -51,7 +51,7 @@ def buy():
     return buy
 
 
-def test_discard_removes_all_pending_work_and_keeps_finished_runs(buy):
+def test_durable_discard_removes_all_pending_work_and_keeps_finished_runs(buy):
     finished = echo.enqueue(1)
     cancelled, quarantined, _waiting = (buy.enqueue() for _ in range(3))
     for _ in range(2):
@@ -70,7 +70,7 @@ def test_discard_removes_all_pending_work_and_keeps_finished_runs(buy):
     assert drain() == 1
 
 
-def test_discard_cancels_an_unfinished_backfill_run_instead_of_deleting_it(buy):
+def test_durable_discard_cancels_an_unfinished_backfill_run_instead_of_deleting_it(buy):
     run = buy.enqueue()
     drain()
     WorkflowStatus.objects.update(headers=run.record.headers | {BACKFILL_HEADER: True})
@@ -79,14 +79,14 @@ def test_discard_cancels_an_unfinished_backfill_run_instead_of_deleting_it(buy):
     assert drain() == 0
 
 
-def test_discard_pauses_a_declared_schedule_that_is_not_yet_in_the_database():
+def test_durable_discard_pauses_a_declared_schedule_that_is_not_yet_in_the_database():
     schedule(name="nightly", cron="0 3 * * *")(workflow(name="shop.report")(lambda: None))
     discard("--noinput")
     assert Schedule.objects.get(pk="nightly").paused_at is not None
     assert not Schedule.objects.filter(paused_at=None).exists()
 
 
-def test_a_dry_run_names_the_database_and_changes_nothing():
+def test_a_dry_run_of_durable_discard_names_the_database_and_changes_nothing():
     echo.enqueue(1)
     output = discard("--dry-run")
     assert connection.settings_dict["NAME"] in output
@@ -94,14 +94,14 @@ def test_a_dry_run_names_the_database_and_changes_nothing():
     assert drain() == 1
 
 
-def test_discard_requires_noinput_without_a_terminal():
+def test_durable_discard_requires_noinput_without_a_terminal():
     echo.enqueue(1)
     with pytest.raises(CommandError, match="--noinput"):
         discard()
     assert drain() == 1
 
 
-def test_discard_is_refused_while_any_worker_has_a_lease():
+def test_durable_discard_is_refused_while_any_worker_has_a_lease():
     echo.enqueue(1)
     worker = ExecutorFactory.create(hostname="production")
     with pytest.raises(CommandError, match="production:"):
@@ -114,7 +114,7 @@ def test_discard_is_refused_while_any_worker_has_a_lease():
 
 
 @pytest.mark.parametrize(("answer", "worker_starts"), [("yes", False), ("", False), ("yes", True)])
-def test_discard_asks_for_confirmation_at_a_terminal(monkeypatch, capsys, answer, worker_starts):
+def test_durable_discard_asks_for_confirmation_at_a_terminal(monkeypatch, capsys, answer, worker_starts):
     class Terminal:
         def readline(self):
             if worker_starts:

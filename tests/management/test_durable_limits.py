@@ -48,7 +48,7 @@ def in_use(db):
     assert [len(claim_ready(queue=queue, slots=1)) for queue in ("default", "other")] == [1, 1]
 
 
-def test_list_shows_a_table_of_limits_and_their_usage(in_use):
+def test_durable_limits_list_shows_a_table_of_limits_and_their_usage(in_use):
     assert durable_limits("list").splitlines() == [
         "key     running  max  starts  max  per  queued",
         "mail          0    5       -    -  -         0",
@@ -56,12 +56,12 @@ def test_list_shows_a_table_of_limits_and_their_usage(in_use):
     ]
 
 
-def test_set_accepts_the_same_option_names_as_queues():
+def test_durable_limits_set_accepts_the_same_option_names_as_queues():
     said = durable_limits("set", "stripe", "--concurrency=3", "--rate-limit=100", "--rate-period=1m")
     assert said == "stripe: 3 running, 100 starts in 1 min\n"
 
 
-def test_list_shows_only_the_requested_keys_and_reports_a_missing_one(in_use):
+def test_durable_limits_list_shows_only_the_requested_keys_and_reports_a_missing_one(in_use):
     assert "mail" not in durable_limits("list", "stripe")
     out = StringIO()
     with pytest.raises(CommandError, match="no limit for nothing"):
@@ -69,7 +69,7 @@ def test_list_shows_only_the_requested_keys_and_reports_a_missing_one(in_use):
     assert "stripe" in out.getvalue()
 
 
-def test_a_hold_on_a_key_can_be_set_listed_and_lifted():
+def test_durable_limits_can_pause_a_limit_key_list_it_as_paused_and_resume_it():
     assert "on hold until" in durable_limits("hold", "stripe", "10m")
     assert "on hold until" in durable_limits("list", "stripe")
     (listed,) = json.loads(durable_limits("list", "--format", "json"))
@@ -89,7 +89,7 @@ def test_the_json_list_has_numeric_values(in_use):
     ]
 
 
-def test_list_prints_a_message_when_there_are_no_limits():
+def test_durable_limits_list_prints_a_message_when_there_are_no_limits():
     assert durable_limits("list") == "No key has a limit.\n"
     assert durable_limits("list", "--format", "json") == "[]\n"
 
@@ -136,7 +136,7 @@ def test_a_limit_is_set_edited_and_cleared():
     ],
     ids=str,
 )
-def test_set_refuses_invalid_limits_with_the_reason(arguments, words):
+def test_durable_limits_set_refuses_invalid_limits_with_the_reason(arguments, words):
     with pytest.raises(CommandError) as refused:
         durable_limits("set", *arguments)
     assert words in str(refused.value)

@@ -63,7 +63,7 @@ def whole():
     return first() + second()
 
 
-def test_a_matching_replay_reports_its_call_count_without_running_steps_or_writing():
+def test_durable_replay_reports_how_many_calls_matched_without_running_steps_or_writing():
     run = recorded(whole)
     before = snapshot()
     assert "4 of 4 calls replayed" in replay(run)

@@ -44,7 +44,7 @@ def bill():
     return bill
 
 
-def test_the_list_shows_the_newest_first_and_takes_filters(bill):
+def test_durable_runs_list_shows_the_newest_runs_first_and_accepts_filters(bill):
     bill.enqueue(1)
     failed = bill.enqueue(9)
     drain()
@@ -58,7 +58,7 @@ def test_the_list_shows_the_newest_first_and_takes_filters(bill):
     assert command("list", "--attribute", "tenant=blue") == "No matching runs.\n"
 
 
-def test_show_prints_the_steps_and_error_of_a_run(bill):
+def test_durable_runs_show_prints_the_steps_and_error_of_a_run(bill):
     run = bill.enqueue(9)
     assert "no worker" in command("show", run.id).lower()  # why it waits
     drain()
@@ -94,13 +94,13 @@ def test_show_lists_undo_and_failure_handler_runs_and_retry_skips_a_run_that_was
     assert re.search("1 skipped: .*undo", command("retry", "--error", "ValueError"))
 
 
-def test_show_names_a_step_that_is_retrying_and_ends_with_its_last_error():
+def test_durable_runs_show_names_a_step_that_is_retrying_and_ends_with_its_last_error():
     told = command("show", run_in(Status.WAITING, does=back_off).pk)
     assert re.search(r"1  call_carrier .* in progress, 1 failed attempt", told)
     assert told.rstrip().endswith("ConnectionError: no answer")
 
 
-def test_show_has_one_row_for_each_sleep_wait_and_child(bill):
+def test_durable_runs_show_has_one_row_for_each_sleep_wait_and_child(bill):
     @workflow(name="shop.order")
     def order():
         bill.using(id="child").enqueue(1).result()
@@ -136,7 +136,7 @@ def test_subcommands_change_the_filtered_runs_and_a_dry_run_changes_nothing(bill
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_command_can_change_more_runs_than_fit_in_one_transaction(bill, monkeypatch):
+def test_durable_runs_can_change_more_runs_than_fit_in_one_transaction(bill, monkeypatch):
     monkeypatch.setattr("django_durable.management.arguments.BATCH", 2)
     bill.enqueue_many([((1,), {})] * 5)
     assert command("cancel", "--queue", "default") == "5 cancelled\n"
@@ -175,7 +175,7 @@ def test_cancel_requires_an_id_or_filter_and_fails_if_its_only_run_is_finished(b
         control.cancel(run.id)
 
 
-def test_fork_copies_the_steps_before_the_given_one(bill):
+def test_durable_runs_fork_copies_the_steps_before_the_given_one(bill):
     run = bill.enqueue(1)
     drain()
     copy, count = command("fork", run.id, "--from-step", "2").splitlines()
@@ -222,7 +222,7 @@ def test_an_unfinished_run_is_imported_as_cancelled_and_can_be_resumed(bill, tmp
     assert control.handle("copy").result() == 1
 
 
-def test_import_accepts_only_known_statuses_and_keys(bill, tmp_path):
+def test_durable_runs_import_accepts_only_known_statuses_and_keys(bill, tmp_path):
     run, path = bill.enqueue(1), tmp_path / "run.json"
     drain()
     exported = command("export", run.id)
@@ -267,7 +267,7 @@ def test_a_fork_by_filter_does_not_fork_its_own_copies(bill):
 
 
 @pytest.mark.parametrize("damage", [lambda step: step.pop("name"), lambda step: step.update(name=None)])
-def test_import_names_a_required_field_that_is_missing(bill, tmp_path, damage):
+def test_durable_runs_import_names_a_required_field_that_is_missing(bill, tmp_path, damage):
     run = bill.enqueue(1)
     drain()
     document = json.loads(command("export", run.id))
@@ -281,7 +281,7 @@ def listed(*filters):
     return sorted(run["id"] for run in json.loads(command("list", "--format", "JSON", *filters)))
 
 
-def test_runs_are_selected_by_label_cause_and_end_time(bill):
+def test_durable_runs_filters_by_status_name_error_type_and_end_time(bill):
     @step(max_attempts=2, interval=1800)
     def call():
         raise ConnectionError("no answer")

@@ -46,7 +46,7 @@ def test_the_next_times_are_in_the_zone_of_the_schedule():
     assert [line.split()[2] for line in lines] == ["02:00:00"] * 3
 
 
-def test_the_command_pauses_runs_and_resumes_a_schedule():
+def test_durable_schedules_can_pause_trigger_and_resume_a_schedule():
     assert command("pause", "nightly") == "nightly: paused\n"
     assert "paused" in command("list")
     assert "started sched-nightly-" in command("run", "nightly")

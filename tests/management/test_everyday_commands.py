@@ -59,7 +59,7 @@ def test_durable_status_shows_queues_and_failures(add):
     assert [failure["times"] for failure in now["failures"]] == [2]  # of both queues
 
 
-def test_durable_status_counts_every_failure_in_a_group(add):
+def test_durable_status_reports_how_many_runs_failed_with_the_same_error(add):
     add.enqueue_many([((1, "gone"), {"fails": True})] * 12)
     drain()
     (failure,) = json.loads(command("durable_status", "--format", "json"))["failures"]

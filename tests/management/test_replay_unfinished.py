@@ -75,7 +75,7 @@ def test_unchanged_code_matches_and_finished_runs_are_left_out():
     assert check() == {"checked": 4, "skipped": 0, "mismatches": []}
 
 
-def test_runs_with_the_same_mismatch_are_grouped_whatever_their_step_number_or_query_batch(monkeypatch):
+def test_runs_with_the_same_mismatch_are_reported_together_even_if_it_is_at_different_steps(monkeypatch):
     monkeypatch.setattr(dry_run, "PAGE_SIZE", 2)
     order = deploy(waits)
     ids = [order.enqueue(times).id for times in (1, 2, 3, 1)]

@@ -62,7 +62,9 @@ def collect():
 
 @pytest.mark.slow
 @pytest.mark.parametrize("repair", [migrate, burst, start_without_checks])
-def test_messages_keep_their_order_after_a_repair(repair, collect, restart_sequences):
+def test_messages_keep_their_order_after_the_sequences_of_a_restored_database_are_repaired(
+    repair, collect, restart_sequences
+):
     run = collect.enqueue()
     send(run.id, "before")
     drain()
@@ -127,7 +129,7 @@ def test_a_lagging_sequence_is_detected_and_repaired_even_after_new_runs_were_en
 
 
 @pytest.mark.parametrize("is_called", [True, False])
-def test_a_sequence_is_never_moved_back(is_called, execute):
+def test_repair_database_never_moves_a_sequence_back(is_called, execute):
     echo.enqueue()
     execute("SELECT setval('durable_line_seq', %s, %s)", 10**12, is_called)
     repair_database("default")
@@ -155,7 +157,7 @@ def test_a_sequence_keeps_increasing_during_concurrent_repairs(execute):
     assert list_lags() == []
 
 
-def test_repair_replaces_only_the_transaction_ids_that_came_from_another_server(execute):
+def test_repair_database_replaces_only_the_transaction_ids_that_came_from_another_server(execute):
     own = echo.enqueue().record
     echo.enqueue_many([((), {})] * 1100)
     WorkflowStatus.objects.exclude(pk=own.pk).update(enqueued_xid=10**12)
@@ -187,7 +189,7 @@ def test_a_role_can_call_durable_send_without_select_permission_on_the_message_t
 
 @pytest.mark.slow
 @pytest.mark.parametrize("command", [migrate, burst])
-def test_a_role_without_permission_to_repair_gets_instructions(
+def test_a_database_role_that_may_not_repair_a_sequence_is_told_to_migrate_as_the_owner(
     command, restart_sequences, limited_role, execute
 ):
     echo.enqueue_many([((), {})] * 5)

@@ -156,7 +156,9 @@ def test_a_receiver_that_raises_rolls_back_the_transition_and_the_caller_gets_th
 
 
 @pytest.mark.parametrize("verb", MAINTENANCE)
-def test_a_receiver_that_refuses_some_runs_does_not_block_the_others(verb, ear, caplog, monkeypatch):
+def test_a_receiver_that_raises_for_some_runs_does_not_block_the_transitions_of_others(
+    verb, ear, caplog, monkeypatch
+):
     monkeypatch.setattr("django_durable.maintenance.recovery.LONGEST_PASS", 60.0)  # no pass is cut short
     made, act = MAINTENANCE[verb]
     ids = [*made(), *made()]
@@ -173,7 +175,7 @@ def test_a_receiver_that_refuses_some_runs_does_not_block_the_others(verb, ear, 
     assert statuses(ids) == [TRANSITIONS[verb][1]] * 4
 
 
-def test_a_receiver_that_refuses_every_run_ends_the_maintenance_pass_with_its_error(ear):
+def test_a_receiver_that_raises_for_every_run_ends_the_maintenance_pass_with_its_error(ear):
     for _ in range(15):
         two(Status.DELAYED, delay_until=PAST)
     transition.connect(ear)
@@ -183,7 +185,7 @@ def test_a_receiver_that_refuses_every_run_ends_the_maintenance_pass_with_its_er
     assert set(WorkflowStatus.objects.values_list("status", flat=True)) == {Status.DELAYED}
 
 
-def test_a_refused_suspend_or_defer_does_not_block_other_outcomes(desk, ear):
+def test_a_receiver_that_raises_on_suspending_or_deferring_a_run_does_not_block_other_runs(desk, ear):
     sleeping, deferred, other = claimed(3)
     transition.connect(ear)
     ear.refused = {sleeping.id, deferred.id}
@@ -199,7 +201,7 @@ def test_a_refused_suspend_or_defer_does_not_block_other_outcomes(desk, ear):
     assert statuses([sleeping.id, deferred.id]) == [Status.WAITING, Status.DELAYED]
 
 
-def test_a_run_whose_suspend_is_refused_is_deferred_and_suspends_later(drain, ear):
+def test_a_run_is_delayed_and_suspended_later_if_a_receiver_raises_on_its_suspension(drain, ear):
     @workflow(name="listens")
     def listens():
         return recv()
@@ -299,7 +301,7 @@ def test_runs_are_loaded_for_the_signal_only_if_it_has_a_receiver(verb, ear):
     assert counts == [0, 1]
 
 
-def test_start_sends_the_signal_for_its_claim(ear):
+def test_claiming_a_run_to_execute_it_in_the_calling_process_sends_the_transition_signal(ear):
     from django_durable.worker.inline import _claim
 
     run = echo.enqueue(1)

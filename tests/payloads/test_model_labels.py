@@ -42,9 +42,7 @@ def check_deploy():
 
 
 @pytest.mark.parametrize("place", ["argument", "result", "error", "message", "selection"])
-def test_a_run_with_a_renamed_model_is_delayed_until_the_label_is_mapped_and_is_not_undone(
-    order, settings, place
-):
+def test_a_run_that_refers_to_a_renamed_model_waits_for_the_renamed_models_setting(order, settings, place):
     refunds = []
 
     @step
@@ -119,7 +117,7 @@ def test_a_run_is_delayed_while_the_table_of_its_model_argument_is_missing(order
     assert run.result() == order.pk
 
 
-def test_a_failure_handler_is_delayed_until_a_renamed_model_is_mapped(order, settings):
+def test_a_failure_handler_that_loads_a_renamed_model_waits_for_the_renamed_models_setting(order, settings):
     handler = workflow(name="handler")(lambda run: run.arguments()["order"].pk)
     with before_the_rename(settings):
         run = workflow(name="buy", on_failure=handler)(lambda order: None).enqueue(order)
@@ -146,7 +144,7 @@ def test_the_deploy_check_finds_renamed_models_in_undo_arguments(order, settings
     assert "'testapp.Basket'" in check_deploy()
 
 
-def test_an_instance_keeps_its_runs_after_its_model_is_renamed(order, settings):
+def test_an_instance_stays_linked_to_its_runs_after_its_model_is_renamed(order, settings):
     with before_the_rename(settings):
         run = workflow(name="wait")(lambda: recv()).using(about=order).enqueue()
     assert "'testapp.basket'" in check_deploy()

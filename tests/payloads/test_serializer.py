@@ -368,7 +368,7 @@ def test_decode_wraps_serializer_errors_in_payload_unreadable_except_for_connect
         decode("x", "foreign")
 
 
-def test_a_json_serializer_error_calls_the_object_value_if_the_caller_gave_no_description():
+def test_a_json_serializer_error_reports_its_location_as_value_by_default():
     with pytest.raises(NotSerializable) as caught:
         json_serializer.dumps(object())
     assert caught.value.where == "value"

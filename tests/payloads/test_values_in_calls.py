@@ -128,7 +128,9 @@ def test_an_unstorable_argument_is_refused_in_the_caller(what):
 
 @pytest.mark.parametrize("door", DOORS)
 @pytest.mark.parametrize("what", STORED)
-def test_a_storable_value_passes_through_every_durable_call_unchanged(drain, die_once, door, what):
+def test_a_serializable_value_is_unchanged_by_every_workflow_operation_that_stores_it(
+    drain, die_once, door, what
+):
     value = STORED[what]
 
     @workflow(name="passes")

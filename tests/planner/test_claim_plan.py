@@ -41,12 +41,12 @@ class TestFinalPlan:
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w1"])
 
-    def test_a_fair_plan_is_final_once_its_slots_are_filled_from_distinct_groups(self):
+    def test_a_fair_plan_is_final_once_each_slot_has_a_row_with_a_different_limit_key(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a", "b"), ended=False)
         assert (planner.is_final, planned(planner)) == (True, ["w0", "w2"])
 
-    def test_a_fair_plan_that_picks_a_group_twice_is_not_final_while_an_idle_group_may_be_unread(self):
+    def test_a_fair_plan_that_picks_one_limit_key_twice_keeps_reading_to_find_an_idle_key(self):
         planner = Planner(FreeCapacity(2), fair=True)
         planner.read(rows_of("a", "a"), ended=False)
         assert not planner.is_final
@@ -81,30 +81,30 @@ class TestExclusions:
         planner.read(rows_of("a", "a"), ended=False)
         assert planner.exclusions.keys == ["a"]
 
-    def test_with_fairness_a_filled_limit_key_is_still_read_in_case_a_less_busy_group_needs_it(self):
+    def test_a_fair_plan_keeps_reading_a_limit_key_it_has_filled_in_case_another_partition_needs_it(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"p:a": 1})
         planner.read([row(1, "k", "a")], ended=False)
         assert planner.exclusions.keys == []
         planner.read([row(2, "k", "b")], ended=True)
         assert planned(planner) == ["w2"]
 
-    def test_a_limit_key_group_is_excluded_once_enough_of_its_rows_are_read(self):
+    def test_a_fair_plan_stops_reading_a_limit_key_once_it_has_enough_rows_with_that_key(self):
         planner = Planner(FreeCapacity(3, keys={"k": 1}), fair=True, busy={"k:k": 1})
         planner.read(rows_of("k", "k"), ended=False)
         assert planner.exclusions == ([], [], ["k:k"])
 
-    def test_exclusions_list_none_when_rows_without_a_partition_key_reach_the_partition_limit(self):
+    def test_the_null_partition_is_excluded_from_later_reads_once_it_is_full(self):
         planner = Planner(FreeCapacity(3, partition=PartitionCapacity(1)))
         planner.read([row(1), row(2, "k"), row(3, None, "a")], ended=False)
         assert (planned(planner), planner.exclusions.partitions) == (["w1", "w3"], [None, "a"])
 
-    def test_groups_too_busy_to_be_picked_are_excluded_even_if_not_yet_read(self):
+    def test_a_fair_plan_excludes_limit_keys_too_busy_to_be_picked_even_before_reading_their_rows(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 1, "k:b": 1, "k:unmet": 1, "k:far": 5})
         planner.read(rows_of("a", "b", "a"), ended=False)
         assert not planner.is_final
         assert set(planner.exclusions.groups) == {"k:a", "k:b", "k:unmet", "k:far"}
 
-    def test_an_excluded_key_is_read_again_when_a_recount_finds_capacity(self):
+    def test_an_excluded_limit_key_is_read_again_when_it_gains_capacity(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read(rows_of("b", "c"), ended=False)
         assert planner.is_final
@@ -113,7 +113,7 @@ class TestExclusions:
         planner.read([row(-1, "a"), *rows_of("b", "c")], ended=False)
         assert (planner.is_final, planned(planner), planner.passes) == (True, ["w-1", "w0"], 2)
 
-    def test_a_read_requested_before_a_recount_reset_the_cursor_does_not_advance_it(self):
+    def test_a_read_requested_before_a_limit_key_gained_capacity_does_not_advance_the_cursor(self):
         planner = Planner(FreeCapacity(2, keys={"a": 0}))
         planner.read([row(5, "b")], ended=False)
         assert planner.request_cursor() == (0, 5)
@@ -152,13 +152,13 @@ class TestLocking:
         planner.gone(["w0"])
         assert planned(planner) == ["w1"]
 
-    def test_an_acquired_row_stays_in_the_plan_and_is_not_locked_again(self):
+    def test_a_row_that_this_claim_has_locked_stays_in_the_plan_and_is_not_locked_again(self):
         planner = Planner(FreeCapacity(2))
         planner.read(rows_of("a", "b"), ended=True)
         planner.taken(["w0"])
         assert (planned(planner), planner.to_lock) == (["w0", "w1"], ["w1"])
 
-    def test_an_acquired_row_is_dropped_if_a_deletion_gives_its_limit_key_to_an_earlier_row(self):
+    def test_a_picked_row_is_dropped_if_a_deletion_lets_an_earlier_row_use_its_limit_key(self):
         planner = Planner(FreeCapacity(3, keys={"j": 1}, partition=PartitionCapacity(1)))
         planner.read([row(1, "k", "a"), row(2, "j", "a"), row(3, "j", "b")], ended=True)
         assert planned(planner) == ["w1", "w3"]
@@ -166,7 +166,7 @@ class TestLocking:
         planner.gone(["w1"])
         assert planned(planner) == ["w2"]
 
-    def test_a_locked_row_makes_the_planner_read_excluded_groups_again(self):
+    def test_a_row_locked_by_another_claim_makes_the_planner_read_excluded_limit_keys_again(self):
         planner = Planner(FreeCapacity(2), fair=True, busy={"k:a": 0, "k:b": 1})
         planner.read([row(1, "a"), row(2, "b")], ended=False)
         assert set(planner.exclusions.groups) >= {"k:a", "k:b"}
@@ -179,24 +179,24 @@ class TestLocking:
 
 
 class TestGroupListing:
-    def test_a_plan_is_final_without_reading_rows_if_every_group_is_full(self):
+    def test_a_plan_is_final_without_reading_rows_if_every_limit_key_in_the_queue_is_full(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1), "k:b": (0, 2)}, complete=True)
         assert (planner.is_final, planner.request_groups()) == (True, [])
 
-    def test_a_partial_list_of_groups_does_not_make_the_plan_final(self):
+    def test_a_partial_listing_of_the_queues_limit_keys_does_not_make_the_plan_final(self):
         planner = Planner(FreeCapacity(5, keys={"a": 0, "b": 0}))
         planner.directory({"k:a": (0, 1)}, complete=False)
         assert not planner.is_final
         planner.directory({"k:b": (0, 2)}, complete=True)
         assert planner.is_final
 
-    def test_an_empty_list_of_groups_makes_the_plan_final(self):
+    def test_a_plan_is_final_if_a_complete_listing_shows_that_the_queue_is_empty(self):
         planner = Planner(FreeCapacity(5))
         planner.directory({}, complete=True)
         assert planner.is_final
 
-    def test_a_plan_with_only_busy_groups_is_final_once_all_groups_are_listed(self):
+    def test_a_fair_plan_is_final_once_a_complete_listing_shows_that_no_limit_key_is_idle(self):
         keys = [f"t{number}" for number in range(400)]
         planner = Planner(FreeCapacity(20), fair=True, busy={f"k:{key}": 1 for key in keys})
         planner.read(rows_of(*keys[:80]), ended=False)
@@ -204,7 +204,7 @@ class TestGroupListing:
         planner.directory({f"k:{key}": (0, line) for line, key in enumerate(keys)}, complete=True)
         assert (planner.is_final, len(planner.plan)) == (True, 20)
 
-    def test_only_groups_that_can_still_be_picked_are_read_least_busy_first(self):
+    def test_the_planner_reads_only_limit_keys_that_it_could_still_pick_starting_with_the_least_busy(self):
         planner = Planner(FreeCapacity(3), fair=True, busy={"k:b": 1, "k:c": 2, "k:d": 3})
         planner.read(rows_of("a", "a", "a", "a"), ended=False)
         places: dict[str, Position] = {
@@ -218,7 +218,7 @@ class TestGroupListing:
         assert [seek.group for seek in planner.request_groups()] == ["k:e", "k:b"]
         assert [seek.after for seek in planner.request_groups()] == [(0, 39), (0, 29)]
 
-    def test_reading_a_group_continues_after_its_last_row_until_it_ends(self):
+    def test_each_read_of_a_fairness_group_continues_after_the_last_row_of_the_previous_read(self):
         planner = Planner(FreeCapacity(4))
         planner.directory({"": (0, 1)}, complete=True)
         planner.read_group("", [row(1), row(2)], ended=False)
@@ -226,7 +226,7 @@ class TestGroupListing:
         planner.read_group("", [row(3)], ended=True)
         assert (planner.is_final, planned(planner)) == (True, ["w1", "w2", "w3"])
 
-    def test_a_read_requested_before_a_recount_does_not_advance_the_position_of_its_group(self):
+    def test_a_read_requested_before_a_limit_key_gained_capacity_does_not_advance_a_partitions_cursor(self):
         planner = Planner(FreeCapacity(2, keys={"k": 0}))
         planner.directory({"p:a": (0, 1)}, complete=True)
         seek = planner.request_groups()[0]
@@ -237,11 +237,11 @@ class TestGroupListing:
         planner.read_group(seek.group, [], ended=False)
         assert [seek.after for seek in planner.request_groups()] == [(0, 0)]
 
-    def test_reading_a_single_group_before_groups_are_listed_raises_an_error(self):
+    def test_reading_the_rows_of_one_limit_key_before_the_keys_are_listed_raises_an_error(self):
         with pytest.raises(ValueError, match="'k:a' was read on its own"):
             Planner(FreeCapacity(1)).read_group("k:a", [], ended=True)
 
-    def test_a_group_is_reread_from_its_own_position_when_an_excluded_key_gains_capacity(self):
+    def test_a_partitions_skipped_rows_are_read_again_when_an_excluded_limit_key_gains_capacity(self):
         """The key was left out of windows far behind the group, and of the group from its own place on."""
         planner = Planner(FreeCapacity(4, queue=2), fair=True, busy={"p:a": 1, "p:b": 1, "p:c": 1})
         planner.read([row(1, None, "b"), row(2, None, "c")], ended=False)

@@ -26,7 +26,7 @@ def test_priority_takes_precedence_over_fairness():
     assert oracle.rank(rows, FreeCapacity(2), {"k:b": 9}, fair=True) == ["b1", "b2"]
 
 
-def test_fair_order_takes_from_the_least_loaded_group_first():
+def test_fair_order_prefers_the_limit_key_with_the_fewest_active_runs():
     rows = line(("a", 0), ("a", 0), ("b", 0), ("c", 0))
     assert oracle.rank(rows, FreeCapacity(3), {"k:c": 1}, fair=True) == ["a0", "b2", "a1"]
 
@@ -36,7 +36,7 @@ def test_a_pick_at_one_priority_does_not_affect_fairness_at_another():
     assert oracle.rank(rows, FreeCapacity(2), {}, fair=True) == ["a0", "a1"]
 
 
-def test_a_partition_and_a_limit_key_of_one_name_are_two_groups():
+def test_fair_order_counts_a_partition_and_a_limit_key_with_the_same_name_separately():
     rows = [Candidate("p", 0, 1, "a", None), Candidate("k", 0, 2, None, "a")]
     assert oracle.rank(rows, FreeCapacity(1), {"p:a": 1}, fair=True) == ["k"]
 

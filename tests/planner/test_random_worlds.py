@@ -26,7 +26,7 @@ def test_a_simulated_read_skips_excluded_keys_partitions_and_groups():
     assert ([row.id for row in found], ended, reached) == (["left"], True, None)
 
 
-def test_a_full_simulated_read_does_not_report_the_end_of_the_queue():
+def test_a_simulated_read_that_fills_its_window_does_not_report_the_end_of_the_queue():
     reader = Reader(World([Candidate("w1", 0, 1)], FreeCapacity(1)))
     assert reader.window(HEAD, Exclusions([], [], []), 1) == ([Candidate("w1", 0, 1)], False, None)
 

@@ -162,7 +162,7 @@ def test_an_operator_sees_failure_handlers_batch_progress_and_which_ordered_run_
     hands.open_run("entry-3").sees("Run entry-1 goes first.")
 
 
-def test_an_operator_lifts_the_hold_on_a_limit_key_and_sets_a_new_one(hands):
+def test_an_operator_resumes_a_paused_limit_key_and_pauses_it_again(hands):
     hands.open_run("text-2").click("link", "Edit limit")
     hands.sees("Waiting steps: 4")
     hands.click("button", "Lift hold")

@@ -7,7 +7,9 @@ from django_durable.testing import drain, shift
 
 
 @pytest.mark.parametrize(("name", "skipped"), [("activate_some", ["b", "d"]), ("activate_all", [])])
-def test_a_query_outside_a_step_skips_rows_on_replay(load_page, caplog, name, skipped):
+def test_a_workflow_that_queries_outside_a_step_skips_rows_when_it_is_replayed(
+    load_page, caplog, name, skipped
+):
     page = load_page("concepts.md")
     User.objects.bulk_create(User(username=letter, is_active=False) for letter in "abcd")
     run = getattr(page, name).enqueue()

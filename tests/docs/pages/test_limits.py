@@ -14,7 +14,7 @@ def page(load_page):
     return load_page("guides/limits.md", payments=Mock())
 
 
-def test_a_rate_limit_holds_runs_back_until_it_is_raised_or_cleared(page):
+def test_a_rate_limit_delays_runs_until_it_is_raised_or_cleared(page):
     page.run_snippet("rate_limit=100")
     page.charge.enqueue_many([((order_id,), {}) for order_id in range(104)])
     assert drain() == 100

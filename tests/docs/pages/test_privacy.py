@@ -21,7 +21,7 @@ def test_the_admin_shows_neither_secret_fields_nor_error_messages(load_page, set
     assert "DE001234" not in html
 
 
-def test_a_person_is_erased_with_all_runs(load_page):
+def test_the_erasure_example_deletes_all_runs_about_a_person(load_page):
     page = load_page("guides/privacy.md")
     person = Order.objects.create(customer=Customer.objects.create())
 

@@ -35,7 +35,7 @@ def test_the_example_receiver_creates_an_incident_only_for_failed_runs(page, div
     page.Incident.objects.create.assert_called_once_with(run_id=failed.id, workflow="shop.divide")
 
 
-def test_the_transition_signals_verb_is_settle_on_success_or_failure_and_cancel_on_cancellation(
+def test_the_transition_signal_reports_the_verb_and_status_of_cancelled_and_finished_runs(
     db, divide, request
 ):
     heard = []

@@ -22,7 +22,7 @@ def page(load_page, search, accounts):
     return load_page("guides/turns.md", search=search, accounts=accounts)
 
 
-def test_enqueues_with_on_duplicate_follow_share_one_waiting_run(page, search):
+def test_the_indexing_example_merges_two_enqueues_for_one_post_into_one_run(page, search):
     page.run_snippet('"follow"', post_id=7)
     first = page.run
     page.run_snippet('"follow"', post_id=7)
@@ -31,7 +31,7 @@ def test_enqueues_with_on_duplicate_follow_share_one_waiting_run(page, search):
     search.index.assert_called_once_with(7)
 
 
-def test_an_enqueue_with_on_duplicate_replace_cancels_the_earlier_run(page):
+def test_the_replace_example_cancels_the_earlier_run_when_a_duplicate_is_enqueued(page):
     page.run_snippet('"replace"', post_id=7)
     first = page.run
     page.run_snippet('"replace"', post_id=7)

@@ -54,7 +54,7 @@ def test_durable_replay_prints_the_output_shown_in_the_guide(page, capsys):
     assert f"{capsys.readouterr().out}CommandError: {error.value}\n" == shown
 
 
-def test_a_patch_applies_to_new_runs_only(page, old_run):
+def test_a_step_guarded_by_patch_is_called_only_in_new_runs(page, old_run):
     page.run_snippet("# Breaks", __name__="shop.workflows")
     page.run_snippet("if patch(")
     page.run_snippet("control.replay", run_id=old_run.id)
