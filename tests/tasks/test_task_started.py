@@ -1,0 +1,49 @@
+"""`task_started` reaches the project's receivers and Django's log."""
+
+from __future__ import annotations
+
+import logging
+
+import pytest
+
+from django_durable.testing import drain
+
+contract = pytest.importorskip("django_durable.tasks.contract", reason="Django 5.2 without django-tasks")
+pytestmark = pytest.mark.django_db
+
+
+@pytest.fixture
+def jobs(settings):
+    settings.TASKS = {"default": {"BACKEND": "django_durable.tasks.DurableBackend"}}
+    from tests.tasks import jobs
+
+    return jobs
+
+
+def test_a_receiver_gets_the_running_task_even_if_only_errors_are_logged(jobs, caplog):
+    received = []
+
+    def receive(task_result, **kwargs):
+        received.append((task_result.id, task_result.status, task_result.args))
+
+    caplog.set_level(logging.ERROR, contract.task_logger.name)
+    result = jobs.wait_for.enqueue("message")
+    contract.task_started.connect(receive)
+    drain()
+    contract.task_started.disconnect(receive)
+    assert received == [(result.id, "RUNNING", ["message"])]
+
+
+def test_django_logs_the_start_of_a_task_even_if_the_project_has_no_receiver(jobs, caplog):
+    caplog.set_level(logging.INFO, contract.task_logger.name)
+    result = jobs.wait_for.enqueue("message")
+    drain()
+    assert any(result.id in line and "RUNNING" in line for line in caplog.messages)
+
+
+def test_a_task_gets_its_context_even_if_only_errors_are_logged(jobs, caplog):
+    caplog.set_level(logging.ERROR, contract.task_logger.name)
+    result = jobs.hand_out.enqueue([[], []], "enqueue")
+    drain()
+    result.refresh()
+    assert (result.status, result.attempts) == ("SUCCESSFUL", 2)
