@@ -319,10 +319,10 @@ def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
 def _iter_payloads(runs: Sequence[str] | QuerySet[Any], using: str) -> Iterator[StoredPayload]:
     """Yield these runs' stored arguments, step results, undo arguments, events, messages and streams."""
     for rows, columns in iter_payload_tables(runs, using):
-        yield from _read_payloads(rows, columns[0])
+        yield from _read_stored_payloads(rows, columns[0])
 
 
-def _read_payloads(rows: QuerySet[Any], column: str) -> Iterator[StoredPayload]:
+def _read_stored_payloads(rows: QuerySet[Any], column: str) -> Iterator[StoredPayload]:
     owner = "pk" if rows.model is WorkflowStatus else "workflow_id"
     # An undo receives the arguments of its step, and may ask for the result.
     undos = Undo.objects.filter(workflow_id=OuterRef("workflow_id"), step_name=OuterRef("name"))

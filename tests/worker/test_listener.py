@@ -125,7 +125,7 @@ def test_the_listener_stops_at_once_while_it_waits(ear):
 def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_arrives(monkeypatch, caplog):
     """As behind a transaction pooler: the statement succeeds, and the server's notification goes nowhere."""
     monkeypatch.setattr(listener_module, "PROBE_TIMEOUT", 0.05)
-    monkeypatch.setattr(listener_module, "_read_payloads", lambda pgconn: iter(()))
+    monkeypatch.setattr(listener_module, "_read_notifications", lambda pgconn: iter(()))
     monkeypatch.setattr(Listener, "_receive", lambda self, notification: None)
     listener = Listener("default")
     with caplog.at_level(logging.INFO, "django_durable"):
@@ -139,7 +139,7 @@ def test_the_listener_warns_once_and_closes_its_connection_if_no_notification_ar
 
 def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
     """Through a transaction pooler a session hears what it sends itself, and nothing else."""
-    senders, arrived = [], listener_module._read_payloads
+    senders, arrived = [], listener_module._read_notifications
 
     class Noting:
         def __init__(self, pgconn):
@@ -154,7 +154,7 @@ def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
                 senders.append(notification.be_pid)
             return notification
 
-    monkeypatch.setattr(listener_module, "_read_payloads", lambda pgconn: arrived(Noting(pgconn)))
+    monkeypatch.setattr(listener_module, "_read_notifications", lambda pgconn: arrived(Noting(pgconn)))
     listener = Listener("default")
     listener.tick()
     own = connection.connection.info.backend_pid

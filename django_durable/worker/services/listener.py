@@ -219,7 +219,7 @@ class Listener(Service):
             for key, _ in self._selector.select(seconds):
                 if key.fileobj is interrupt:
                     interrupt.recv(64)
-            arrived = list(_read_payloads(raw.pgconn))
+            arrived = list(_read_notifications(raw.pgconn))
         self._received += arrived
         return bool(arrived)
 
@@ -232,7 +232,7 @@ class Listener(Service):
         return self._interrupt_reader
 
 
-def _read_payloads(pgconn: Any) -> Iterator[str]:
+def _read_notifications(pgconn: Any) -> Iterator[str]:
     pgconn.consume_input()
     while notification := pgconn.notifies():
         yield notification.extra.decode(errors="replace")

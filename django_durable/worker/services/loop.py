@@ -111,15 +111,15 @@ class WorkerLoop(Service):
             self.writer.write(None, is_busy=is_busy)
             return False
 
-        claim = BatchClaim(self.poller, self._ahead, self.writer.using)
-        self._last_batch_claim = claim
+        batch_claim = BatchClaim(self.poller, self._ahead, self.writer.using)
+        self._last_batch_claim = batch_claim
         try:
-            self.writer.write(claim.send_with, is_busy=is_busy)
-            if claim.committed is None and self.writer.has_receivers():
-                claim.send_with(())  # With signal receivers, the claim needs its own transaction.
+            self.writer.write(batch_claim.send_with, is_busy=is_busy)
+            if batch_claim.committed is None and self.writer.has_receivers():
+                batch_claim.send_with(())  # With signal receivers, the claim needs its own transaction.
         finally:
             # Start the runs only now, because the results have freed the slots for them.
-            has_filled_slots = claim.start_runs()
+            has_filled_slots = batch_claim.start_runs()
         return has_filled_slots
 
 

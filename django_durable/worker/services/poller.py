@@ -122,7 +122,7 @@ class Poller:
         self._notified: set[str | None] = set()  # None stands for all queues.
         self._extra_polls = ExtraPolls()
         self._clock_offset = 0.0  # the monotonic time minus the database's, as of the last claim
-        self._is_short_of_slots = False
+        self._wake_on_free_slot = False
         self._is_closed = False
 
     def poll_and_claim(self) -> float:
@@ -136,7 +136,7 @@ class Poller:
         self._follow_served_queues()
         claimer = self._prepare_claimer(executor)
         self._take_notifications(claimer)
-        self._is_short_of_slots = True  # Set this before the check, so that no wake-up is lost.
+        self._wake_on_free_slot = True  # Set this before the check, so that no wake-up is lost.
         # Keep polling while runs claimed ahead fill the slots, so that work in other queues is still found.
         if not (self._has_capacity or self.slots.unstarted):
             return math.inf
@@ -150,7 +150,7 @@ class Poller:
 
         if not self._has_capacity:
             return math.inf
-        self._is_short_of_slots = bool(self._backlogged)
+        self._wake_on_free_slot = bool(self._backlogged)
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
@@ -205,8 +205,8 @@ class Poller:
             self.served_queues.notify()  # The queue may be new, or no longer paused.
 
     def slot_freed(self) -> None:
-        if self._is_short_of_slots:
-            self._is_short_of_slots = False
+        if self._wake_on_free_slot:
+            self._wake_on_free_slot = False
             self.wake()
 
     def expect_work(self, queue: str, ready: int = 0) -> None:

@@ -40,7 +40,7 @@ from django_durable.core.command_line import find_main_module
 from django_durable.core.os_signals import STOP_SIGNALS
 from django_durable.database.connections import close_before_fork
 from django_durable.instrumentation import flush_telemetry
-from django_durable.workflows.processes.supervision import fork, supervise
+from django_durable.workflows.processes.supervision import fork_process, supervise
 from django_durable.workflows.replay.branches import CHECK_INTERVAL
 
 PROGRAM = (
@@ -143,7 +143,7 @@ class ForkServer:
             _fork_on_request(theirs.detach())
 
         with theirs, blocking_stop_signals():
-            pid = fork(serve_requests, closing=ours)
+            pid = fork_process(serve_requests, closing=ours)
         atexit.register(_stop, ours, lambda: os.waitpid(pid, os.WNOHANG)[0] == pid)
         self._requests = ours
 
@@ -263,7 +263,7 @@ def _fork_on_request(descriptor: int) -> NoReturn:
         requests.send(b".")  # The project has loaded.
         while descriptors := socket.recv_fds(requests, 1, 3)[1]:
             sockets = [_open_socket(each) for each in descriptors]
-            fork(partial(supervise, *sockets), closing=requests)
+            fork_process(partial(supervise, *sockets), closing=requests)
             for each in sockets:
                 each.close()
     os._exit(0)  # A thread that an app has started must not keep this process alive.

@@ -33,7 +33,7 @@ def call_async(
     async def call() -> Any:
         asyncio.get_running_loop().set_default_executor(_get_threads(using, guard))
         ended = asyncio.Event()
-        _lend_connections_until(ended)
+        _lend_main_thread_connections_until(ended)
         try:
             return await function()
         finally:
@@ -45,7 +45,7 @@ def call_async(
         return async_to_sync(call)()
 
 
-def _lend_connections_until(ended: asyncio.Event) -> None:
+def _lend_main_thread_connections_until(ended: asyncio.Event) -> None:
     """Close the main thread's idle database connections whenever other code is waiting for a connection.
 
     This check repeats on the event loop until `ended` is set.
@@ -53,7 +53,7 @@ def _lend_connections_until(ended: asyncio.Event) -> None:
     if not ended.is_set():
         if is_connection_wanted() and (main_thread := compat.get_parent_executor()) is not None:
             main_thread.submit(lend_connections)
-        asyncio.get_running_loop().call_later(CHECK_INTERVAL, _lend_connections_until, ended)
+        asyncio.get_running_loop().call_later(CHECK_INTERVAL, _lend_main_thread_connections_until, ended)
 
 
 @cache

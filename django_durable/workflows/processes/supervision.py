@@ -38,7 +38,7 @@ class Exit(NamedTuple):
     was_signalled: bool = False
 
 
-def fork(function: Callable[[], None], *, closing: socket.socket) -> int:
+def fork_process(function: Callable[[], None], *, closing: socket.socket) -> int:
     """Call `function` in a new process that leads its own session, and return the process id."""
     pid = os.fork()
     if pid:
@@ -57,7 +57,7 @@ def supervise(lifeline: socket.socket, channel: socket.socket, logs: socket.sock
     """Fork a task process, wait for it to exit, kill its descendants, and report how it ended."""
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     _adopt_orphans()
-    child = fork(partial(main, channel, logs), closing=lifeline)
+    child = fork_process(partial(main, channel, logs), closing=lifeline)
     channel.close()
     logs.close()
     out_of_memory = threading.Event()
