@@ -199,8 +199,10 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
     if not rows:
         return
     ((is_held,),) = rows
-    if not is_held and _is_unlocked(workflow_id, using):
-        is_held = bool(hold(even_if_overdue=True))
+    if not is_held:
+        is_unlocked = _is_unlocked(workflow_id, using)
+        if is_unlocked:
+            is_held = bool(hold(even_if_overdue=True))
     if is_held:
         notify_workers(using)  # Workers skip the run while it is held, so notify them after the commit.
 

@@ -69,8 +69,10 @@ def resolve_duplicate(
             try:
                 return insert_and_cancel()
             except Deduplicated as duplicate:
-                unlocked = _lock_holder(duplicate.workflow_id, using, skip_locked=True)
-                holder = unlocked or _lock_holder(duplicate.workflow_id, using)
+                holder = _lock_holder(duplicate.workflow_id, using, skip_locked=True)
+                was_locked = holder is None
+                if was_locked:
+                    holder = _lock_holder(duplicate.workflow_id, using)
                 if holder is None:
                     # PostgreSQL keeps the lock on a row that no longer matches. The caller who now has the
                     # id may need that row, while this one would wait for the id.
@@ -83,7 +85,7 @@ def resolve_duplicate(
                     if enqueue.resolve_alias(holder.name) != enqueue.resolve_alias(name):
                         raise
                     params = enqueue.run_params(name, options, enqueue.NO_PARENT, headers)
-                    params |= {"id": holder.pk, "input": given, "was_locked": unlocked is None}
+                    params |= {"id": holder.pk, "input": given, "was_locked": was_locked}
                     statements.change("update_follower", params, using)
                     notify_workers(using)
                     return EnqueueResult(holder.pk, None)

@@ -222,7 +222,10 @@ _executors: dict[tuple[int, str], LocalExecutor] = {}  # by process id and datab
 def _get_executor(using: str) -> LocalExecutor:
     """Return this process's executor for a database. A forked process creates its own."""
     key = (os.getpid(), using)
-    return _executors.get(key) or _executors.setdefault(key, LocalExecutor(using))
+    executor = _executors.get(key)
+    if executor is None:
+        executor = _executors.setdefault(key, LocalExecutor(using))
+    return executor
 
 
 def _claim(workflow_id: str, executor: UUID, using: str) -> list[Run]:

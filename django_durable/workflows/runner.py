@@ -332,7 +332,9 @@ class Runner:
     def _read_history_and_topics(
         self, run: Run, known: Checkpoints | None = None
     ) -> tuple[Checkpoints, frozenset[str]]:
-        history = known or self._read_history(run)
+        history = known
+        if not history:
+            history = self._read_history(run)
         # Read the topics last. A message that arrived earlier shows up in this result, and one that arrives
         # later wakes the run.
         return history, retry_on_outage(lambda: read_topics(run.id, self.using), self.using)

@@ -198,10 +198,14 @@ def _wait_first(
         are_children = all(run.parent == context.run.id for run in found.values())
         return Wait(mailboxes=topics, runs=tuple(ids), children_only=are_children)
 
-    try:
-        first = known or (yield from wait_for(context, poll, until))
-    except exceptions.WorkflowNotFound as missing:
-        first = Raised(missing)
+    first: object
+    if known:
+        first = known
+    else:
+        try:
+            first = yield from wait_for(context, poll, until)
+        except exceptions.WorkflowNotFound as missing:
+            first = Raised(missing)
     context.awaited.end_wait(context.calls)
     return record_result(context, number, WAIT_FIRST, None if first is TIMED_OUT else first)
 

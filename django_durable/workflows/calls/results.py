@@ -338,7 +338,8 @@ def _await_run(
             is_patient = patience.lasts([run.status for run in found.values()])
             return Pause(get_poll_interval(len(found))) if is_patient else wait
         remember_reading(context, found)
-        return _take_remembered(context, workflow_id) or wait
+        result = _take_remembered(context, workflow_id)
+        return wait if result is None else result
 
     # If the body has taken every result of the last poll, it probably wants the remaining ones too.
     wants_all = awaited.streak >= MANY_CALLS and not (awaited.ended or awaited.active)

@@ -79,8 +79,10 @@ class Inbox:
     def receive(self, seconds: float | None = None) -> ChannelMessage | None:
         """Return the next message, or None after `seconds`. Raise EOFError once the sender has closed."""
         while (message := take_message(self._buffer)) is None:
-            if seconds is not None and not self._poll.poll(seconds * 1000):
-                return None
+            if seconds is not None:
+                events = self._poll.poll(seconds * 1000)
+                if not events:
+                    return None
             try:
                 data = self._source.recv(CHUNK_SIZE)
             except ConnectionError:

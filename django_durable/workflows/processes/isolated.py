@@ -380,14 +380,21 @@ class ProcessCall:
         # If the call has left its slot, the run that took it may have started one process too many.
         if Kind.READY in self._replies and self._aside is None and not self._loan.was_lent:
             has_logged = bool(self._replies[Kind.READY])
-            while has_logged and not process.logs.wait_for_end_of_call(CHECK_INTERVAL):
-                self._check()
+            if has_logged:
+                self._wait_for_logs()
             return True
         process.ask_to_exit()
         self._replies.update(process.wait_for_exit(time.monotonic() + EXIT_TIMEOUT))
         if Kind.JOINING in self._replies and not process.is_reused:
             self._wait_for()
         return False
+
+    def _wait_for_logs(self) -> None:
+        while True:
+            has_all_logs = self._process.logs.wait_for_end_of_call(CHECK_INTERVAL)
+            if has_all_logs:
+                return
+            self._check()
 
     def _conclude(self, ended: Exit, *, is_late: bool) -> ProcessEnding:
         target = self.target

@@ -276,7 +276,8 @@ class LogReceiver:
         self._handle: Callable[[bytes], None] = lambda line: context.run(handle, line)
 
     def wait_for_end_of_call(self, seconds: float) -> bool:
-        return self._ends_of_calls.acquire(timeout=seconds) or not self._thread.is_alive()
+        has_ended = self._ends_of_calls.acquire(timeout=seconds)
+        return has_ended or not self._thread.is_alive()
 
     def finish(self) -> None:
         """Handle the last records of a process that has exited."""

@@ -171,7 +171,10 @@ _resolvers: WeakKeyDictionary[asyncio.AbstractEventLoop, FutureResolver] = WeakK
 
 
 def _get_resolver(loop: asyncio.AbstractEventLoop) -> FutureResolver:
-    return _resolvers.get(loop) or _resolvers.setdefault(loop, FutureResolver(loop))
+    resolver = _resolvers.get(loop)
+    if resolver is None:
+        resolver = _resolvers.setdefault(loop, FutureResolver(loop))
+    return resolver
 
 
 def _run_here(future: Future[Any], work: Callable[[], Any]) -> None:
