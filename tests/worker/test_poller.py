@@ -517,10 +517,10 @@ def test_poll_all_records_whether_any_queue_had_work():
     watch = Watch(slots=2)
     number = watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.last_full_poll == (number, True)
+    assert watch.poller.full_polls.last == (number, True)
     number = watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.last_full_poll == (number, False)
+    assert watch.poller.full_polls.last == (number, False)
 
 
 def test_poll_all_is_not_recorded_as_complete_before_the_queue_list_is_loaded():
@@ -528,7 +528,7 @@ def test_poll_all_is_not_recorded_as_complete_before_the_queue_list_is_loaded():
     watch.served_queues.is_read = False
     watch.poller.poll_all()
     watch.tick()
-    assert watch.poller.last_full_poll.number == 0
+    assert watch.poller.full_polls.last.number == 0
 
 
 def test_the_poller_claims_nothing_until_the_worker_is_ready():

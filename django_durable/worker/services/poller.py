@@ -54,6 +54,18 @@ class FullPoll(NamedTuple):
     found: bool
 
 
+class FullPolls:
+    """Tracks requests to poll all queues. A worker in burst mode uses them to decide when to exit."""
+
+    def __init__(self) -> None:
+        self.requested = 0  # the sequence number of the latest request
+        self.last = FullPoll(0, found=True)
+
+    @property
+    def is_pending(self) -> bool:
+        return self.requested > self.last.number
+
+
 class NextClaim(NamedTuple):
     """A planned request to claim runs from one queue. `send()` executes it.
 
@@ -114,8 +126,7 @@ class Poller:
         )
         self._suspects = Suspects(writer, lambda: slots.owned, flush=writer.write)
         self._cooldown = Cooldown()
-        self.last_full_poll = FullPoll(0, True)
-        self._wanted_full_poll = 0
+        self.full_polls = FullPolls()
         self._queues: dict[str, QueueState] = {}  # in round-robin order
         self._claimer: Claimer | None = None
         self._check_version_at = 0.0
@@ -141,12 +152,12 @@ class Poller:
         if not (self._has_capacity or self.slots.unstarted):
             return math.inf
 
-        full_poll_number = self._wanted_full_poll
+        full_poll_number = self.full_polls.requested
         is_full_poll = self._wants_full_poll
         queues_with_work = self._poll(claimer, is_full_poll)
         found_work = self._claim_from_each(queues_with_work, claimer)
         if is_full_poll:
-            self.last_full_poll = FullPoll(full_poll_number, found_work or bool(self._backlogged))
+            self.full_polls.last = FullPoll(full_poll_number, found_work or bool(self._backlogged))
 
         if not self._has_capacity:
             return math.inf
@@ -261,11 +272,11 @@ class Poller:
     def poll_all(self) -> int:
         """Request a poll of every queue, and return the request's sequence number.
 
-        The poll is done once `last_full_poll.number` has reached that number.
+        The poll is done once `full_polls.last.number` has reached that number.
         """
-        self._wanted_full_poll += 1
+        self.full_polls.requested += 1
         self.wake()
-        return self._wanted_full_poll
+        return self.full_polls.requested
 
     def close(self) -> None:
         """Stop claiming runs."""
@@ -334,7 +345,7 @@ class Poller:
 
     @property
     def _wants_full_poll(self) -> bool:
-        return self._wanted_full_poll > self.last_full_poll.number and self.served_queues.is_read
+        return self.full_polls.is_pending and self.served_queues.is_read
 
     @property
     def _has_capacity(self) -> bool:
