@@ -1,4 +1,4 @@
-"""Formats values, links and reasons for the admin pages."""
+"""Formats times, statuses, links and the reasons why runs are waiting, for the admin pages."""
 
 from __future__ import annotations
 
@@ -296,7 +296,10 @@ class Links:
         self._encode = cache(quote_plus)  # A page has hundreds of links, which share most of their values.
 
     def to(self, model: str, *keys: object, page: str = "", **query: object) -> str:
-        """Return the URL of a change list, or of a row if a key is given. `query` adds query parameters."""
+        """Return the admin URL of a model's change list, or of one row if its primary key is given.
+
+        `page` names another of the model's admin views. Other keyword arguments become query parameters.
+        """
         address = self.build_path(model, page or ("change" if keys else "changelist"), *keys)
         if alias := routing.pinned():
             query = {**query, DATABASE: alias}
@@ -334,7 +337,7 @@ class Links:
         return self.to("workflowstatus", workflow_id)
 
     def link(self, model: str, key: object) -> SafeString:
-        """Render a key as a link to its row."""
+        """Render a primary key as a link to the admin page of its row."""
         return format_html('<a href="{}"><code>{}</code></a>', self.to(model, key), key)
 
 
@@ -446,7 +449,7 @@ class ReasonsOnPage:
 
 
 def explain(runs: Sequence[Any], using: str) -> None:
-    """Set `reasons` on each run to why it is waiting. Data that the runs share is loaded only once."""
+    """Find out why each run is waiting, and store the answer in its `reasons` attribute."""
     from django_durable.diagnostics.waiting import reasons_in_brief
 
     found = reasons_in_brief([run.pk for run in runs if run.status not in FINAL], using)

@@ -159,10 +159,10 @@ class LimitAdmin(DurableAdmin):
         return super().change_view(request, object_id, *args, **kwargs)
 
     def complete_rows(self, request: HttpRequest, rows: list[Any]) -> None:
-        """Set `backlog` (queued runs) and `steps` (waiting steps) on each limit.
+        """Set each limit's `backlog` to its number of queued runs, and `steps` to its waiting steps.
 
-        For a wildcard limit such as "customer:*", also set `running` and `starts` from the busiest matching
-        key.
+        A wildcard limit, such as "customer:*", also gets the concurrency and rate usage of the busiest limit
+        key that it matches.
         """
         (counts, is_partial), steps = self._count_queued(), count_waiting_steps(self.using, by_limit=True)
         of_patterns = count_pattern_usage({limit.key for limit in rows if limit.pattern}, counts, self.using)

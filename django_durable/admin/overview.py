@@ -220,7 +220,10 @@ class Overview:
         return LinkedCount(tally, self.links.runs(**filters), alarms)
 
     def list_failures(self, span: str, *, with_messages: bool) -> tuple[list[FailureRow], int]:
-        """Return the largest groups of failures, and the number of groups that were left out."""
+        """Return table rows for the most frequent failures, and the number of rows that were left out.
+
+        Each row covers one workflow and one cause during the last `span`: "hour", "day" or "week".
+        """
         within, _words = SPANS[span]
         found = self._failed if span == "hour" else recent_failures(self.using, MAX_GROUPED + 1, within)
         groups = sorted(found.groups, key=lambda group: -group.times)[:MAX_GROUPS]
@@ -239,7 +242,7 @@ class Overview:
     def _build_failure(
         self, group: FailureGroup, error: str | None, refusal: Refusal | None, span: str, *, is_partial: bool
     ) -> FailureRow:
-        """Build the table row for a group of failed runs.
+        """Build the table row for the runs of one workflow that failed for the same cause.
 
         `error` is the latest run's error, and `refusal` is why that run can't be retried, or None if it can.
         """

@@ -37,7 +37,7 @@ Request = dict[str, Any]  # one entry in the approval event
 class Requests:
     """Tracks the tool calls that await approval, and the request ids that are already used.
 
-    All agents in one execution of a workflow share an instance.
+    All agents in a run share one instance, which is created anew for each replay.
     """
 
     waiting: dict[str, Request] = field(default_factory=dict)
@@ -53,10 +53,10 @@ class Requests:
         }
 
     def choose_id(self, call_id: str, restarts: int) -> str:
-        """Return an id, based on `call_id`, that no approval request of this run has used.
+        """Return an id for a new approval request, based on the tool call's id and unique within the run.
 
-        continue_as_new() forgets the used ids, so after such a restart the id gets a suffix such as
-        "#round2".
+        `restarts` is how many times the run has called continue_as_new(). That call forgets the used ids, so
+        later ones get a suffix such as "#round2".
         """
         first = f"{call_id}#round{restarts + 1}" if restarts else call_id
         candidates = chain([first], (f"{first}#{number}" for number in count(2)))

@@ -46,10 +46,12 @@ from django_durable.workflows.runtime.context import current, enclosing_workflow
 
 
 class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
-    """Records each model request, tool call and MCP call of an agent as a step of an async workflow.
+    """A pydantic-ai capability that records an agent's model requests, tool calls and MCP calls as steps.
 
-    Outside a workflow, the capability has no effect. `model` and `tool` configure the retries of model
-    requests and tool calls. `tools` overrides `tool` for individual tools, by name.
+    Use it in an async workflow. Outside a workflow, it has no effect.
+
+    `model` and `tool` configure the retries of model requests and tool calls. `tools` maps the names of
+    individual tools to options that override `tool`.
     """
 
     engine_spec: ClassVar = DurabilityEngineSpec(
@@ -96,7 +98,7 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
 
     @property
     def in_durable_unit(self) -> bool:
-        """Whether the calling code runs inside a workflow's step, rather than in the workflow's body.
+        """Whether the calling code runs inside a step, rather than directly in the workflow function.
 
         Any step counts: one that wraps an agent's operation, or a `@step` function that calls the agent.
         """
@@ -106,7 +108,10 @@ class DjangoDurability(BaseDurabilityCapability[AgentDepsT]):
         return StepBackend(agent_name=self.name, default_model_id=self.default_model_id, config=self._config)
 
     async def wrap_run(self, ctx: RunContext[AgentDepsT], *, handler: Any) -> Any:
-        """Run tools concurrently, but emit their events in call order, as a replay does."""
+        """Run the agent. In a workflow, also save its token usage when it stops.
+
+        In a workflow, its tools run concurrently, but their events are emitted in call order, as in a replay.
+        """
         if self.agent is None or (workflow := current()) is None:
             return await super().wrap_run(ctx, handler=handler)
         track_usage(workflow, ctx.usage)

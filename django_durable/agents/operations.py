@@ -1,8 +1,7 @@
 """Runs each operation of an agent, such as a model request or a tool call, as one recorded step.
 
-An agent makes nearly all of its calls in its own asyncio tasks, and each capability may start more tasks. The
-record of a call is therefore looked up by a key that identifies the agent run, the tool call and the
-operation, and that stays the same in every replay.
+An agent calls nearly all of these steps from asyncio tasks that it or its capabilities create. A replay
+therefore finds a step's result by a stable label, made of the agent run, the tool call and the operation.
 """
 
 from __future__ import annotations
@@ -85,9 +84,10 @@ def new_run_id(agent: str) -> str | None:
 
 
 def key_calls(operation: str, run_id: str | None = None) -> AbstractContextManager[None]:
-    """Return a `keyed()` block whose key identifies the agent run, the tool call and the operation.
+    """Return a context manager that labels steps with the agent run, the tool call and `operation`.
 
-    A replay uses that key to match the block's durable calls to their records.
+    A replay finds the steps' recorded results by that label (see `keyed()`), whichever asyncio task calls
+    them.
     """
     workflow, run = current(), get_current_run_context()
     run_id = run_id or (run.run_id if run else None) or ""

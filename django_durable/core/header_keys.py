@@ -9,7 +9,8 @@ from __future__ import annotations
 # The oldest format of a worker that may claim the run, written by each feature that needs one.
 FORMAT_HEADER = "min_format"
 
-# The context, which `runs.headers` captures at enqueue. Follow-ups inherit it, and every key with a dot.
+# The caller's context, which `runs.headers` captures at enqueue. A run's undo and failure handler inherit
+# these headers, and every header with a dot in its name.
 LANGUAGE_HEADER = "language"
 TIMEZONE_HEADER = "timezone"
 
@@ -22,11 +23,11 @@ OCCURRENCE_HEADER = "occurrence"  # the time for which a schedule has started th
 BACKFILL_HEADER = "is_backfill"  # marks a run that a migration has started
 BOUNCES_HEADER = "bounces"  # marks a debounced run. Only SQL uses "bounces_until", its latest start.
 
-# Written by the enqueue, or by the triggers of turns when another run follows this one
-TURN_HEADER = "turn"  # the key of the run's Turn
-AFTER_HEADER = "after"  # the run that this one cleans up after. It goes to the front of its key.
+# Written by the enqueue, or by triggers, for runs that wait in line to execute one at a time
+TURN_HEADER = "turn"  # identifies the line that the run waits in (`Turn.key`)
+AFTER_HEADER = "after"  # the run that this one cleans up after. This one goes to the front of the line.
 
-# Follow-ups: the runs to enqueue if this run doesn't succeed. Written by the enqueue or the execution
+# Follow-ups: the runs to enqueue if this run doesn't succeed. Written at enqueue or while the run executes
 # (`workflows.follow_ups`).
 HANDLER_HEADER = "on_failure"
 UNDO_HEADER = "undo"
@@ -39,7 +40,7 @@ VERSION_HEADER = "preferred_version"  # on a follow-up: the app version of that 
 # Written by continue_as_new()
 RESTARTS_HEADER = "restarts"
 RESTARTED_AT_HEADER = "restarted_at"
-USAGE_HEADER = "earlier_usage"  # what agents have used in earlier rounds
+USAGE_HEADER = "earlier_usage"  # what agents have used before the restart
 
 LOST_ROWS_HEADER = "lost_rows"  # written by `workflows.lost_rows`: the arguments that were gone at the start
 # Written by a stopping worker: the start times of the latest executions that shutdowns interrupted

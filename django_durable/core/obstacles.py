@@ -12,7 +12,10 @@ MAX_INTERRUPTIONS = 3
 
 
 class Obstacle(StrEnum):
-    """What a claimed run or its worker is waiting for. The values are stored in `Executor.steps`."""
+    """A reason why a worker, or a run that it has claimed, is blocked.
+
+    Workers report these values with their heartbeats, in the `Executor.steps` column.
+    """
 
     CONNECTION = "connection"  # The run needs a free database connection.
     LOGIN = "login"  # The database rejects the worker's login. This obstacle has no run.

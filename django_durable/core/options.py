@@ -201,7 +201,7 @@ class Options:
 
     @property
     def takes_turns(self) -> bool:
-        """Whether the run can start only after earlier runs with its limit key or deduplication id stop.
+        """Whether the run must wait for earlier runs that have the same limit key or deduplication id.
 
         That is the case with `ordered=True`, or if `on_duplicate` is "follow" or "replace".
         """

@@ -1,7 +1,7 @@
 """The types that a worker uses to execute a run.
 
 `Run` is the claimed run, and `Fence` identifies the worker's claim on it. `Wait` describes what the run is
-waiting for, and `Outcome` how an execution ended.
+waiting for, and `Outcome` why the worker stopped executing it.
 """
 
 from __future__ import annotations
@@ -59,9 +59,9 @@ class Run(NamedTuple):
 
     @property
     def crashes(self) -> int:
-        """How many earlier executions of the run ended without an outcome, as when their worker died.
+        """How many times the run was claimed but no outcome was recorded, as when its worker died.
 
-        A retry or a release by a stopping worker doesn't count, and a suspension resets the count.
+        Retries and graceful shutdowns don't count. The count is reset when the run is suspended.
         """
         return self.claims - 1
 
@@ -98,7 +98,10 @@ def from_microseconds(us: int) -> datetime:
 
 
 class Wait(NamedTuple):
-    """The conditions that a run waits for, any of which ends the wait. With only `until`, it is a sleep."""
+    """The messages, events or other runs that a run is waiting for. Any one of them ends the wait.
+
+    The wait also ends at the time `until`. If nothing else is set, it is a sleep.
+    """
 
     until: datetime | None = None
     mailboxes: tuple[str, ...] = ()
@@ -114,10 +117,12 @@ class Wait(NamedTuple):
 
     @property
     def topic(self) -> str | None:
-        """A string that names what the run waits for, such as "run <id>"; None for a sleep.
+        """A string that names what the run waits for.
 
-        If the run waits for several things, the string is "children" if they are all child runs. Otherwise it
-        is "any", and `topics` lists them.
+        * For a single run, event or message, it is a name such as "run <id>".
+        * For several child runs, it is "children".
+        * For any other combination, it is "any".
+        * For a sleep, it is None.
         """
         if self.is_sleep:
             return None
@@ -129,10 +134,10 @@ class Wait(NamedTuple):
 
     @property
     def topics(self) -> list[str]:
-        """The names of the things that the run waits for, such as "run <id>", if there are several.
+        """Strings such as "run <id>" that name what the run waits for, if it waits for several things.
 
-        The list is empty unless `topic` is "any". Child runs and messages can wake the run without being
-        listed here. Up to MAX_LISTED message topics are included anyway, for display.
+        The list is empty unless `self.topic` is "any". It may omit child runs and messages, which can wake
+        the run without being listed. Up to MAX_LISTED message topics are included for display.
         """
         if self.topic != "any":
             return []
@@ -177,7 +182,7 @@ class Failed:
 
 @dataclass(frozen=True, slots=True)
 class Cancelled:
-    """The outcome of an execution in which the workflow function cancelled its own run.
+    """The outcome of a workflow function that cancelled its own run.
 
     It isn't used when other code cancels the run, because that updates the run's row directly.
     """
@@ -192,9 +197,9 @@ class Parked:
 
 @dataclass(frozen=True, slots=True)
 class Deferred:
-    """The outcome of an execution that puts its run back in the queue, to continue after `seconds`.
+    """The outcome that tells the worker to put a run back in the queue, with a delay of `seconds`.
 
-    This happens when the run is to be retried, has asked to be postponed (a snooze), or needs code that this
+    This happens when the run is to be retried, has raised Snooze to postpone itself, or needs code that this
     worker lacks. Only a retry counts as a failed attempt.
     """
 
@@ -214,7 +219,7 @@ class Deferred:
 
 @dataclass(frozen=True, slots=True)
 class Waiting:
-    """The outcome of an execution that suspended its run. A worker claims the run again when `wait` ends."""
+    """The outcome that tells the worker to suspend a run. The run is claimed again when `wait` ends."""
 
     wait: Wait
     is_written: bool = False

@@ -100,10 +100,10 @@ SOURCES["resume_stopped"] = SOURCES["resume"] - ACTIVE
 
 
 def find_status(name: str, names: Mapping[str, str] = STATUSES) -> str | None:
-    """Return the status for a name that a user typed, such as "failed", or None if `names` doesn't have it.
+    """Return the status for a name that a user typed, such as "failed", or None if the name is unknown.
 
-    Some names, such as "Timed out", give a pseudo-status. That is derived from several columns, and never
-    stored in the `status` column.
+    `names` maps the accepted names to statuses. Some of these, such as "Timed out", are derived from several
+    columns and never stored in the `status` column.
     """
     return names.get(re.sub(r"[ _]", "-", name.strip().lower()))
 

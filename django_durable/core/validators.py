@@ -111,7 +111,10 @@ def check_identifier(kind: str, value: object, *, max_bytes: int = ..., optional
 def check_identifier(
     kind: str, value: object, *, max_bytes: int = MAX_BYTES, optional: bool = False
 ) -> str | None:
-    """Return the value if it is valid; otherwise raise InvalidIdentifier with the reason and a remedy."""
+    """Validate an id or name and return it, or raise InvalidIdentifier with the reason and a remedy.
+
+    `kind` describes the value in the error message, for example "run id".
+    """
     if value is None and optional:
         return None
     if type(value) is not str:
@@ -153,7 +156,7 @@ def _find_bad_character(value: str) -> str | None:
 
 
 def is_template(key: str | None) -> bool:
-    """Return whether the key contains placeholders or escaped braces."""
+    """Return whether an option's value has placeholders, as in "user:{user_id}", or escaped braces."""
     return key is not None and ("{" in key or "}" in key)
 
 
@@ -171,7 +174,11 @@ def list_placeholders(key: str) -> list[str]:
 
 
 def check_template(option: str, key: str, parameters: Collection[str], owner: str) -> None:
-    """Raise InvalidOption if the template is malformed or names a parameter that `owner` lacks."""
+    """Raise InvalidOption if a template such as "user:{user_id}" is malformed or has an unknown placeholder.
+
+    `key` is the template, and `parameters` are the names that it may use. `option` and `owner` name the
+    option and its function in the error message.
+    """
     try:
         arguments = _parse_placeholders(key)
     except ValueError as error:

@@ -108,7 +108,7 @@ class UnknownModel(PayloadUnreadable, LookupError):
 
 
 class UnknownSerialization(DurableError, LookupError):
-    """A row was written by a serializer that this process lacks."""
+    """A stored value was written by a serializer that isn't configured in this process."""
 
     def __init__(self, tag: str, known: Sequence[str]) -> None:
         super().__init__(
@@ -421,7 +421,8 @@ class AwaitNeeded(DurableError, RuntimeError):
 class AsyncBodyNeeded(DurableError, RuntimeError):
     """A workflow that isn't an `async def` did something that only an async workflow can do.
 
-    It awaited a call that has to suspend the run, or made durable calls from several asyncio tasks.
+    It awaited a call that has to suspend the run, or called steps or other recorded functions from several
+    asyncio tasks.
     """
 
     def __init__(
@@ -460,7 +461,7 @@ class UnorderedTask(DurableError, RuntimeError):
 
 
 class UncountedTask(DurableError, RuntimeError):
-    """A durable call was made in an asyncio task that a replay could not identify.
+    """A step or another recorded function was called in an asyncio task that a replay couldn't identify.
 
     This happens if the task was created by `asyncio.Task()` or a custom task factory, bypassing the factory
     with which this package tracks a workflow's tasks.
@@ -537,7 +538,7 @@ class ControlFlow(BaseException):
 
 
 class Superseded(ControlFlow):
-    """This execution no longer owns its run, which was cancelled, taken over or claimed again."""
+    """The worker has lost its claim on the run, which was cancelled, taken over or claimed again."""
 
     def __init__(self, fence: tuple[str, UUID]) -> None:
         workflow_id, token = fence
@@ -612,7 +613,7 @@ class WorkerStopping(ControlFlow):
 
 
 class GivenUp(ControlFlow):
-    """Aborts a durable call because the asyncio task that awaited it was cancelled. No result is recorded."""
+    """Aborts a step or wait because the asyncio task that awaited it was cancelled. No result is recorded."""
 
 
 class SoftTimeout(ControlFlow):
@@ -631,7 +632,7 @@ class Snooze(ControlFlow):
 
 
 class Fail(ControlFlow):
-    """Raise this in a workflow body to fail the run immediately, even if it has attempts left.
+    """Raise this in a workflow function to fail the run immediately, even if it has attempts left.
 
     The run ends in ERROR. The reason is converted to a string.
     """
@@ -642,7 +643,7 @@ class Fail(ControlFlow):
 
 
 class Cancel(ControlFlow):
-    """Raise this in a workflow body to cancel the run. The reason is converted to a string."""
+    """Raise this in a workflow function to cancel the run. The reason is converted to a string."""
 
     def __init__(self, reason: object = "") -> None:
         self.reason = "" if reason is None else str(reason)

@@ -125,9 +125,9 @@ def suggestion(name: str, known: Collection[str], kind: str = "options") -> str:
 
 
 def check_option_names(decorator: str, given: Mapping[str, Any], known: Collection[str]) -> None:
-    """Raise TypeError if a decorator was passed any unknown options.
+    """Raise TypeError for the first of a decorator's unrecognized keyword arguments, `given`, if any.
 
-    `given` must hold only the unknown ones. `known` lists the valid options, and is used only to suggest one.
+    The message suggests a valid option from `known`.
     """
     for name in given:
         raise TypeError(f"@{decorator} has no option {name!r}{suggestion(name, known)}")

@@ -27,7 +27,10 @@ class TracebackNote(str):
 
 
 def show_traceback(error: BaseException, where: str) -> None:
-    """Add the recorded traceback of `error` as a note, if it has one and does not show it yet."""
+    """Attach a restored error's original traceback to it as a note, unless it already has that note.
+
+    The note is headed "Traceback from <where>".
+    """
     recorded = getattr(error, "__durable_traceback__", None) or getattr(error, "traceback", None)
     notes = getattr(error, "__notes__", None) or []
     if not isinstance(recorded, str) or not recorded or not isinstance(notes, list):
@@ -60,7 +63,7 @@ def leave_out_package(error: BaseException) -> None:
 
 
 def walk_chain(error: BaseException | None) -> Iterator[BaseException]:
-    """Yield an error and all its causes, contexts and group members, each once."""
+    """Yield an error and all its causes, contexts and exception group members, each once."""
     pending, seen = [error], set()
     while pending:
         each = pending.pop()

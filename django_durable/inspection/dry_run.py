@@ -54,7 +54,10 @@ PAGE_SIZE = 100  # how many runs are read at a time, with their arguments
 
 
 class Divergence(NamedTuple):
-    """How a replay departed from its history. `cause` is the same for all runs that depart in this way."""
+    """A difference between what a workflow did in a dry run and what its history records.
+
+    `cause` is a general description, by which runs can be grouped. `details` is specific to one run.
+    """
 
     cause: str
     details: str = ""

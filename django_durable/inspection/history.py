@@ -96,7 +96,10 @@ MODEL_REQUEST = re.compile(r"(?P<agent>.+?)__model\.request(?:_stream)?")
 
 
 class State(IntEnum):
-    """What a run was doing during a period of time. Where periods overlap, the highest value counts."""
+    """What a run was doing during a period of time.
+
+    Where periods overlap, the time is attributed to the state with the highest value.
+    """
 
     OTHER = 0  # executing workflow code between calls
     SUSPENDED = 1  # away from a worker for a reason that was not recorded
@@ -140,8 +143,9 @@ class Record(NamedTuple):
 class RunCall:
     """A step, sleep, wait or child run in a run's history. `end` is None if it hasn't finished.
 
-    `record` is the stored outcome; for a child run, it is the record of the child's result. An unfinished
-    step has no `record`, and if it is being retried, its `name` is the placeholder RETRIES.
+    `record` describes its stored outcome, and is None for an unfinished step.
+
+    While a step is being retried, its `name` is the placeholder RETRIES.
     """
 
     number: int
@@ -173,9 +177,13 @@ class RunCall:
 class Durations(NamedTuple):
     """How long a run has spent queued, working and waiting.
 
-    `working` and `waiting` are None if the history is too long to load. `unknown` is the time that no record
-    accounts for: before the last continue_as_new(), between the last record and a cancellation, and between
-    the loss of a worker and the run's recovery.
+    `working` and `waiting` are None if the history is too long to load.
+
+    `unknown` is the time that the history doesn't account for:
+
+    * before the last continue_as_new()
+    * between the last recorded call and a cancellation
+    * between the loss of a worker and the run's recovery
     """
 
     queued: timedelta | None
@@ -186,7 +194,7 @@ class Durations(NamedTuple):
 
 
 class History:
-    """A run's calls and their timing, reconstructed from its checkpoints for display.
+    """A run's steps, sleeps, waits and child runs, with their timing, reconstructed for display.
 
     If the history is too long to read whole, only the part near the step number `around` is read.
     """
@@ -239,7 +247,7 @@ class History:
         ]
 
     def is_copied(self, call: RunCall | Record) -> bool:
-        """Return whether this run is a fork that copied the call's result instead of making the call."""
+        """Return whether the call's result was copied from another run, from which this one was forked."""
         begin = call.begin if isinstance(call, RunCall) else call.started_at
         return self.run.forked_from is not None and begin < self.created_at
 
@@ -294,7 +302,7 @@ class History:
         return Period(max((sign for sign in signs if sign < end), default=end), end, State.UNKNOWN)
 
     def lacks_record(self, number: int) -> bool:
-        """Return whether this step has no checkpoint and no recorded failed attempt.
+        """Return whether the step with this number has neither a recorded outcome nor a failed attempt.
 
         Return False for a step before the loaded part of a long history, about which nothing is known.
         """
@@ -446,9 +454,9 @@ class History:
 
     @cached_property
     def _claims(self) -> list[datetime]:
-        """Return the known times at which a worker claimed the run, in order.
+        """Return the times at which workers claimed the run, oldest first.
 
-        Some are lost, because the claim after a wait overwrites the time of the previous one.
+        The list may be incomplete, because claiming a run after a wait overwrites the previous claim's time.
         """
         earlier = [parse_time(entry.get("started_at")) for entry in (*self.activity, *self.failed_attempts)]
         return sorted(claim for claim in (*earlier, self.claimed_at, self.restarted_at) if claim)
@@ -502,7 +510,7 @@ class History:
         return Durations(spent[State.QUEUED], working, waiting, unknown, total)
 
     def _list_idle_periods(self) -> Iterator[Period]:
-        """Yield the periods in which the run was queued, delayed or stopped outside of any call."""
+        """Yield the periods in which the run was queued, delayed or stopped outside any step or wait."""
         ready = [self._first_due, *self._ready_at]
         yield Period(self.created_at, self._first_due, State.UNKNOWN if self.restarted_at else State.WAITING)
         for entry in self.activity:
@@ -551,7 +559,7 @@ class History:
 
 
 def describe_call(name: str) -> tuple[str, str]:
-    """Return the (title, detail) to display for a checkpoint's name, such as ("Patch", the patch's name)."""
+    """Return the (title, detail) to display for a recorded call, such as ("Patch", the patch's name)."""
     if name in TITLES:
         return str(TITLES[name]), ""
     if name.startswith(PATCH):

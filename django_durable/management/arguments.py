@@ -204,11 +204,11 @@ def reject_misspelt_names(options: dict[str, Any], using: str) -> None:
 
 
 class SelectedRuns:
-    """The runs selected on the command line for a subcommand such as `durable_runs cancel`.
+    """The runs that a subcommand such as `durable_runs cancel` will change, and counts of those it skips.
 
-    It also counts how many runs would be changed or skipped. The selection is fixed at the start, so it never
-    includes runs that the subcommand itself creates. The user must give either ids or filters; giving both or
-    neither raises CommandError.
+    The selection is fixed at the start, so it never includes runs that the subcommand itself creates.
+
+    Raises CommandError unless the user gave either ids or filters, but not both.
     """
 
     def __init__(self, verb: str, options: dict[str, Any], using: str) -> None:
@@ -237,7 +237,7 @@ class SelectedRuns:
         self._groups = groups
 
     def batches(self) -> Iterator[tuple[list[str], str]]:
-        """Yield batches of ids and their database, without the runs that no longer match the filters."""
+        """Yield (run ids, database alias) for each batch, omitting runs that no longer match the filters."""
         for using, ids in self._groups.items():
             for start in range(0, len(ids), BATCH):
                 batch = ids[start : start + BATCH]

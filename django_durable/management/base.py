@@ -69,7 +69,7 @@ def add_noinput_option(parser: ArgumentParser) -> None:
 
 @contextmanager
 def chosen(given: str | None) -> Iterator[str]:
-    """Yield the database alias for a command: `given`, or else the app's current database.
+    """Yield the database alias that a command should use: the one the user gave, or else the current one.
 
     Database and configuration errors in the block are raised as CommandError.
     """

@@ -180,7 +180,7 @@ def _read_cursors(history: History, numbers: list[int]) -> dict[int, Cursor | No
 
 
 def _format_steps(history: History, retrying: dict[int, Retries]) -> Iterator[str]:
-    """Yield a table of the latest calls, with one row for each step, sleep, wait and child."""
+    """Yield the lines of a table of a run's latest steps, sleeps, waits and child runs."""
     calls = history.calls[-MAX_STEPS:]
     failed = [call.record.step for call in calls if call.record and call.failed]
     steps = StepOutput.objects.using(history.using).filter(workflow=history.run, step__in=failed)

@@ -90,9 +90,10 @@ def read_document(path: str) -> dict[str, Any]:
 def write_run(document: dict[str, Any], using: str, *, new_id: str | None = None) -> WorkflowStatus:
     """Import an exported run and its history in one transaction, and return the new row.
 
-    An unfinished run is imported as cancelled, so it doesn't execute until someone resumes it. If it has
-    steps that can be undone, it is imported as quarantined instead, because cancelling implies that they were
-    undone.
+    An unfinished run is imported as cancelled, so it doesn't execute until someone resumes it.
+
+    If it has steps with undo functions, that status would wrongly imply that they were undone. Such a run is
+    imported as quarantined, which also keeps it stopped.
     """
     document = {"undos": [], **document}  # Older releases don't export them.
     try:

@@ -31,7 +31,7 @@ class Serializer(Protocol):
 
 
 def own() -> Serializer:
-    """Return the serializer that new rows are written with."""
+    """Return the serializer that DURABLE["SERIALIZER"] names, which is used to store all new values."""
     return _import_serializer(settings().serializer)
 
 

@@ -55,7 +55,7 @@ def looks_like_header(first: object) -> bool:
 
 
 def mask(key: object, value: Any) -> Any:
-    """Return the value, or asterisks in its place if its key names a credential."""
+    """Return `value`, masked with asterisks if its name, `key`, suggests a credential."""
     if not isinstance(key, str | bytes) or not SECRET.search(f"{key!r}"):
         return value
     if isinstance(value, str | bytes):
@@ -109,7 +109,10 @@ class ObjectWriter:
         self._numbers: dict[int, int] = {}
 
     def write(self, value: Any, depth: int = 0) -> Any:
-        """Convert a value to JSON data. Raise Unwritable, or whatever inspecting the value raises."""
+        """Convert a value to JSON data, or raise Unwritable if it can't be stored.
+
+        Exceptions that the value itself raises while it is inspected are not caught.
+        """
         kind = type(value)
         if value is None or kind is bool:
             return value
@@ -141,7 +144,7 @@ class ObjectWriter:
                 "args": args,
                 "state": {name: self._write_nested(state[name], depth) for name in state},
             }
-        # The members of a group are stored separately.
+        # The members of an exception group are stored separately.
         given = () if isinstance(error, BaseExceptionGroup) else error.args
         args = [self._write_argument(f"args[{index}]", value) for index, value in enumerate(given)]
         kept = {name: self._write_attribute(name, value) for name, value in state.items()}

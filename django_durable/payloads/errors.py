@@ -65,7 +65,7 @@ RECORDED_MESSAGE = "__durable_message__"  # set if str() of a restored error may
 RETRIES_EXHAUSTED = get_class_path(StepRetriesExhausted)
 # Release 0.1.0 stored no cause with a StepRetriesExhausted, but its message names the last error.
 LAST_ERROR = re.compile(r"; the last error was (\w+)\((.*)\)", re.DOTALL)
-SEALED = "sealed"  # the key of the envelope that holds the record
+SEALED = "sealed"  # the JSON key for an error's details, if the project's serializer has encoded them
 NOT_STORED = "<not stored, because the serializer failed>"
 NOT_SEALED = "The serializer raised %s for an error of type %s, so only that type is stored."
 
@@ -185,17 +185,19 @@ def read_metadata(text: str) -> Data:
 
 
 def restore(text: str, *, in_body: bool = False) -> BaseException:
-    """Rebuild a recorded error with its original type if possible, or else as StepFailed.
+    """Rebuild a stored error with its original type if possible, or else as StepFailed.
 
-    The only exception that this raises is UnknownModel, if a run restores an error that holds an instance of
-    a missing model.
+    Pass `in_body=True` if a workflow function may catch the error, so that its `except` clauses still match:
 
-    Set `in_body` if a workflow function may catch the error. In that case, the error's module is imported if
-    needed, errors such as SystemExit keep their type, and a missing class is replaced by one with the same
-    name and bases.
+    * The error's module is imported if needed.
+    * Errors such as SystemExit keep their type.
+    * A missing class is replaced by one with the same name and bases.
 
-    Attributes that couldn't be stored are omitted. Arguments that couldn't be stored are replaced by strings.
-    A note on the error lists them.
+    A note on the error lists what couldn't be stored. Such attributes are omitted, and such arguments are
+    replaced by strings.
+
+    Inside a run, raise UnknownModel if the error contains an instance of a missing model. No other exception
+    is raised.
     """
     data = _parse(text)
     try:
@@ -228,7 +230,7 @@ def _get_relatives(error: BaseException) -> list[BaseException]:
 
 
 class _Description:
-    """Converts an exception to JSON data, with a limited number of its causes, contexts and group members.
+    """Converts an exception to JSON data, with a limited number of its causes, contexts and sub-exceptions.
 
     `level` is the number of StepRetriesExhausted errors that enclose this exception, normally 0. Less detail
     is stored at higher levels.

@@ -71,7 +71,7 @@ def collect_references() -> Iterator[list[Reference]]:
 
 @contextmanager
 def fetch_eagerly() -> Iterator[None]:
-    """Fetch, at the end of the block, the rows of all references that were decoded in it."""
+    """When the block exits, fetch the rows of all lazy model instances that were decoded inside it."""
     with collect_references() as references:
         yield
     for reference in references:
@@ -141,9 +141,9 @@ class Reference(Lazy):
 
 
 def forget_key(reference: Reference) -> None:
-    """Stop a lazy model instance from falling back to its stored primary key if its row has been deleted.
+    """Make a lazy model instance raise ReferenceLost when its `pk` is read and its row no longer exists.
 
-    Reading its `pk` then raises ReferenceLost, as reading any other field does.
+    By default, a run can still read the primary key of a deleted row, though none of its other fields.
     """
     reference.__dict__["_keeps_key"] = False
 
@@ -187,9 +187,10 @@ def get_stored(value: Any) -> tuple[str, Any, str] | None:
 
 
 def restore_keys(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
-    """Restore the primary keys of the `Reference` arguments on which a step has called `delete()`.
+    """Restore the primary keys of the lazy model instances that a step received and called `delete()` on.
 
-    A replay skips the step and so keeps those keys. The first execution must see the same values.
+    Django's `delete()` clears the primary key, but a replay skips the step and so keeps it. The workflow must
+    see the same value in both cases.
     """
     for value in (*args, *kwargs.values()):
         if get_unfetched(value) is None and (stored := get_stored(value)) is not None:
@@ -198,7 +199,7 @@ def restore_keys(args: tuple[Any, ...], kwargs: dict[str, Any]) -> None:
 
 
 class ReferencePickler(pickle.Pickler):
-    """Pickles an unfetched instance as a reference, where `pickle.dumps()` would fetch its row."""
+    """A pickler that keeps lazy model instances lazy. Plain `pickle.dumps()` would fetch their rows."""
 
     @classmethod
     def dumps(cls, value: object) -> bytes:

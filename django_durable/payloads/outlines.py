@@ -1,8 +1,8 @@
 """Summarizes any value as an outline, a short list of strings used to compare arguments during a replay.
 
-An outline is the same in every process. It omits whatever may differ between two executions of a correct
-workflow, such as the fields of a model instance. Building it calls none of the value's own code, and reads
-only a bounded part of the value.
+An outline is the same in every process. It omits whatever may differ when a correct workflow is replayed,
+such as the fields of a model instance. Building it calls none of the value's own code, and reads only a
+bounded part of the value.
 
 Hashes of outlines are stored, so changing the format requires a new salt in `workflows.replay.digests`.
 """

@@ -69,9 +69,10 @@ def build_key(model: type[Model], pk: Any, using: str) -> RowKey:
 
 
 def expand_row_keys(keys: Iterable[str], *, parents: bool = True) -> list[str]:
-    """Return the row keys, plus their equivalents with the labels of parent, child and renamed models.
+    """Return row identifiers such as "shop.order:7", plus the other identifiers of the same rows.
 
-    A run may be linked to a row under any of these. With `parents=False`, leave out the parent models.
+    A run may refer to a row by the label of a parent or child model, or by a model's former label. With
+    `parents=False`, leave out the parent models.
     """
 
     @cache
@@ -157,9 +158,10 @@ def parse_row_key(key: str) -> tuple[type[Model], str] | None:
 
 
 def check_stored_key(key: str) -> None:
-    """Raise UnknownModel if a run's `about=` key, such as "shop.order:7", has an obsolete model or database.
+    """Raise UnknownModel if a row identifier, such as "shop.order:7", names an obsolete model or database.
 
-    This happens if the model was renamed, for example. A search for that row's runs would then miss the run.
+    Runs store these identifiers for their `about=` option. If the model has been renamed since, for example,
+    a search for the row's runs would miss them.
     """
     if match := KEY.fullmatch(key):
         model = find_model(match["label"])
@@ -192,10 +194,11 @@ def _build_prefix(model: type[Model], using: str) -> str:
 
 
 def _build_keys(row: Any, name: str) -> list[RowKey]:
-    """Return the keys, such as "shop.order:7", that identify `row`, a model instance or a key string.
+    """Return the strings, such as "shop.order:7", that identify `row`, a model instance or such a string.
 
-    There is normally one, plus one for each parent model with an independent primary key. `name` is the
-    option to name in the error if `row` is invalid.
+    There is normally one, plus one for each parent model with an independent primary key.
+
+    If `row` is invalid, raise InvalidOption for the option called `name`.
     """
     if type(row) is RowKey:
         return [row]
@@ -255,7 +258,10 @@ def _format_value(field: Field[Any, Any], value: Any) -> str:
 
 
 def build_text_of_column(field: Field[Any, Any]) -> Func:
-    """Build the SQL that formats a column of the outer query as `_format_value()` does."""
+    """Build an SQL expression that converts a field of the outer query to text.
+
+    The text equals what `_format_value()` returns in Python, such as the "7" in "shop.order:7".
+    """
     template = TEMPLATES.get(_get_target(field).get_internal_type(), "(%(expressions)s)::text")
     return Func(OuterRef(field.attname), template=template, output_field=TextField())
 

@@ -93,7 +93,10 @@ def is_unreadable(error: BaseException) -> bool:
 
 
 def encode_call(args: tuple[Any, ...], kwargs: dict[str, Any], names: Sequence[str] = ()) -> str:
-    """Serialize a run's arguments. Errors name the invalid argument, using `names` if it is positional."""
+    """Serialize a run's arguments.
+
+    `names` lists the function's positional parameters, so that an error can name the invalid argument.
+    """
     serializer = own()
     try:
         if serializer is json_serializer and (text := values.flat_call_to_json(args, kwargs)):
@@ -121,7 +124,10 @@ def decode_call(text: str, tag: str) -> tuple[tuple[Any, ...], dict[str, Any]]:
 
 
 def _dump(value: Any, where: str, root: str, serializer: Serializer) -> str:
-    """Serialize a value and check its size. Errors give the path from `root` to the invalid part."""
+    """Serialize a value, or raise NotSerializable or PayloadTooLarge.
+
+    In error messages, `where` describes the value, and `root` begins the path to its invalid part.
+    """
     try:
         text = serializer.dumps(value, where)
     except NotSerializable as error:

@@ -127,9 +127,10 @@ def _run_trial(
     crash: CrashPoint | None = None,
     plain: Trial | None = None,
 ) -> Trial:
-    """Call `start`, execute its runs with a simulated crash at `crash`, call `check`, and roll back.
+    """Execute the test's runs once, check the result, and roll back. Return a Trial, or raise AssertionError.
 
-    Return the Trial, or raise AssertionError. `plain` is the earlier trial without a crash, for comparison.
+    `start` enqueues the runs, and `check` verifies what they did. `crash` is the point at which to simulate a
+    crash, if any. `plain` is the earlier trial without a crash, for comparison.
     """
     with _rolled_back():
         earlier = {(row.id, row.status) for row in _find_unsuccessful()}

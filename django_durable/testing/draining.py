@@ -53,7 +53,7 @@ class EndlessDrain(AssertionError):
 
 
 def drain(*queues: str, most: int = MAX_EXECUTIONS, raise_errors: bool = False) -> int:
-    """Execute runs until none is ready, and return the number of executions.
+    """Execute runs until none is ready, and return how many times a run was started or continued.
 
     Runs that are waiting for a later time are left alone; use `shift()` to make them due. Limits, versions
     and pauses apply as they do for a worker. Declared queues are created if they are missing.
@@ -62,7 +62,7 @@ def drain(*queues: str, most: int = MAX_EXECUTIONS, raise_errors: bool = False) 
     waiting to retry itself or a step. A child run's exception isn't raised if its parent workflow has
     received it.
 
-    Raise InvalidOption for an unknown queue, EndlessDrain after more than `most` executions, and
+    Raise InvalidOption for an unknown queue, EndlessDrain if runs are executed more than `most` times, and
     InsideTransaction inside any atomic() block other than the TestCase's own.
     """
     for using in routing.visible():
@@ -130,7 +130,7 @@ class Drain:
 
     @property
     def errors(self) -> dict[str, BaseException]:
-        """The exception of each run whose latest execution raised one, by run id."""
+        """A mapping of run ids to the exception that each run raised when it was last executed."""
         return {
             workflow_id: outcome.cause
             for workflow_id, outcome in self.executed.items()

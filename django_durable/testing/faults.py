@@ -70,13 +70,14 @@ def crash_at(step: Any, *, when: Literal["before", "after"] = "before", times: i
 
 
 class Crash(Superseded):
-    """A simulated worker crash, after which the execution writes nothing more."""
+    """A simulated worker crash. It stops the workflow function without recording anything more."""
 
 
 class CrashPoint(NamedTuple):
     """A point in a workflow at which to simulate a crash, such as before the second call of a given step.
 
-    `moment` is "before", "after", "committed" or "end" (see PLACES). `nth` is the occurrence, from 1.
+    `moment` is one of the keys of PLACES, such as "before". `nth` is 1 the first time that the point is
+    reached, 2 the second time, and so on.
     """
 
     moment: str

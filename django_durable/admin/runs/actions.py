@@ -1,4 +1,4 @@
-"""The admin's commands on runs, and the views that apply them to one run."""
+"""The commands that the admin can apply to runs, such as retry or cancel, and their views for one run."""
 
 from __future__ import annotations
 
@@ -67,7 +67,11 @@ EVENTS = {
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class CommandInput:
-    """The user who issues a command, and its parameters."""
+    """The parameters of an admin command on runs, such as "cancel".
+
+    `by` is the name of the user, and `reason` is their explanation. `from_step` is the first step that a fork
+    or a rewind executes again.
+    """
 
     by: str
     from_step: int = 1
@@ -76,11 +80,12 @@ class CommandInput:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class RunCommand:
-    """A command that can be applied to runs.
+    """A command that the admin can apply to runs, such as "retry" or "cancel".
 
-    `name` appears in URLs. `verb` is the operation that `runs.refusals` checks, to decide whether a run
-    allows the command. `effect` and `button` are shown on the confirmation page for many runs. `act` returns
-    the ids of the runs that it changed or created.
+    * `name` appears in URLs.
+    * `verb` is the operation that a run's state must allow (see `runs.refusals`).
+    * `effect` and `button` are texts for the page that confirms a change of many runs.
+    * `act` performs the command, and returns the ids of the runs that it changed or created.
     """
 
     name: str
@@ -217,10 +222,10 @@ def find_next_command(run: refusals.RunFacts, permitted: Mapping[str, RunCommand
 
 
 class CommandResult(NamedTuple):
-    """The result of a command.
+    """The result of applying an admin command, such as "retry", to runs.
 
     `ids` lists the runs that it changed, `failed` those for which it failed, and `copies` the runs that it
-    created. `skipped` counts the remaining runs by the reason why they didn't allow the command.
+    created. `skipped` maps each reason for skipping a run to the number of such runs.
     """
 
     ids: list[str]
@@ -230,7 +235,10 @@ class CommandResult(NamedTuple):
 
 
 def apply_command(command: RunCommand, ids: Sequence[str], given: CommandInput, using: str) -> CommandResult:
-    """Apply the command, in order, to the runs that allow it."""
+    """Apply an admin command, such as "retry", to the runs in `ids`, in that order.
+
+    Runs whose state doesn't allow the command are skipped, and counted in the result.
+    """
 
     def act(part: list[str]) -> list[str]:
         return command.act(lock_allowed(command.verb, part, using, given.from_step), given)
@@ -296,7 +304,10 @@ class ReasonForm(forms.Form):
 
 
 class MessageForm(ReasonForm):
-    """Sends a message, or answers an agent's request for approval. Only a rejection uses the reason."""
+    """A form for sending a message to a run, or for approving or denying an agent's tool call.
+
+    The `reason` field is used only when a call is denied.
+    """
 
     topic = forms.CharField(required=False, label=gettext_lazy("Topic"), max_length=200)
     # A required JSONField would reject {}, [] and null.
@@ -359,7 +370,10 @@ class RunCommands:
         self.facts = facts
 
     def do(self, name: str) -> HttpResponse:
-        """Apply a command on POST. If it needs confirmation, a GET request shows what it would do."""
+        """Apply the command called `name`, such as "cancel", to the run on POST.
+
+        If the command needs confirmation, a GET request shows what it would do.
+        """
         if name not in COMMANDS:
             raise Http404
         command = COMMANDS[name]
@@ -459,8 +473,8 @@ class RunCommands:
         call = serializer.decode_call(arguments, serializer.NATIVE)
         kept = {name: getattr(self.run, name) for name in list_options(Way.AGAIN, Storage.COLUMN)}
         options = Options(**kept, about=replace_row_keys(self.run, call))
-        # Like a fork, the new run waits for its turn. The "follow" and "replace" deduplication modes are
-        # not copied, because they would discard another caller's run.
+        # Like a fork, the new run joins the original's line of runs that execute one at a time. The "follow"
+        # and "replace" deduplication modes are not copied, because they would discard another caller's run.
         headers = copy_turn_headers(self.run.headers)
         headers |= {name: value for name, value in self.run.headers.items() if name in KEPT_HEADERS}
         with inheriting_context(self.run.headers):
@@ -475,7 +489,7 @@ class RunCommands:
             return redirect(self.links.run(new.id))
 
     def _record(self, event: str, **details: object) -> str:
-        """Add an entry to the run's activity and to the admin's log, and return its text."""
+        """Log an event in the run's activity log and in the admin history, and return the logged text."""
         with acting_as(str(self.request.user)):
             _record(event, [self.run.pk], **details)
         text = f"{describe_event({'event': event, **details})} {details.get('run', '')}".rstrip()
@@ -516,7 +530,7 @@ def describe_event(entry: Mapping[str, Any]) -> str:
 
 
 def explain_not_again(run: refusals.RunFacts, size: int, stored: str | None) -> str:
-    """Return why the admin can't offer to run this run again with edited arguments, or "" if it can.
+    """Return why the user can't start a copy of this run with edited arguments, or "" if they can.
 
     `stored` is the run's serialized arguments, or None if they are unavailable, and `size` is their length.
     """

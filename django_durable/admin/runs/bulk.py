@@ -61,7 +61,10 @@ TERMINAL_COMMANDS = ("cancel", "fork", "resume", "retry", "rewind")  # the verbs
 
 @dataclass(frozen=True, slots=True)
 class BulkProgress:
-    """The progress of a bulk change. `total` is the initial number of runs, up to MAX_COUNTED + 1."""
+    """The progress of an admin command that is being applied to many runs in the background.
+
+    `total` is the number of runs that were selected, capped at MAX_COUNTED + 1.
+    """
 
     title: str
     command: RunCommand | None
@@ -106,7 +109,10 @@ def list_ids_if_few(chosen: ChosenRuns, using: str) -> list[str] | None:
 
 
 def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> Handle:
-    """Enqueue a background run that applies `command` to the chosen runs, and return its handle."""
+    """Enqueue a background run that applies an admin command to the chosen runs, and return its handle.
+
+    `count` is the number of chosen runs, which is used to show the progress.
+    """
     using = routing.current()
     change = f"{COMMANDS[command].label}: {chosen.in_words(using)}"
     attributes = {"change": change, "command": command, "count": count, "by": given.by}
@@ -132,7 +138,11 @@ def start(command: str, chosen: ChosenRuns, given: CommandInput, count: int) -> 
 def change_runs(
     command: str, filters: dict[str, str], at: datetime, by: str, from_step: int, reason: str = ""
 ) -> str:
-    """Apply an admin command, in batches, to the runs that match `filters` and haven't changed since `at`."""
+    """Apply an admin command, such as "retry", to many runs in batches.
+
+    The runs are those that match the URL parameters in `filters` and haven't changed since the time `at`. The
+    remaining arguments are the fields of `CommandInput`.
+    """
     so_far: dict[str, Any] = {"changed": 0, "left": {}, "after": None}
     while True:
         so_far = change_batch(command, [filters, at, by, from_step, reason], so_far)
@@ -142,7 +152,11 @@ def change_runs(
 
 @step(atomic=True, name="django_durable.change_batch")
 def change_batch(command: str, selection: list[Any], so_far: dict[str, Any]) -> dict[str, Any]:
-    """Change the next batch of runs, oldest first. Return the totals and the position to continue from."""
+    """Apply an admin command to the next batch of selected runs, oldest first.
+
+    `so_far` is the previous batch's result: the running totals, and the last run that it handled. Return an
+    updated copy.
+    """
     filters, at, by, from_step, reason = selection
     rows = sort_oldest_first(ChosenRuns(filters, at).rows(routing.current()), so_far["after"])
     found = list(rows.values_list("pk", "created_at")[:BATCH])
@@ -193,7 +207,10 @@ def _get_min_format(command: RunCommand, chosen: ChosenRuns) -> int:
 
 
 def _choose_queue(min_format: int, using: str) -> str:
-    """Choose an unpaused queue that a worker serves, preferably the default one."""
+    """Choose the queue for the background run that applies an admin command to many runs.
+
+    Prefer one that isn't paused and has a live worker, starting with the default queue.
+    """
     if served := _list_served_queues(min_format, using):
         return served[0]
     first = Queue.objects.using(using).filter(paused_at=None).values_list("name", flat=True).first()
@@ -212,7 +229,7 @@ def _list_served_queues(min_format: int, using: str) -> list[str]:
 
 
 class FromStep(forms.Form):
-    """Asks for the step at which a fork or a rewind starts."""
+    """A form for the number of the first step to execute again when runs are forked or rewound."""
 
     from_step = forms.IntegerField(
         min_value=1, max_value=LAST_STEP, initial=1, label=gettext_lazy("From step number")
@@ -230,7 +247,10 @@ def render_question(
     from_step: int = 1,
     **values: object,
 ) -> HttpResponse:
-    """Render the page that says what a command would do to these runs. It counts up to MAX_COUNTED."""
+    """Render the confirmation page that says what an admin command would do to the runs in `ids`.
+
+    Only the first MAX_COUNTED runs are examined.
+    """
     effects = preview(command.verb, ids[:MAX_COUNTED], routing.current(), from_step=from_step)
     if command.name == "cancel":  # The admin cancels the descendants of only those runs that it cancels.
         cascaded = preview("cancel", effects.allowed, routing.current(), cascade=True)

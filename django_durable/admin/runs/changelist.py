@@ -261,7 +261,7 @@ class ListRows:
         self.times, self.gettext = TimeFormat(), cache(gettext)
 
     def complete(self, runs: Sequence[Any]) -> None:
-        """Set `reasons`, `state`, `summary`, `context`, `time` and `button` on each run."""
+        """Render the table cells of each run, and store them as attributes for the list's columns to read."""
         explain(runs, self.using)
         facts = {each.id: each for each in read_facts([run.pk for run in runs], self.using)}
         column = "completed_at" if is_sorted_by_end(self.request.GET.dict()) else "created_at"
@@ -403,7 +403,7 @@ class ListRows:
 
 
 def _measure_wait(run: Any, first_start: datetime) -> timedelta | None:
-    """Return how long the run was queued before its first start, or None if its row no longer shows that."""
+    """Return how long the run was queued before it first started, or None if that is no longer known."""
     # A wait is recorded when it is over, and a restart overwrites the time of the first start.
     has_restarted = run.attempt > (run.status == Status.ERROR) or run.last_event or run.restarts
     due: datetime = run.due_at or run.created_at

@@ -108,7 +108,7 @@ class PublishedValues:
         self.run, self.using, self.with_payloads = run, using, with_payloads
 
     def read_published(self) -> list[PublishedValue]:
-        """Return the run's events and the last entries of each stream."""
+        """Return the values that the run published with `set_event()`, and its latest stream entries."""
         events = [
             self._build_value(_("Event '%(key)s'") % {"key": row.key}, row.updated_at, row, SET_EVENT)
             for row in self._select(Event, "value", "key")
@@ -119,10 +119,9 @@ class PublishedValues:
         ]
 
     def _read_streams(self) -> Iterator[Any]:
-        """Yield the last entries of each stream.
+        """Yield the latest values that the run wrote to each of its streams with `write_stream()`.
 
-        This skips from one stream to the next in the primary key index, because a window function would read
-        all of their entries.
+        There is one query per stream, because a window function would read all of their entries.
         """
         wanted: dict[str, Any] = {"closes": False}
         for _stream in range(MAX_SHOWN):
@@ -158,9 +157,10 @@ class PublishedValues:
         return rows.defer(column).annotate(**Payload.columns(column, VALUE_CHARACTERS))[:MAX_SHOWN]
 
     def _build_value(self, what: str, at: Any, row: Any, step: str | None) -> PublishedValue:
-        """Prepare an event, stream entry or message for display, labelled `what` and dated `at`.
+        """Prepare an event, stream entry or message for display, with the label `what` and the time `at`.
 
-        Its content is redacted like the output of `step`, or like the run's arguments if `step` is None.
+        The content of `row` is redacted as if it were the result of the step named `step`. If `step` is None,
+        it is redacted like the run's arguments.
         """
         column = "payload" if isinstance(row, Message) else "value"
         payload = Payload.of(row, column) if self.with_payloads else None
@@ -183,7 +183,10 @@ class Button(NamedTuple):
 
 
 class FailureNotice(NamedTuple):
-    """A failure that is shown at the top of the page. `outlook` says what happens next."""
+    """A failure that is shown at the top of a run's page.
+
+    `outlook` tells the user what happens next, such as when the step will be retried.
+    """
 
     title: str
     failure: Failure | None
@@ -268,7 +271,7 @@ class RunPage:
 
     @cached_property
     def _failed_step(self) -> int | None:
-        """The number of the step that made the run fail, if it was a step."""
+        """The number of the step whose error made the run fail, or None if there is no such step."""
         if self.run.status != Status.ERROR or self.error is None:
             return None
         origin = read_origin(self.error.beginning)
@@ -276,9 +279,9 @@ class RunPage:
 
     @cached_property
     def _current(self) -> History:
-        """The recorded steps around the one that made the run fail.
+        """The part of the run's history around the step that made it fail.
 
-        Without such a step, these are the first steps of a successful run, or the last steps of any other.
+        If no step did, this is the beginning of the history for a successful run, and the end for any other.
         """
         start = self._failed_step or (1 if self.run.status == Status.SUCCESS else LAST_STEP)
         return History(self.run, self.using, around=start)
@@ -474,8 +477,8 @@ class RunPage:
     def _list_undos(self, undo_run: WorkflowStatus) -> list[str]:
         """Return a line for each step that has an undo function, saying whether it has been undone.
 
-        At most MAX_SHOWN steps are listed. The outcomes come from `undo_run`, the run that performs the undo:
-        its first step undoes the last of these steps, and so on.
+        `undo_run` is the separate run that calls the undo functions, in reverse order. At most MAX_SHOWN
+        steps are listed.
         """
         undos = Undo.objects.using(self.using).filter(workflow_id=self.run.pk).order_by("-id")
         records = StepOutput.objects.using(self.using).filter(workflow=undo_run, step__range=(1, MAX_SHOWN))

@@ -107,10 +107,11 @@ class SearchResult(NamedTuple):
 def with_kind(term: str, using: str, *, payloads: bool = False, attributes: bool = True) -> str:
     """Return the search term with a prefix that says what to search, such as "queue:mail" for "mail".
 
-    A term without a prefix gets the first one that matches something now. This pins down its meaning, so that
-    repeating the search later can't interpret it differently. `id:` becomes `exact:` or `prefix:`. Arguments
-    and error messages may be searched only if `payloads` is true, and attributes only if `attributes` is
-    true.
+    A term without a prefix gets the first one that finds a match, so that repeating the search later can't
+    interpret it differently. Likewise, `id:` is resolved to `exact:` or `prefix:`.
+
+    `payloads` says whether the user may search arguments and error messages, and `attributes` whether they
+    may search the attributes of runs.
     """
     term = term.strip()
     named, colon, rest = term.partition(":")
@@ -214,7 +215,7 @@ def _has_error(name: str) -> Q:
 
 
 def _is_retrying(name: str) -> Q:
-    """Match the runs that are retrying a step with this name, or after an error of this class."""
+    """Build a filter for the runs that are being retried, where `name` is the failing step or error class."""
     # A retry record holds each error as a JSON string, in which the quotes are escaped.
     error = rf'"\{{\\"type\\": ?\\"([^"]*[:.])?{re.escape(name)}\\"'
     step = re.escape(f'"step": {json.dumps(name)}')
@@ -228,9 +229,9 @@ def _begins(term: str) -> Q:
 
 
 def _has_attribute(term: str) -> Q:
-    """Match an attribute.
+    """Build a filter for the runs whose `attributes` match a search term of the form `name=value`.
 
-    `order=4711` finds either the number or the string, and `customer.id=7` matches a nested key.
+    `order=4711` finds either the number or the string, and `customer.id=7` looks inside a nested dict.
     """
     path, _equals, value = map(str.strip, term.partition("="))
     values = [value]
@@ -324,9 +325,9 @@ class ChosenRuns:
 
     @classmethod
     def limit_scan(cls, filters: dict[str, str], at: datetime, using: str) -> ChosenRuns:
-        """Return a ChosenRuns for `filters`, adding a `since` cutoff if they would scan too many runs.
+        """Return a ChosenRuns for `filters`, restricted to recent runs if the search would be too slow.
 
-        The cutoff excludes old finished runs from searches that no index can serve.
+        The restriction is an extra filter, `since`, which excludes old finished runs.
         """
         since = _find_scan_limit(filters, at, using)
         return cls(filters | {"since": since.isoformat()} if since else filters, at)
@@ -337,17 +338,17 @@ class ChosenRuns:
 
     @property
     def at_any_age(self) -> Q:
-        """A filter for the runs that are searched even if they are older than the `since` cutoff.
+        """A query condition for the runs that a search includes even if it is limited to recent runs.
 
-        These are the ones that an index finds cheaply: unfinished runs and, in an `anywhere:` search, runs
-        with a matching attribute.
+        These are the ones that an index finds cheaply: unfinished runs and, if the search term starts with
+        `anywhere:`, runs with a matching attribute.
         """
         if self.searches_anywhere:
             return NOT_ENDED | _has_attribute(self.filters["q"].removeprefix("anywhere:"))
         return NOT_ENDED
 
     def rows(self, using: str) -> QuerySet[Any]:
-        """Return the matching runs that have not changed since `at`."""
+        """Return the runs that match the filters and haven't changed since they were selected."""
         return self.filter(WorkflowStatus.objects.using(using).filter(updated_at__lte=self.at))
 
     def filter(self, rows: QuerySet[Any]) -> QuerySet[Any]:
@@ -396,7 +397,10 @@ def is_sorted_by_end(filters: Mapping[str, str]) -> bool:
 
 
 def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> datetime | None:
-    """Return a lower bound for `created_at` if these filters would otherwise scan too many ended runs."""
+    """Return the creation time before which a slow search should ignore finished runs.
+
+    Return None if an index can serve these filters, or if there are few enough runs to scan them all.
+    """
     status, (kind, _colon, text) = filters.get("status"), filters.get("q", "").partition(":")
     error = text if kind == "error" else filters.get("error")
     slow = (filters.keys() | {kind}) & {*SCANNED, *CHEAP}
@@ -420,8 +424,8 @@ def _find_scan_limit(filters: Mapping[str, str], at: datetime, using: str) -> da
 class Filter:
     """Defines how one query parameter filters the run list.
 
-    `condition(value, at, using)` returns the query condition for the parameter's value, or None if nothing
-    can match. `words(value, using)` describes the filter to the user.
+    `condition(value, now, database)` returns the query condition for the parameter's value, or None if
+    nothing can match. `words(value, database)` describes the filter to the user.
     """
 
     condition: Callable[[str, datetime, str], Any]

@@ -20,7 +20,7 @@ MAX_ROWS = 1_000
 
 
 class BoundedPaginator(Pages):
-    """A paginator that reads the ids of up to MAX_ROWS rows, which gives both the count and each page."""
+    """A paginator that fetches the ids of up to MAX_ROWS rows once, and then counts and slices that list."""
 
     @cached_property
     def ids(self) -> list[str]:
@@ -30,11 +30,12 @@ class BoundedPaginator(Pages):
         return ids
 
     def _split_by_age(self) -> list[QuerySet[Any]]:
-        """Split the list into two querysets, recent runs and older ones, so that each can use its own index.
+        """Return the list as two querysets, recent runs and older ones, so that each can use its own index.
 
-        A slow search is limited to the runs created after a `since` cutoff, plus some older ones, such as
-        unfinished runs. In a single query, PostgreSQL might scan all runs by age to find those. A list that
-        has no cutoff, or isn't sorted newest first, is not split.
+        A slow search covers only recent runs and a few older ones, such as those that are unfinished. In a
+        single query, PostgreSQL might scan all runs to find the older ones.
+
+        Return a single queryset if the search isn't limited in this way, or isn't sorted newest first.
         """
         rows: Any = self.object_list
         if "is_recent" not in rows.query.annotations or rows.query.order_by[:1] != ("-created_at",):

@@ -1,7 +1,7 @@
 """Builds the conditions that search the stored arguments, errors and attributes of runs.
 
-For a task of an adapter such as Celery's, only the display text of the arguments (`argsrepr` and
-`kwargsrepr`) is searched, because a caller may have set that text to hide the real values.
+For a Celery task, only the display text of the arguments (`argsrepr` and `kwargsrepr`) is searched, because a
+caller may have set that text to hide the real values.
 """
 
 from __future__ import annotations
@@ -70,11 +70,10 @@ def has_argument(name: str, value: str) -> Q:
 
 
 def _search_input(text: str, in_call: Q, in_message: Callable[[Func, Func], Q]) -> Q:
-    """Build a query condition that searches the stored arguments of runs.
+    """Build a query condition for the runs whose stored arguments contain `text` and pass a stricter test.
 
-    `in_call` is the condition for ordinary runs. Tasks of a library such as Celery store their arguments
-    inside a message, so their condition is built by calling `in_message(args, kwargs)`. In both cases the
-    input must also contain `text`, a cheap test that rules out most runs.
+    For ordinary runs, that test is the condition `in_call`. Celery tasks store their arguments inside a
+    message, so their condition is built by `in_message(args, kwargs)`, from SQL expressions for both parts.
     """
     messages = [
         When(

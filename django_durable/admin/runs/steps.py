@@ -110,7 +110,10 @@ class StepRow:
 
 @dataclass(frozen=True, slots=True, kw_only=True)
 class StepPage:
-    """One page of rows. `earlier` and `later` are the step numbers at which the adjacent pages start."""
+    """One page of a run's timeline table.
+
+    `earlier` and `later` are the step numbers at which the previous and the next page start.
+    """
 
     rows: list[StepRow]
     earlier: int | None

@@ -88,7 +88,10 @@ def _describe_plan(using: str) -> str:
 
 
 def _filter_unfinished(using: str) -> QuerySet[WorkflowStatus]:
-    """Return the unfinished runs. Quarantined ones count too, because cancelling one would start its undo."""
+    """Return the unfinished runs, including those that were quarantined after repeated crashes.
+
+    A quarantined run isn't harmless, because cancelling it would undo its steps.
+    """
     runs: QuerySet[WorkflowStatus] = WorkflowStatus.objects.using(using)
     return runs.filter(status__in=[*ACTIVE, PARKED])
 
@@ -101,7 +104,8 @@ def _pause_schedules(using: str) -> int:
 def _discard_runs(using: str) -> int:
     """Delete the unfinished runs, and return how many there were.
 
-    Backfills are cancelled instead, because RequireBackfill would treat a deleted one as finished.
+    Runs that a migration started (backfills) are cancelled instead, because the RequireBackfill operation
+    would treat a deleted one as finished.
     """
     unfinished = _filter_unfinished(using).select_for_update().values_list("pk", flat=True)
     backfills = list(unfinished.filter(headers__has_key=BACKFILL_HEADER))

@@ -1,4 +1,4 @@
-"""List the concurrency and rate limits of limit keys, set or clear them, and put keys on hold."""
+"""List, set or clear the concurrency and rate limits of limit keys, or pause a limit key for a time."""
 
 from __future__ import annotations
 

@@ -1,4 +1,4 @@
-"""Replay runs against their checkpoints in this process, writing nothing, and show where they diverge."""
+"""Check that the current code still matches the recorded steps of runs, by replaying them read-only."""
 
 from __future__ import annotations
 
@@ -133,7 +133,10 @@ class Command(DurableCommand):
     def find_mismatches(
         self, databases: list[QuerySet[WorkflowStatus]]
     ) -> tuple[int, list[Mismatch], list[Mismatch]]:
-        """Return the number of runs that were checked, their mismatches and their warnings."""
+        """Replay runs against the current code, and return (number of runs, mismatches, warnings).
+
+        `databases` contains one queryset of runs for each database.
+        """
         mismatches = Mismatches()
         warnings = Mismatches()
         with ProgressBar(sum(runs.count() for runs in databases), self.stderr) as progress:

@@ -167,7 +167,10 @@ class Command(DurableCommand):
             raise CommandError(f"{verb} failed for {pluralize(failed, 'run')}. See the log for the errors.")
 
     def _warn_about_paused_queue(self, queues: list[str], using: str) -> bool:
-        """Warn if one of the queues is paused, and return whether that is so."""
+        """Warn that resuming runs doesn't resume their queue, if any of `queues` is paused.
+
+        Return whether the warning was written.
+        """
         paused = Queue.objects.using(using).filter(paused_at__isnull=False).values_list("pk", flat=True)
         is_paused = bool(queues) and not set(paused).isdisjoint(queues)
         if is_paused:
@@ -194,9 +197,10 @@ def _change_batch(verb: str, ids: list[str], using: str, options: dict[str, Any]
 
 
 def _describe_skipped(chosen: SelectedRuns, verb: str, late: int = 0) -> str:
-    """Return text that says how many selected runs the command skips and why, or "" if it skips none.
+    """Return a message such as "3 skipped: 3 not found", or "" if none of the selected runs is skipped.
 
-    `late` is the number of runs that were skipped because they changed after they were selected.
+    `verb` is "skipped" or "would be skipped". `late` is the number of runs that were skipped because they
+    changed after they were selected.
     """
     others = {"not found": chosen.missing, "changed in the meantime": late}
     parts = [

@@ -71,7 +71,10 @@ class Command(DurableCommand):
 
 
 def collect_status(using: str) -> dict[str, Any]:
-    """Return the status as JSON values. Durations are in seconds, and all counts are capped."""
+    """Return the report on problems, runs, workers, queues and recent failures as JSON-compatible data.
+
+    Durations are in seconds, and all counts are capped.
+    """
     survey = Survey(using)
     workers, counts = survey.workers, survey.counts
     failures = sorted(recent_failures(using, MAX_EXAMINED).groups, key=lambda group: -group.times)
