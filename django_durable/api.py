@@ -56,24 +56,25 @@ def sleep(delay: timedelta | float) -> None:
 
 
 def now() -> datetime:
-    """Return the current time, like `timezone.now()`. In a workflow body, a replay gets the same time."""
+    """Return the current time, like `timezone.now()`. A workflow gets the same time when it is replayed."""
     return _record("now", lambda: _read_clock().isoformat(), datetime.fromisoformat)
 
 
 def uuid4() -> uuid.UUID:
-    """Return a random UUID. In a workflow body, a replay gets the same one."""
+    """Return a random UUID. In a workflow function, a replay gets the same one."""
     return _record("uuid4", lambda: str(uuid.uuid4()), uuid.UUID)
 
 
 def random() -> float:
-    """Return a random float in the range [0, 1). In a workflow body, a replay gets the same number."""
+    """Return a random float in the range [0, 1). A workflow gets the same number when it is replayed."""
     return _record("random", draw_random, float)
 
 
 def _record(name: str, generate: Callable[[], str | float], parse: Callable[[Any], T]) -> T:
-    """Return `parse(generate())`. In a workflow body, record the generated value so that replays reuse it.
+    """Generate a value that a replay must see again, such as the current time or a random number.
 
-    `generate` returns a string or a float, because any serializer can store those.
+    `generate()` returns the value as a string or a float, which any serializer can store. In a workflow
+    function, that is recorded in the run's history. `parse` converts it to the type that is returned.
     """
 
     def begin() -> Operation:
@@ -102,7 +103,7 @@ def send(
 ) -> None:
     """Send a message to a run, as part of the caller's transaction.
 
-    Inside a workflow body, this is a recorded step. A second message with the same idempotency key is
+    Inside a workflow function, this is a recorded step. A second message with the same idempotency key is
     ignored. Raise WorkflowNotFound if the run does not exist.
     """
     from django_durable.workflows.calls import messages
@@ -148,10 +149,10 @@ def set_event(key: str, value: Any) -> None:
 def get_event(workflow_id: str | Handle, key: str, timeout: timedelta | float | None = None) -> Any:
     """Return the value that a run has published under a key, or None.
 
-    Inside a workflow body, wait for the value until `timeout` or, if there is no timeout, until that run
+    Inside a workflow function, wait for the value until `timeout` or, if there is no timeout, until that run
     ends. Elsewhere, wait only if `timeout` is given. Raise WorkflowNotFound if the run does not exist.
 
-    In a workflow body with a `timeout`, the other run doesn't have to exist yet.
+    In a workflow function with a `timeout`, the other run doesn't have to exist yet.
     """
     from django_durable.workflows.calls import events
     from django_durable.workflows.calls.handle import get_address
@@ -306,7 +307,7 @@ def deprecate_patch(name: str) -> None:
 
 @contextmanager
 def keyed(key: str) -> Iterator[None]:
-    """Give the durable calls in a `with` block a key, by which a replay finds their recorded results.
+    """Label the steps and other recorded calls in a `with` block, so that a replay finds them by `key`.
 
     Use this when a replay may make a call from a different asyncio task than before. Calls that share a key
     are matched by their order. Inside a step or outside a workflow, this does nothing.

@@ -32,15 +32,14 @@ def _prepare_database(*, using: str, **arguments: Any) -> None:
     """Bring a database up to date with the code after Django's `migrate` or `flush` command.
 
     This repairs the database if it was restored from a backup, and stores the declared queues and schedules.
-
-    A database that isn't listed in the DURABLE setting may be a read-only replica. For such a database,
-    ignore read-only errors after `migrate`, and do nothing after `flush` (which sends no `plan` argument).
     """
     from django_durable.database import routing
     from django_durable.database.errors import ErrorKind, classify_error
     from django_durable.models.sync import sync_queues
     from django_durable.schedules.sync import sync_after_migrate
 
+    # A database that isn't listed in the DURABLE setting may be a read-only replica. For such a database,
+    # ignore read-only errors after `migrate`, and do nothing after `flush`, which sends no `plan` argument.
     may_be_replica = using not in routing.aliases()
     if may_be_replica and "plan" not in arguments:
         return

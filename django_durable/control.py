@@ -2,7 +2,7 @@
 
 A command such as `cancel()` takes one or more run ids or handles. It changes the runs whose status allows the
 change, and returns their ids. Given a single run, it raises WorkflowNotFound or TransitionRefused rather than
-skipping it. Inside a workflow body, each command is a recorded step.
+skipping it. Inside a workflow function, each command is a recorded step.
 
 The async variants have names that begin with `a`, such as `acancel()`.
 """
@@ -248,7 +248,7 @@ def _read_run(call: str, read: Callable[[str, str], T], given: AnyRun) -> T:
 def _read(call: str, read: Callable[[str], T], alias: str | None = None) -> T:
     """Call `read` with a database alias and return its result. `call` names the public function in errors.
 
-    Raise InsideWorkflow in a workflow body, because a replay could read different data.
+    Raise InsideWorkflow in a workflow function, because a replay could read different data.
     """
     check_outside_workflow(f"control.{call}")
     using = alias or routing.current()

@@ -192,7 +192,7 @@ class Enqueuer(Generic[P, R]):
         return await sync_to_async(lambda: self.start(*args, **kwargs))()
 
     def __call__(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Start a child run from inside a workflow body, and wait for its result."""
+        """Start a child run from inside a workflow function, and wait for its result."""
         self.declaration.check_call(args, kwargs)
         declaration = self.declaration
         result: R = _import_children().call(
@@ -317,7 +317,7 @@ class Workflow(Enqueuer[P, R]):
         return self.declaration.name
 
     def call(self, /, *args: P.args, **kwargs: P.kwargs) -> R:
-        """Call the body as a plain function, without recording anything."""
+        """Call the decorated function directly, without creating a run or recording anything."""
         result: R = self.declaration.function(*args, **kwargs)
         return result
 
@@ -353,7 +353,7 @@ class BoundStep(functools.partial[Any]):
 
 
 class Step(Generic[P, R]):
-    """A function decorated with `@step`. Calls are recorded in a workflow body, but not elsewhere."""
+    """A function decorated with `@step`. Its result is recorded only when a workflow function calls it."""
 
     do_not_call_in_templates = True
 
@@ -368,9 +368,10 @@ class Step(Generic[P, R]):
         return self.declaration.name
 
     def using(self, **options: Unpack[StepOptions]) -> Step[P, R]:
-        """Return a copy of the step with other limits, for example with a timeout that fits one call.
+        """Return a copy of the step with these options changed, such as a longer timeout for one call.
 
-        `soft_timeout_error` is the class that is raised inside the step in place of SoftTimeout.
+        The option `soft_timeout_error` is an exception class to raise inside the step in place of
+        SoftTimeout.
         """
         changes: dict[str, Any] = dict(options)
         for name in changes.keys() - (known := StepOptions.__annotations__.keys()):
@@ -472,7 +473,7 @@ def step(
     `isolated="reuse"` is much faster, because the process is kept for later calls.
 
     With a `limit_key`, which may refer to the arguments, each attempt waits until the key's rate allows
-    `cost` more starts. `cost` can be a function that takes the step's arguments.
+    `cost` more calls. `cost` can be a function that takes the step's arguments.
 
     `undo` is another step. If the run fails or is cancelled, it is called with this step's arguments.
     """
@@ -556,11 +557,11 @@ def workflow(
 ) -> Any:
     """Register a function as a workflow. Raise DuplicateDeclaration if its name is already taken.
 
-    The body must be deterministic. Use the network and the database only in steps, and get times and random
-    values from `now()`, `uuid4()` and `random()`.
+    The function must be deterministic. Use the network and the database only in steps, and get times and
+    random values from `now()`, `uuid4()` and `random()`.
 
-    `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}".
-    With `ordered=True`, the runs of a limit key execute one at a time, in the order they were enqueued.
+    `limit_key` and `partition_key` may refer to the function's arguments, as in "account:{account_id}". With
+    `ordered=True`, the runs of a limit key execute one at a time, in the order they were enqueued.
 
     `on_failure` is another workflow. It is enqueued with a run's handle when that run ends without success.
 

@@ -62,7 +62,10 @@ def postpone(names: Iterable[str]) -> None:
 
 
 def import_postponed() -> None:
-    """Import the postponed modules. Each is tried once, and its error is logged."""
+    """Import the `workflows` and `tasks` modules that weren't imported when Django started.
+
+    Each module is tried once. Errors are logged, not raised.
+    """
     if not (_postponed and apps.ready):
         return
     _import_urlconf()
@@ -75,14 +78,17 @@ def import_postponed() -> None:
 
 
 def import_required() -> None:
-    """Import the postponed modules that use this package. Import errors are propagated."""
+    """Import the modules that use this package but weren't imported at startup. Raise any import error."""
     for name in _required:
         _import_urlconf()
         _import(name)
 
 
 def import_all() -> None:
-    """Import all modules, for a worker or `migrate`. Raise an error if one that uses this package fails."""
+    """Import the `workflows` and `tasks` modules of all apps, for a worker or for `migrate`.
+
+    An import error is raised only if the module uses this package.
+    """
     import_required()
     import_postponed()
     code_loaded.send(None)
@@ -90,7 +96,7 @@ def import_all() -> None:
 
 @cache
 def import_available() -> None:
-    """Import the postponed modules, and log errors instead of raising them.
+    """Import the remaining `workflows` and `tasks` modules, and log errors instead of raising them.
 
     This is for the admin and management commands, which must work even if the project's code is broken.
     """

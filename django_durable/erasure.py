@@ -44,8 +44,8 @@ class Report(TypedDict):
 class Progress(Report):
     """The internal state of an `erase()` call, from which its public `Report` is built.
 
-    Unlike in `Report`, `row_deleted` is also True after a soft delete: it only means that `delete()` needn't
-    be called again. `row_exists` says whether the person's row is still in the database.
+    Here, `row_deleted` only means that `delete()` needn't be called on the person's row again. After a soft
+    delete, the row is still in the database, so `row_exists` is True as well.
     """
 
     row_exists: NotRequired[bool]  # Version 0.5.0 didn't record it.
@@ -96,9 +96,9 @@ def erase_runs(keys: list[str], caller: str | None, report: Progress, pause: flo
 
 @step(name="erase")
 def _sweep(keys: list[str], caller: str | None, report: Progress) -> tuple[Progress, list[str]]:
-    """Delete the person's row and runs, except those that other work still needs.
+    """Delete the row and the runs of the person who is being erased, except those that are still needed.
 
-    Return the updated report, and the ids of the unfinished runs to wait for.
+    Return the updated report, and the ids of the unfinished runs that the erasure must wait for.
     """
     if parse_row_key(keys[0]) is None:
         raise UnknownModel(keys[0].partition(":")[0])

@@ -34,7 +34,10 @@ _handlers: list[Handler] = []
 
 
 def subscribe(handler: Handler) -> Callable[[], None]:
-    """Call `handler` with each finished span, logging its errors. Return a function that unsubscribes it."""
+    """Call `handler` with a `Span` for each finished operation. Return a function that unsubscribes it.
+
+    Exceptions from the handler are logged, not raised.
+    """
     _handlers.append(handler)
     return lambda: _handlers.remove(handler) if handler in _handlers else None
 

@@ -112,9 +112,9 @@ __all__ = [
 
 
 def insert_run(job: Enqueuer[..., Any], /, **kwargs: Any) -> None:
-    """Enqueue a run of the workflow `job`, skipping the check that this worker still owns the calling run.
+    """Enqueue a run from inside a step, without checking that this worker still owns the step's run.
 
-    Use this only in a step that has already made that check.
+    The step must have made that check already. `job` is the workflow to enqueue, with its options.
     """
     name = job.declaration.name
     enqueue_one(name, job.options, encoded(name, ((), kwargs)))

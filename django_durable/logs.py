@@ -126,7 +126,7 @@ def _is_not_shown_by_django(record: logging.LogRecord) -> bool:
 
 
 def connect() -> Callable[[], None]:
-    """Start logging every span, and return a function that stops it."""
+    """Start logging finished operations, such as steps and runs. Return a function that stops the logging."""
     for logger in (package, *map(package.getChild, LOGGERS)):
         logger.addFilter(_escape)
     return subscribe(log)

@@ -204,7 +204,7 @@ class StepDeclaration:
     limit_key: str | None = None
     cost: int | Callable[..., int] = 1
     title: str = field(init=False)  # how messages refer to the step
-    async_call: str = field(init=False)  # the call that messages suggest for an async body
+    async_call: str = field(init=False)  # the call that messages suggest for an async workflow
     is_async: bool = field(init=False)
     wants_idempotency_key: bool = field(init=False)
 
@@ -251,7 +251,7 @@ class StepDeclaration:
             check_template("limit_key", self.limit_key, get_signature(self.function).parameters, self.title)
 
     def get_key_and_cost(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> tuple[str, int]:
-        """Return the limit key of a call, and how many units of that key's rate limit each attempt uses."""
+        """Return (limit key, cost) for a call: the name of its rate limit, and the units per attempt."""
         key, cost = self.limit_key, self.cost
         if is_template(key):
             key = str(key).format_map(_bind_arguments(self.function, args, kwargs))
@@ -261,7 +261,7 @@ class StepDeclaration:
 
     @property
     def path(self) -> str:
-        """The step's "module:name", which is stored to find it again when it is another step's undo."""
+        """The path "module:name", which a run stores so that it can later call this step to undo another."""
         return f"{getattr(self.function, '__module__', '')}:{self.name}"
 
     @property
@@ -270,9 +270,9 @@ class StepDeclaration:
         return _get_positional_names(self.function)
 
     def check_undo(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> str:
-        """Return the "module:name" path of the step that undoes this one.
+        """Check that this step's `undo` step accepts these arguments, and return its "module:name" path.
 
-        Raise TypeError if it can't take these arguments, and DuplicateDeclaration if its path is ambiguous.
+        Raise TypeError if it doesn't, and DuplicateDeclaration if another step has the same path.
         """
         undo = self.undo
         assert undo is not None
@@ -292,10 +292,10 @@ class StepDeclaration:
         return explain_mismatch(self.function, len(args), (*kwargs, *supplied))
 
     def get_undo_parameters(self, args: Sequence[Any], kwargs: Mapping[str, Any]) -> dict[str, Any]:
-        """Return {name: default} for this undo step's `step_result` and `step_idempotency_key` parameters.
+        """Return {name: default or None} for the extra parameters to fill in when this step undoes another.
 
-        A parameter is omitted if the function doesn't have it, or if `args` or `kwargs` already supply it. A
-        parameter without a default maps to None.
+        An undo step may declare `step_result` and `step_idempotency_key` to receive the original step's
+        result and idempotency key. Parameters that `args` or `kwargs` already supply are left out.
         """
         parameters = get_signature(self.function).parameters
         given = {*kwargs, *self.parameters[: len(args)]}

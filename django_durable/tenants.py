@@ -1,4 +1,4 @@
-"""The context hook for django-tenants."""
+"""Supports django-tenants by executing each run in the schema of the tenant that enqueued it."""
 
 from __future__ import annotations
 

@@ -51,15 +51,14 @@ Pending = list[tuple[Receipt, Any]]  # receipts, each with its write or, for an 
 def build_batches(
     receipts: Sequence[Receipt], witnesses: Witnesses, *, waits: bool = False
 ) -> Iterator[Batch]:
-    """Group the writes into batches of SQL statements, and yield each batch.
+    """Group pending database writes (`receipts`) into batches of SQL statements, and yield each batch.
 
-    The caller must execute each batch and read its results before requesting the next. If all the writes are
-    step results, the faster `CheckpointBatch` is tried first. Any that it fails to save are passed to a
-    `MixedBatch`, which can tell why they failed.
+    The caller must execute each batch and read its results before requesting the next.
 
-    Pass `waits=True` for a single `Checkpoint` or `Change` in a transaction that is already open. The batch
-    then waits for locks instead of skipping the write, so that PostgreSQL can detect a deadlock.
+    A batch normally skips a write that needs a locked row. With `waits=True` it waits, so that PostgreSQL can
+    detect a deadlock. Use that for a single `Checkpoint` or `Change` in a transaction that is already open.
     """
+    # Try the faster CheckpointBatch first. What it fails to save goes to a MixedBatch, which can tell why.
     if all(type(receipt.write) is Checkpoint for receipt in receipts):
         batch = CheckpointBatch(receipts, witnesses)
         if batch.statements:
@@ -116,12 +115,13 @@ class Batch:
 class CheckpointBatch(Batch):
     """Saves the step results (checkpoints) of many runs with one SQL statement, faster than `MixedBatch`.
 
-    That statement also checks that a failover hasn't lost each run's previous checkpoint. If a run has other
-    earlier writes to check, the batch has no statements, and a `MixedBatch` must be used.
+    If the results can't be saved this way, `statements` is empty and the caller must use a `MixedBatch`.
     """
 
     def __init__(self, receipts: Sequence[Receipt], witnesses: Witnesses) -> None:
         super().__init__(receipts, witnesses)
+        # The statement can check that a run's previous step result has survived a failover, but it can't
+        # check any other earlier write.
         if are_single_steps(self._checked):
             previous = {fence: witness.step for fence, (witness,) in self._checked.items()}
             self._checkpoints = [(receipt, receipt.write) for receipt in receipts]

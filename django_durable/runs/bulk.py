@@ -27,9 +27,10 @@ class BatchResult(NamedTuple):
 def apply_to_batch(
     name: str, act: Callable[[list[str]], list[str]], ids: Sequence[str], using: str
 ) -> BatchResult:
-    """Call `act` with the run ids in one transaction. Return the ids it changed and those it failed for.
+    """Apply a command to runs by calling `act(ids)` in a transaction. Return the changed and the failed ids.
 
-    After an error, retry each half of the ids separately, until the runs that cause it are found.
+    After an error, retry each half of the ids separately, until the runs that cause it are found. `name` is
+    the command's name for the log.
     """
     result = BatchResult([], [])
     parts = [list(ids)] if ids else []

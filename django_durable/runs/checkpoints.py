@@ -87,7 +87,7 @@ class Checkpoint(NamedTuple):
 
     @property
     def size(self) -> int:
-        """The size of the payload in characters."""
+        """The length of the step's serialized result or error, in characters."""
         return len(self.output or "") + len(self.error or "")
 
 
@@ -207,15 +207,15 @@ class SeenFailures:
     def _find_causes(self, error: BaseException) -> list[SeenFailure]:
         """Return the step failures that led to `error`, by searching its chain of exceptions.
 
-        For each exception, search all its members if it is a group. If that finds nothing, search
-        `__cause__`, and failing that, `__context__`. The search doesn't continue past a step failure. It is
-        iterative, because groups may be nested beyond the recursion limit.
+        The members of an exception group take precedence over `__cause__`, and `__cause__` over
+        `__context__`. The search doesn't continue past a step failure.
         """
         found: list[SeenFailure] = []
         seen: set[int] = set()
         # Each error is paired with a count, and is skipped if more failures than that have been found when
         # it is reached.
         waiting: list[tuple[BaseException | None, float]] = [(error, math.inf)]
+        # Avoid recursion, because exception groups may be nested beyond the recursion limit.
         while waiting:
             each, enough = waiting.pop()
             if each is None or id(each) in seen or len(found) > enough:

@@ -219,7 +219,7 @@ def cancel_unfinished(ids: Sequence[str], error: str, using: str) -> list[str]:
 
 
 def list_follow_ups(run: WorkflowStatus) -> list[WorkflowStatus]:
-    """Return the undo and the failure handlers that were enqueued for a run, oldest first."""
+    """Return the runs that were enqueued to undo this run's steps or handle its failure, oldest first."""
     ids = run.headers.get(FOLLOW_UPS_HEADER)
     if not isinstance(ids, list):
         return []
@@ -283,7 +283,7 @@ def fork(
     app_version: str | None = None,
     using: str,
 ) -> Changes:
-    """Enqueue copies that keep the history before `from_step` and continue from there."""
+    """Enqueue copies of runs, which keep the history before step `from_step` and continue from there."""
     first = check_step("from_step", from_step)
     check_identifier("run id", new_id, optional=True)
     check_identifier("app version", app_version, optional=True)
@@ -341,7 +341,7 @@ def postpone(ids: Sequence[str], *, options: Options, using: str) -> Changes:
 
 
 def end_back_off(ids: Sequence[str], *, using: str) -> Changes:
-    """Make the next attempt of these runs, or of their failed steps, due now."""
+    """Skip the rest of the retry delay for these runs, so that the failed step or run is retried now."""
     changes = _update("retry_now", "update_start_time", ids, {"delay": timedelta(0), "run_at": None}, using)
     if changes.changed:
         notify_workers(using)
@@ -359,20 +359,19 @@ def edit(ids: Sequence[str], *, priority: int | None, attributes: str | None, us
 
 
 def read_origin(error: str | None) -> FailureOrigin | None:
-    """Return the `FailureOrigin` that is stored with a run's error, or None."""
+    """Return which steps caused a run's failure, as noted in its stored error, or None if unknown."""
     return None if error is None else FailureOrigin.read(read_metadata(error).get("origin"))
 
 
 def reset_failed_steps(
     origins: Origins, using: str, *, delay: timedelta | None = None, is_rewind: bool = False
 ) -> None:
-    """Delete these runs' failed steps from their histories, so that the steps are executed again.
+    """Delete the failed steps from the histories of runs, so that those steps are executed again.
 
     `origins` maps each run id to the steps to delete. None selects the steps that failed after the run's last
     successful step. The caller must have locked the runs.
 
-    If a step failed because a child run failed, that child is also retried, after `delay`. A warning is
-    logged if a successful step is deleted, unless `is_rewind` is True.
+    If a step failed because a child run failed, that child is also retried, after `delay`.
     """
     while origins:
         rows = [
@@ -381,6 +380,7 @@ def reset_failed_steps(
             for row in statements.fetch("delete_history", _build_params(part), using)
         ]
         for workflow_id, names in rows:
+            # Warn that successful steps will be repeated, unless a rewind has asked for that.
             if names is not None and not is_rewind:
                 extra = {"event": "dropped_steps", "workflow_id": workflow_id}
                 logger.warning(DROPPED_STEPS, workflow_id, ", ".join(dict.fromkeys(names)), extra=extra)

@@ -35,11 +35,12 @@ def sparing(spare: Spare) -> Iterator[None]:
 
 
 def cancel_runs_about(keys: Sequence[str], using: str, *, caller: str | None) -> None:
-    """Cancel the runs that are linked to these deleted rows.
+    """Cancel the runs that are linked to deleted rows. `keys` names the rows, as in "shop.order:7".
 
-    Runs in the database `using` are cancelled in the current transaction, and those in other databases after
-    it commits. `caller` is the run that deletes the rows. It isn't cancelled, and neither is any run in its
-    tree of parents and children, because those may be waiting for each other.
+    Runs in the database `using` are cancelled in the current transaction, and others after it commits.
+
+    If a run is deleting the rows, `caller` is its id. No run in its tree of parents and children is
+    cancelled, because they may be waiting for each other.
     """
     reason = f"{keys[0]} was deleted" if len(keys) == 1 else "a row that it is about was deleted"
     # The keys include those of parent rows, unless the delete keeps them.
@@ -59,8 +60,11 @@ def cancel_runs(
 ) -> None:
     """Cancel the runs that match `condition`, except for those that must be allowed to finish.
 
-    The exceptions are runs that undo steps or handle a failure, along with their descendants; runs in the
-    same parent-child tree as the run `caller`; and runs whose ids the function `spare` returns.
+    These runs are left alone:
+
+    * Runs that undo steps or handle a failure, and their descendants.
+    * The run that is making this call (`caller`), and the rest of its tree of parents and children.
+    * Runs whose ids the optional callback `spare` returns.
     """
     runs = WorkflowStatus.objects.using(using).filter(condition, status__in=sources("cancel"))
     seen: set[str] = set()

@@ -39,13 +39,13 @@ _ENCODER = json.JSONEncoder(sort_keys=True)
 
 @dataclass(slots=True)
 class Fingerprints:
-    """The contents of a step's `fingerprints` column: hashes of the arguments of the runs that it enqueued.
+    """Hashes of the arguments of the runs that a step enqueued, used to recognize a repeated enqueue.
 
-    The hashes are used to recognize an enqueue that is being repeated. If the caller is a workflow, `keys`
-    has one hash for the whole call. If it is a task, `keys` has one hash per run, in the same order as the
-    run ids in the step's output. Steps recorded by earlier releases have no hashes.
+    They are stored in the step's `fingerprints` column. Steps recorded by earlier releases have none.
     """
 
+    # A workflow stores one hash for the whole call. A task stores one hash per run, in the same order as the
+    # run ids in the step's output.
     keys: list[str] | None = None
     # Only for tasks: the runs that earlier attempts enqueued at this step, by key.
     earlier: dict[str, str] = field(default_factory=dict)
@@ -127,10 +127,10 @@ def rehash_with_secret(fingerprint: str, secret: Secret = None) -> str:
 
 
 def iter_with_rehashed(fingerprints: Iterable[str]) -> Iterator[str]:
-    """Yield each argument hash, and then the forms that it may have in an encrypted copy of its run.
+    """Yield each argument hash, followed by that hash rehashed with each of the project's secret keys.
 
-    When a fork encrypts a run's data, `rehash_with_secret()` is applied to the stored hashes. Trying every
-    known key lets the fork recognize the calls that the original run made.
+    When a run is forked and the copy is encrypted, its stored hashes are rehashed with a secret key. Trying
+    all these forms lets the copy recognize the calls that the original run made.
     """
     for fingerprint in fingerprints:
         yield fingerprint
@@ -138,10 +138,11 @@ def iter_with_rehashed(fingerprints: Iterable[str]) -> Iterator[str]:
 
 
 def _iter_equal_calls(texts: Sequence[str]) -> Iterator[list[Any]]:
-    """Yield the parsed JSON `texts` as a list, and then variants that encode model instances differently.
+    """Yield each form in which the same arguments may have been encoded when an earlier hash was computed.
 
-    For example, a variant may use a model's former label or the alias of a replica. This lets a call match a
-    hash that was computed from such an encoding.
+    `texts` holds the arguments as JSON, and each form is a list of the parsed values. The first keeps model
+    instances as they are. The others refer to them differently, for example by a model's former label or the
+    alias of a replica.
     """
     spellings: dict[Spelling, Spelling] = {}
 

@@ -71,10 +71,10 @@ class ContextHook(Protocol):
         """Return a plain JSON value to store with the run, or None. This is called at enqueue."""
 
     def restored(self, value: Any) -> AbstractContextManager[Any]:
-        """Return a context manager that restores the captured value.
+        """Return a context manager that restores the value that `capture()` returned.
 
-        It is entered around each execution of the workflow function, and around an isolated step in the
-        step's own process.
+        It is entered each time the workflow function is called or replayed. For an isolated step, it is also
+        entered in the step's own process.
         """
 
 
@@ -173,7 +173,7 @@ def merge_headers(*parts: Mapping[str, Any]) -> dict[str, Any]:
 
 
 def read_row_keys(headers: str | Mapping[str, Any]) -> tuple[RowKey, ...]:
-    """Return the keys of the rows that a run is linked to with `about=`, given its headers."""
+    """Return the rows that a run is linked to with `about=`, as keys such as "shop.order:7"."""
     if ABOUT_HEADER not in headers:
         return ()
     given = json.loads(headers) if isinstance(headers, str) else headers
@@ -208,17 +208,20 @@ def build_restart_headers(run: Run, args: tuple[Any, ...], kwargs: dict[str, Any
 def build_follow_up(header: str, name: str, **columns: Any) -> dict[str, Any]:
     """Build the headers that make the database enqueue the workflow `name` if a run ends unsuccessfully.
 
-    That workflow either undoes the run's steps or is its `on_failure` handler, depending on the key `header`.
-    `columns` are column values for the new run, such as its queue.
+    `header` is the header to set: one is for the workflow that undoes the run's steps, and another is for its
+    `on_failure` handler. `columns` are column values for the new run, such as its queue.
     """
-    # A follow-up gets its argument from its own headers. Its input only selects the project's serializer.
+    # The new run gets its argument from its own headers. Its input only selects the project's serializer.
     empty = {"input": serializer.encode_call((), {}), "serialization": serializer.own().tag}
     given = {column: value for column, value in columns.items() if value}
     return {header: {"name": name, **empty, **given}, FORMAT_HEADER: FOLLOW_UP_FORMAT}
 
 
 def build_handler_headers(handler: WorkflowDeclaration | None, queue: str | None) -> dict[str, Any]:
-    """Build the headers that give a run in `queue` its failure handler, if it has one."""
+    """Build the headers that name `handler` as the `on_failure` workflow of a run in `queue`.
+
+    Return an empty dict if `handler` is None.
+    """
     if handler is None:
         return {}
     options = handler.options
@@ -246,7 +249,7 @@ def restored(headers: str | dict[str, Any], workflow_id: str) -> AbstractContext
     """Return a context manager that activates the language, time zone and hook values in a run's headers."""
     has_defaults = _has_defaults.get()
     if has_defaults:
-        # The body may change the defaults and then be executed again in this context.
+        # The workflow function may change the defaults and then be executed again in this context.
         _has_defaults.set(False)
         may_have_locale = LANGUAGE_HEADER in headers or TIMEZONE_HEADER in headers
         if not (may_have_locale or settings().context or tenants.is_installed()):
@@ -261,7 +264,7 @@ def _overridden(given: dict[str, Any], workflow_id: str, *, has_defaults: bool) 
         if not has_defaults or LANGUAGE_HEADER in given:
             stack.enter_context(translation.override(_load_language(given.get(LANGUAGE_HEADER))))
         if not has_defaults or TIMEZONE_HEADER in given:
-            # None selects the default zone. The override also undoes any zone that the body activates.
+            # None selects the default zone. The override also undoes any zone that the workflow activates.
             stack.enter_context(timezone.override(_load_zone(given.get(TIMEZONE_HEADER), workflow_id)))
         paths = settings().context
         if tenants.is_installed():

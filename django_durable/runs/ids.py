@@ -88,10 +88,11 @@ def build_child_id(parent: tuple[str, int], index: ChildIndex = None, *, counter
 def find_free_ids(
     parent: tuple[str, int], indexes: Sequence[ChildIndex], using: str, counter: int = 1
 ) -> list[str]:
-    """Return unused run ids for the children that one step starts, one for each item of `indexes`.
+    """Return unused run ids for the child runs that one step starts.
 
-    Each id contains `counter`. If any id is taken, for example by a child from before a retry, the
-    counter is increased until all the ids are free.
+    `parent` is (parent id, step number), and `indexes` has each child's position within the step. `counter`
+    is a number in the ids, which is increased until none of them is taken, for example by a child from before
+    a retry.
     """
     while True:
         ids = [build_child_id(parent, index, counter=counter) for index in indexes]
@@ -101,10 +102,10 @@ def find_free_ids(
 
 
 def _find_free_counter(parent: tuple[str, int], first: ChildIndex, counter: int, using: str) -> int:
-    """Return the lowest value above `counter` for which `build_child_id()` gives an unused run id.
+    """Return the lowest counter above `counter` that gives a step's first child run an unused id.
 
-    The counter distinguishes repeated uses of a step number. Only the id of the step's first child, whose
-    index is `first`, is checked.
+    A child's id includes a counter, so that a repeated step can start new children. `parent` is (parent id,
+    step number), and `first` is the index of the first child.
     """
     for start in count(counter + 1, COUNTERS_PER_QUERY):
         ids = {

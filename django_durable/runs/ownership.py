@@ -54,9 +54,9 @@ class Witnesses:
         self._lock = threading.Lock()
 
     def find(self, fences: Iterable[Fence]) -> dict[Fence, tuple[Witness, ...]]:
-        """Return {fence: remembered commits} for each of the `fences` that has any.
+        """Return the commits that are remembered for these runs, as {(run id, claim token): commits}.
 
-        A fence is the run id and claim token that identify one execution of a run.
+        Runs without any are left out.
         """
         known = self._witnesses
         return {fence: found for fence in fences if (found := known.get(fence))} if known else {}
@@ -74,10 +74,11 @@ class Witnesses:
     def add_write(self, fence: Fence, server: int, xid: int) -> None:
         """Remember a commit that stored no step result, so that its loss in a failover can be detected.
 
-        `server` is the database server's start time, and `xid` is the transaction id. For each execution and
-        value of `server`, only the latest such commit is remembered.
+        `fence` identifies the run and this worker's claim on it. `server` is the database server's start
+        time, and `xid` is the transaction id.
         """
         with self._lock:
+            # Keep only the latest commit for each start time of the server.
             kept = [witness for witness in self._witnesses.get(fence, ()) if witness.server != server]
             self._witnesses[fence] = (*kept, Witness(time.monotonic(), None, server, xid))
 
@@ -87,9 +88,10 @@ class Witnesses:
 
 
 def are_single_steps(expected: Mapping[Fence, Sequence[Witness]]) -> bool:
-    """Return whether each run in `expected` has exactly one remembered commit, which stored a step result.
+    """Return whether each run has just one commit to verify, and that commit saved a step result.
 
-    If so, checking that this step's row still exists is enough to show that no failover has lost a write.
+    `expected` lists each run's recent commits, which a database failover could have lost. A step result is
+    simple to verify, because it is enough that its row still exists.
     """
     return all(len(witnesses) == 1 and witnesses[0].step is not None for witnesses in expected.values())
 
@@ -113,7 +115,7 @@ def build_check_params(expected: Mapping[Fence, Sequence[Witness]], *, with_ages
 
 
 def still_owned(fences: Set[Fence], using: str) -> Set[Fence]:
-    """Return the fences (run id and claim token) that are still valid. This takes no lock."""
+    """Given (run id, claim token) pairs, return those whose claim is still valid. This takes no lock."""
     if not fences:
         return set()
     ids = [fence.workflow_id for fence in fences]

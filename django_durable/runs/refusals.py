@@ -41,7 +41,7 @@ class RunFacts(NamedTuple):
 
     @property
     def is_undone(self) -> bool:
-        """Whether an undo has been enqueued for the run, regardless of the undo's status."""
+        """Whether a run has been enqueued to undo this run's steps, even if it hasn't succeeded."""
         return self.has_undo and self.status in (Status.ERROR, Status.CANCELLED)
 
     @property
@@ -50,7 +50,7 @@ class RunFacts(NamedTuple):
 
     @property
     def has_failed_undo(self) -> bool:
-        """Whether the run's undo has failed, was cancelled or is quarantined."""
+        """Whether the run that undoes this run's steps has failed, was cancelled or is quarantined."""
         return self.undo_status in FINAL - {Status.SUCCESS}
 
 
@@ -73,7 +73,10 @@ Refusal = Status | RefusalCause
 
 
 class Wording(NamedTuple):
-    """The translatable texts for a refusal. `label` is shown after a count, as in "3 deleted"."""
+    """The translatable texts that say why a command, such as cancel or retry, was refused for a run.
+
+    `label` is the short form that follows a count, as in "3 deleted".
+    """
 
     label: str
     reason: str
@@ -128,7 +131,7 @@ WORDINGS = {
 
 
 def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None:
-    """Return why `verb` may not be applied to the run, or None if it may.
+    """Return why the command `verb`, such as "cancel", may not be applied to the run, or None if it may.
 
     `from_step` is the first step that a fork or a rewind would repeat.
     """
@@ -155,14 +158,17 @@ def find_refusal(verb: str, run: RunFacts, from_step: int = 1) -> Refusal | None
 
 
 def read_facts(ids: Sequence[str], using: str, *, starts_over: bool = False) -> Iterator[RunFacts]:
-    """Yield the facts about each of these runs, skipping those that don't exist."""
+    """For each of these runs that exists, yield the facts that decide which commands it allows.
+
+    With `starts_over=True`, also load the fields that are needed to fork, rewind or restart a run.
+    """
     if storable := list(filter(statements.is_storable, ids)):
         params = {"ids": statements.text_array(storable), "starts_over": starts_over, "selection": SELECTION}
         yield from map(RunFacts._make, statements.fetch("select_run_facts", params, using))
 
 
 def find_refusals(verb: str, ids: Sequence[str], using: str, from_step: int = 1) -> dict[str, Refusal | None]:
-    """Map each existing run's id to the reason for refusing `verb`, or to None if it is allowed."""
+    """Map each existing run's id to why a command (`verb`, such as "cancel") is refused, or to None."""
     runs = read_facts(ids, using, starts_over=verb in STARTING_OVER)
     return {run.id: find_refusal(verb, run, from_step) for run in runs}
 

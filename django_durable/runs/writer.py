@@ -43,7 +43,7 @@ class Writer:
         self.blocked: set[Fence] = set()  # executions whose writes are set aside because a row stays locked
 
     def submit(self, *receipts: Receipt) -> None:
-        """Send the writes in order, and store each one's result or error in its receipt."""
+        """Send writes to the database in order. Each `Receipt` holds a write and receives its result."""
         for rows in batch_slices([receipt.write.size for receipt in receipts]):
             left = receipts[rows]
             attempts = 0
@@ -61,10 +61,10 @@ class Writer:
                 attempts += 1
 
     def end(self, ending: Ending, then: Callable[[bool], None]) -> None:
-        """Store how a run's execution ended, after its other writes, and then call the callback `then`.
+        """Save a run's outcome, such as its result or the start of a wait, after the run's other writes.
 
-        The callback receives True if the outcome was stored, and False if the execution no longer owned its
-        run.
+        Afterwards, call `then(True)` if the outcome was saved, or `then(False)` if this worker no longer
+        owned the run.
         """
         receipt = Receipt(ending)
         if isinstance(ending.outcome, NoLongerOwned):
@@ -128,7 +128,7 @@ class Writer:
             self.end(Ending(receipt.fence, NoLongerOwned()), then)
 
     def _write(self, receipts: Sequence[Receipt], send: Send | None = None) -> None:
-        """Make one attempt to commit these writes. If a write needs a locked row, its receipt stays pending.
+        """Make one attempt to commit these writes. A write that needs a locked row stays pending.
 
         Raise Refused if a receiver of the `transition` signal rejects a status change.
         """

@@ -84,16 +84,16 @@ class Change(NamedTuple):
 class Ending(NamedTuple):
     """A request to save the outcome of executing a run, such as a result, an error or the start of a wait.
 
-    A wait suspends the run, unless the wait is already over. If `is_optional` is True, the suspension is also
-    skipped when it needs a locked row. In both cases, the write's result is False.
-
-    `step` is the number of the call that is waiting. If that call already has a stored result, the wait is
-    over. This happens if an earlier try received the awaited message, but the database's response was lost.
+    Saving a wait suspends the run. If the wait is already over, the run isn't suspended, and the write
+    returns False.
     """
 
     fence: Fence
     outcome: Outcome | Released
+    # Whether to skip the suspension, and return False, if it needs a locked row.
     is_optional: bool = False
+    # The number of the call that is waiting. If that call already has a stored result, the wait is over. This
+    # happens if an earlier try received the awaited message, but the database's response was lost.
     step: int | None = None
 
     @property
@@ -108,7 +108,8 @@ Write = Checkpoint | Children | Change | Ending
 class Receipt:
     """A future for a database write. Any thread can wait for its result, which is stored in `answer`.
 
-    For a `Checkpoint` or `Children`, the result is False if an earlier try had already committed the write.
+    For a write that saves a step result or inserts child runs, False means that an earlier try had already
+    committed it.
     """
 
     __slots__ = (
@@ -128,7 +129,7 @@ class Receipt:
         self.write = write
         self.fence = write.fence
         self.is_awaited = is_awaited  # whether the caller does nothing else until it has the answer
-        self.is_last = is_last or type(write) is Ending  # whether no later call of the body will wait for it
+        self.is_last = is_last or type(write) is Ending  # whether no later call of the run will wait for it
         self.is_blocked = False  # whether a row that it needs has stayed locked
         self.is_done = False
         self.answer: Any = None

@@ -344,10 +344,10 @@ def get_limits(task: AnyTask, backend: BaseTaskBackend | None = None) -> Limits 
 
 
 def get_isolation_changes(task: AnyTask) -> dict[str, Any]:
-    """Return {option: JSON value} for `isolated` and the time and memory limits, if `using()` changed them.
+    """Return the task's `isolated` option and time and memory limits, where `using()` has overridden them.
 
-    Only changed values are stored with a run. The others come from the worker's code, so that a task that
-    exceeded a limit can be retried after the limit was raised.
+    The result, {option: JSON value}, is stored with the run. The other values are read from the worker's
+    code, so that a task that exceeded a limit can be retried after the limit was raised.
     """
     declared = find_loaded(task.func.__module__, task.func.__qualname__)
     if (
@@ -432,7 +432,10 @@ def bind_call(task: AnyTask, args: Iterable[Any], kwargs: Mapping[str, Any]) -> 
 
 
 def fill_key(template: str, task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> str:
-    """Fill a key template from a call's arguments. Raise TypeError if they do not match the function."""
+    """Fill in a template such as "account:{account_id}" with the arguments of a task call.
+
+    Raise TypeError if the task's function doesn't accept the arguments.
+    """
     bound = bind_call(task, args, kwargs)
     bound.apply_defaults()
     return template.format_map(bound.arguments)

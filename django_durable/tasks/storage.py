@@ -80,9 +80,11 @@ def begin_enqueue(
 ) -> Operation:
     """Return an `Operation` that enqueues the task and produces its TaskResult.
 
-    In a workflow function, the enqueue is recorded as a step, so a replay doesn't repeat it. Anywhere else,
-    including in another task, it isn't recorded. `ids` and `hashes` are the deduplication ids and argument
-    hashes by which a duplicate of a unique task is detected.
+    In a workflow function, the enqueue is recorded as a step, so a replay doesn't repeat it. It isn't
+    recorded anywhere else, even in another task.
+
+    For a task with `unique`, `ids` and `hashes` are the deduplication ids and argument hashes that a
+    duplicate may have.
     """
     context = current()
     if context is None or find_task(context.run.name) is not None:
@@ -131,10 +133,10 @@ def _build_call_headers(backend: BaseTaskBackend, task: AnyTask, call: TaskCall)
 def _identify(
     task: AnyTask, options: Options, headers: dict[str, Any], ids: list[str], hashes: list[str]
 ) -> Options:
-    """Return `options` with the deduplication id of a `unique` task, and add its argument hash to `headers`.
+    """Mark the new run of a task with `unique`, so that duplicates are detected. Return the updated options.
 
-    `ids` and `hashes` list the possible values. If an unfinished run already has one of them, that value is
-    used, so that the insert detects the duplicate.
+    A deduplication id from `ids` is set in the options, and an argument hash from `hashes` is added to
+    `headers`. Values that an unfinished run already has are preferred.
     """
     deduplication_id, call_hash = find_call_in_use(task.queue_name, ids, hashes)
     if call_hash is not None:

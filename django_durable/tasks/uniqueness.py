@@ -25,13 +25,14 @@ from django_durable.tasks.declaration import bind_call, get_run_name
 
 
 def list_deduplication_ids(task: AnyTask, *call: Any) -> list[str]:
-    """Return the current deduplication id of a task call, and then the older ids that a duplicate may have.
+    """Return the deduplication ids that a task call may be stored under, starting with the current one.
 
-    An id is the JSON of the task's name and `call`. It is hashed if it is too long or could reveal arguments
-    that the project's serializer may encrypt.
+    `call` is what makes the call unique: its args and kwargs, or the string from the `unique` option. An id
+    is the JSON of the task's name and `call`.
     """
     ids, texts = _describe_call(task, call, ensure_ascii=False)
     for text in texts:
+        # Hash the JSON if it is too long, or could reveal arguments that the serializer may encrypt.
         readable = [text] if len(text.encode()) <= MAX_BYTES else []
         hashed = [hash_text(text, None)] if must_hide_arguments() or not readable else []
         ids += hashed + readable if covers_errors() else readable + hashed
@@ -43,9 +44,10 @@ def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> 
 
     The first is the current hash. The rest match runs that were stored under older settings or releases.
 
-    The hash is the same whether an argument is positional, a keyword or left at its default. This isn't true
-    of the deduplication id, which has to keep the format that earlier releases stored.
+    Equivalent calls, such as `f(1)` and `f(x=1)`, have the same hash.
     """
+    # Name every argument, and drop those that equal their default. Deduplication ids can't be normalized like
+    # this, because they must match the ids that earlier releases stored.
     signature = get_signature(task.func)
     call: object
     try:
@@ -62,20 +64,19 @@ def list_call_hashes(task: AnyTask, args: list[Any], kwargs: dict[str, Any]) -> 
 
 
 def _describe_call(task: AnyTask, call: Sequence[Any], *, ensure_ascii: bool) -> tuple[list[str], list[str]]:
-    """Encode a task's name and arguments for duplicate detection. Return (HMACs, JSON strings).
+    """Return two lists of strings that identify a task call: (HMACs, JSON texts).
 
-    If the arguments are plain JSON, there is a single JSON string. If the project also has a custom
-    serializer, which may encrypt arguments, there is an HMAC of that string for each secret key.
-
-    If the arguments aren't plain JSON, they are replaced by their hash. There is then one JSON string for
-    each hash that the call may have been stored with, and there are no HMACs.
+    Each JSON text encodes the task's name and its arguments (`call`). The HMACs identify the call without
+    revealing the arguments, and are omitted when they aren't needed.
     """
     name = get_run_name(task)
     try:
         text = _dump([name, *call], ensure_ascii=ensure_ascii)
     except TypeError:  # The arguments aren't JSON. iter_fingerprints() applies a secret key if needed.
+        # Replace them with their hash, and return a text for each hash that the call may be stored under.
         fingerprints = iter_fingerprints(name, None, dump_call((tuple(call), {})))
         return [], [_dump([name, each], ensure_ascii=ensure_ascii) for each in fingerprints]
+    # A custom serializer may encrypt the arguments. In that case, add an HMAC for each secret key.
     secrets = [each for each in iter_secrets() if each] if must_hide_arguments() else []
     return [hash_text(text, secret) for secret in secrets], [text]
 

@@ -87,8 +87,8 @@ def executing(attempt: Attempt) -> Iterator[Attempt]:
 def describe_retry(reason: BaseException, message: Message, delay: float | None = None) -> AttemptRecord:
     """Return the dict that is stored as the step's result when an attempt of a Celery task ends in a retry.
 
-    `message` is the Celery message of the next attempt. The retry is due after `delay` seconds or, without a
-    delay, at the message's `eta` or at once.
+    `reason` is the exception that caused the retry, and `message` is the Celery message of the next attempt.
+    The retry is due after `delay` seconds. That defaults to the time left until the message's `eta`, if any.
     """
     eta = message.get_time("eta") if delay is None else None
     cause = getattr(reason, "exc", None)

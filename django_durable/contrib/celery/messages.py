@@ -93,7 +93,10 @@ class Message:
         return is_same and self.headers["retries"] > other.headers["retries"]
 
     def find_descriptions(self) -> dict[str, str]:
-        """Return a dict of the `argsrepr` and `kwargsrepr` headers that the sender may have customized."""
+        """Return the `argsrepr` and `kwargsrepr` headers as a dict, omitting any that have the default value.
+
+        Celery displays these strings in place of the task's arguments.
+        """
         headers = self.envelope["headers"]
         return {
             name: headers[name]
@@ -109,7 +112,10 @@ class Message:
             self.args, self.kwargs = map(self.envelope["headers"].get, DESCRIPTIONS.values())
 
     def build_request(self) -> dict[str, Any]:
-        """Decode the message for Celery's tracer. Raise an error unless `accept_content` allows its type."""
+        """Decode the message into the dict from which Celery builds `task.request`.
+
+        Raise an error if Celery's `accept_content` setting doesn't allow the message's content type.
+        """
         envelope, properties = self.envelope, self.envelope["properties"]
         if envelope["body"] is None:
             body = json.dumps([self.args, self.kwargs, envelope["canvas"]]).encode()

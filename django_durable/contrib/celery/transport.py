@@ -29,7 +29,10 @@ class Transport(virtual.Transport):  # type: ignore[misc]
         super().__init__(client, **kwargs)
 
     def drain_events(self, connection: Any, timeout: float | None = None) -> None:
-        """Deliver a reply to a remote command. All replies are ready, so there is nothing to wait for."""
+        """Deliver the next reply to a Celery remote command, such as `inspect active`.
+
+        `timeout` is ignored, because all the replies were computed when the command was sent.
+        """
         super().drain_events(connection, timeout=0)
 
 

@@ -1,1 +1,1 @@
-"""Executes each task as a run, with a step for each attempt."""
+"""Executes each Celery task as a run, with a step for each attempt."""

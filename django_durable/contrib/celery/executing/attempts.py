@@ -121,10 +121,10 @@ def _walk_options(value: Any) -> Iterator[Any]:
 
 
 def _check_may_start(attempt: Attempt) -> None:
-    """Raise Cancel if the task is revoked or has expired.
+    """Raise Cancel if the Celery task is revoked or has expired.
 
-    Also set `attempt.missing_key` if the result backend has no row for the task yet. That saves a query when
-    the result is stored.
+    If the result backend has no row for the task yet, note that in `attempt.missing_key`, which saves a query
+    when the result is stored.
     """
     message, backend = attempt.message, attempt.task.backend
     note = revocations.PREFIX + message.id
@@ -156,9 +156,10 @@ def _set_up_tracing(app: Any) -> None:
 
 
 def _conclude(attempt: Attempt, request: dict[str, Any], state: str, value: Any) -> AttemptRecord:
-    """Turn the state that Celery's tracer returned, such as SUCCESS or REJECTED, into the attempt's record.
+    """Return the dict to store as the outcome of a Celery task's attempt, or raise the error if it failed.
 
-    Return that record, or raise the task's error if it has failed.
+    `state` is the state that Celery reported, such as SUCCESS or REJECTED. `value` is the task's return value
+    or exception.
     """
     if isinstance(attempt.outcome, BaseException):
         raise attempt.outcome

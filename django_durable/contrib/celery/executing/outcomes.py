@@ -50,9 +50,10 @@ def commit(
     result: dict[str, Any] | None = None,
     writes: list[Callable[[], object]] | None = None,
 ) -> None:
-    """Record the attempt's outcome as the result or error of its step.
+    """Save the outcome of a Celery task's attempt in the run's history, as a step's result or error.
 
-    The same transaction stores `result`, a row for the result backend, and calls the functions in `writes`.
+    `result` is a row for Celery's result backend. `writes` are functions that make further changes, such as
+    enqueuing the next task of a chain. Everything commits in one transaction.
     """
     context = integration.get_run_context()
     seconds = time.monotonic() - attempt.started
@@ -76,10 +77,10 @@ def commit(
 
 
 def rewrite_if_uncommitted(attempt: Attempt) -> None:
-    """Write the attempt's outcome again if it was first written in a transaction that the task left open.
+    """Roll back a transaction that a Celery task left open, and save the outcome that was written in it.
 
-    That transaction is rolled back here, unless one of the task's hooks has committed it. The second write
-    includes the task's result and the tasks that follow it. The hooks aren't called again.
+    This stores the task's result and enqueues its successors again, but doesn't call its hooks again. Nothing
+    is duplicated if one of those hooks has committed the transaction.
     """
     if attempt.uncommitted is not None:
         integration.call_package_code(integration.reset_connections)
@@ -131,9 +132,9 @@ def note_unreported(attempt: Attempt) -> None:
 
 
 def find_unreported(run_id: str) -> str | None:
-    """Return the idempotency key of the run's failed attempt if Celery has yet to handle that failure.
+    """Look for a failure of this run that Celery hasn't stored or sent errbacks for yet.
 
-    Return None otherwise. Celery handles a failure by storing it in the result backend and sending errbacks.
+    Return the idempotency key of the attempt that failed, or None if there is no such failure.
     """
     return next((value.decode() for value in Result.read([UNREPORTED + run_id]).values()), None)
 

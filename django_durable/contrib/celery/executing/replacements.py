@@ -24,16 +24,14 @@ Hook = Callable[[Any, Any], Any]
 
 
 def prepare_task(task: Any, **_: Any) -> None:
-    """Wrap the task's `on_replace()` so that its replacement is sent only once.
-
-    Calling this again is harmless, because Celery's `add_around()` discards the earlier wrapper.
-    """
+    """Wrap a Celery task's `on_replace()`, so that `Task.replace()` enqueues the new tasks only once."""
     if current_attempt.get() is not None:
+        # It's safe to repeat this, because add_around() discards the earlier wrapper.
         task.add_around("on_replace", _send_once)
 
 
 def _send_once(on_replace: Hook) -> Hook:
-    """Return a wrapper for `on_replace` that collects the messages it sends and enqueues them together."""
+    """Wrap Celery's `Task.on_replace()`, so that the tasks it sends are enqueued in a single transaction."""
 
     def replace(task: Any, signature: Any) -> Any:
         attempt = current_attempt.get()
@@ -60,7 +58,8 @@ def _send_once(on_replace: Hook) -> Hook:
 def _enqueue(messages: list[Message], sender: str) -> None:
     """Enqueue the tasks that `Task.replace()` sent, unless they are already enqueued.
 
-    `sender` identifies the attempt that called `replace()`, even if that attempt is repeated after a crash.
+    Each new run is tagged with `sender`, an id for the `replace()` call. A call that is repeated after a
+    crash has the same id, so it finds the tagged runs and does nothing.
     """
     if not messages:
         return

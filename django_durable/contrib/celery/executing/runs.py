@@ -132,8 +132,7 @@ def enqueue(message: Message, sender: str | None, insert: Callable[..., object] 
 def _convert_times(message: Message) -> list[datetime | None]:
     """Return the message's `eta` and `expires`, adjusted if Python's clock differs from the database's.
 
-    Celery computes them from Python's clock, which may be wrong, or frozen by a test. Once the two clocks are
-    known to agree, the database's time isn't queried again unless Python's clock jumps.
+    Celery computes them from Python's clock, which may be wrong, or frozen by a test.
     """
     times = [message.get_time("eta"), message.get_time("expires")]
     if not any(times):
@@ -141,6 +140,7 @@ def _convert_times(message: Message) -> list[datetime | None]:
     using = get_database(message.queue)
     asked_at = time.time()
     clock_origin = asked_at - os.times().elapsed  # Unlike monotonic(), tests don't freeze that clock.
+    # Once the two clocks are known to agree, query the database's time again only if Python's clock jumps.
     if abs(clock_origin - _verified_origins.get(using, math.inf)) <= CLOCK_TOLERANCE:
         return times
     database_time = integration.clock.read(using)

@@ -171,12 +171,13 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         return wait.iterate(_read_on_thread(results) if is_hidden else results)
 
     def _prepare_wait(self, task_ids: Iterable[str], timeout: float | None) -> bool:
-        """Check that the caller may wait for these tasks. Return whether it must poll on another connection.
+        """Raise TimeoutInTransaction if waiting for these tasks inside the caller's transaction could hang.
 
-        Another connection is needed if the caller's transaction can't see new commits (REPEATABLE READ).
+        That is the case if a task is unfinished, and either there is no timeout or this transaction enqueued
+        it.
 
-        Inside a transaction, a wait for an unfinished task could hang. Raise TimeoutInTransaction if such a
-        wait has no timeout, or if that same transaction enqueued the task.
+        Otherwise, return whether the results must be polled on another connection, because the transaction's
+        isolation level hides new commits.
         """
         if not has_atomic_block():
             return False
@@ -194,7 +195,7 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
         keep_trying(get_rows(Chord).filter(id=group_id, arrived=F("size") + F("added")).delete)
         # A lazy header is a subclass of list, and must not be consumed here.
         if type(members) in (list, tuple) and any(isinstance(each, GroupResult) for each in members):
-            self.app.GroupResult(group_id, members).save(backend=self)  # The body needs the nested results.
+            self.app.GroupResult(group_id, members).save(backend=self)  # The callback needs nested results.
 
     @allow_on_event_loop
     def set_chord_size(self, group_id: str, chord_size: int) -> None:
@@ -232,10 +233,10 @@ class Backend(KeyValueStoreBackend):  # type: ignore[misc]
                 get_rows(Chord).filter(id=request.group).update(is_sent=is_sent, expires_at=expires_at)
 
     def _send_body(self, chord_id: str, body: Any, reports_failure: bool) -> bool:
-        """Enqueue a chord's callback with the results of its header tasks, and return True.
+        """Enqueue a chord's callback (`body`) with its header tasks' results. Return whether it was sent.
 
-        Return False if a header task has failed or the callback can't be sent, and mark the callback as
-        failed. If `reports_failure` is false, a failed header task leaves the callback's state unchanged.
+        If a header task has failed or the callback can't be sent, mark the callback as failed. With
+        `reports_failure=False`, a failed header task leaves the callback's state unchanged.
         """
         members = get_rows(ChordMember).filter(chord=chord_id)
         try:

@@ -95,9 +95,10 @@ class ResultWait:
             self._close_connections()
 
     def pause(self) -> None:
-        """Call `lend_slot()`, and sleep until the next poll. Raise an error if the timeout has passed.
+        """Sleep until the next poll for a Celery result, or raise an error if the timeout has passed.
 
-        This replaces Celery's fixed polling interval with one that grows during the wait.
+        Unlike Celery's fixed polling interval, the sleep grows longer during the wait. Meanwhile, other runs
+        may use the waiting task's worker slot.
         """
         self.lend_slot()
         if not self.seconds_left:
@@ -144,7 +145,10 @@ class OtherBackend(Proxy):  # type: ignore[misc]
 
 
 def adapt_results(app: Any) -> None:
-    """Replace the app's `AsyncResult` and `GroupResult` with subclasses that wait through `OtherBackend`."""
+    """Make a task free its worker slot while it waits for a result from another backend, such as Redis.
+
+    This replaces the Celery app's `AsyncResult` and `GroupResult` with subclasses that use `OtherBackend`.
+    """
 
     class AsyncResult(app.AsyncResult):  # type: ignore[misc]
         backend: Any
