@@ -104,7 +104,7 @@ def test_asyncio_wait_for_is_detected_whether_or_not_it_starts_a_task():
     assert asyncio.run(main()) == (([], [True, False]) if sys.version_info < (3, 12) else (["work"], [False]))
 
 
-def test_walk_awaits_lists_a_tasks_coroutines_and_holds_timer_marks_those_with_a_timer():
+def test_walk_awaits_and_holds_timer_find_the_coroutines_of_a_task_that_have_a_pending_timer():
     async def limited(event):
         async with asyncio.timeout(60):
             await event.wait()
@@ -147,7 +147,7 @@ def test_sync_to_async_uses_the_executor_given_to_set_sync_executor():
         assert asyncio.run(main(executor)) == "chosen_0"
 
 
-def test_the_parent_thread_of_async_to_sync_can_be_replaced_for_a_block():
+def test_replace_parent_executor_temporarily_changes_the_thread_that_runs_sync_code():
     async def main(executor):
         assert compat.get_parent_executor() is not None
         assert compat.is_temporary_loop(asyncio.get_running_loop())
@@ -273,7 +273,7 @@ def test_get_default_sync_executor_returns_the_executor_that_sync_to_async_uses_
     assert asyncio.run(get_thread_name()) == thread.name
 
 
-def test_async_to_sync_can_be_given_a_loop_for_a_block():
+def test_awaiting_on_temporarily_makes_async_to_sync_use_the_given_event_loop():
     async def get_loop():
         return asyncio.get_running_loop()
 

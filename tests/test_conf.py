@@ -12,7 +12,7 @@ from django_durable.conf import FINAL_STATUSES, KEYS, Settings
 from django_durable.conf import settings as durable
 
 
-def test_the_setting_is_cached_until_it_changes(settings):
+def test_the_durable_setting_is_cached_until_it_changes(settings):
     settings.DURABLE = {"LEASE": 60}
     assert durable().lease == 60
     assert durable() is durable()
@@ -72,7 +72,7 @@ def test_several_invalid_values_are_reported_one_at_a_time():
         Settings(cursors="sometimes")
 
 
-def test_retention_accepts_the_names_that_the_admin_shows(settings):
+def test_the_retention_setting_accepts_the_status_labels_that_the_admin_shows(settings):
     settings.DURABLE = {"RETENTION": {"succeeded": 1, "Failed": 2, "CANCELLED": 3, "quarantined": None}}
     expected = {"SUCCESS": 1, "ERROR": 2, "CANCELLED": 3, "MAX_RECOVERY_ATTEMPTS_EXCEEDED": None}
     assert durable().retention == expected

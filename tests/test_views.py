@@ -148,7 +148,7 @@ def test_the_health_checks_max_age_accepts_seconds_and_rejects_a_string(load):
         problems(max_age="1m")
 
 
-def test_a_run_that_waits_too_long_or_without_a_worker_is_not_healthy(load):
+def test_the_health_check_reports_runs_that_are_queued_too_long_or_have_no_worker(load):
     ExecutorFactory(excluded_queues=["mail"])
     Queue.objects.set("mail")
     load.enqueue(0)
@@ -193,7 +193,7 @@ def test_the_metrics_view_accepts_the_token_and_refuses_an_anonymous_user():
 
 
 @pytest.mark.django_db(transaction=True)
-def test_a_stream_is_not_compressed_and_holds_no_connection_between_reads(load, monkeypatch):
+def test_the_event_stream_is_not_gzipped_and_closes_its_database_connection_between_events(load, monkeypatch):
     monkeypatch.setattr("django_durable.views.PAUSE", 0)
     run = load.enqueue(0.25)
     view = GZipMiddleware(partial(RunView.as_view(may_see=anyone), run_id=run.id))

@@ -209,7 +209,7 @@ def test_a_query_in_a_workflow_sees_the_child_that_it_has_just_started(bench):
     assert control.handle("w").result() == "w"
 
 
-def test_receiving_or_suspending_is_one_round_trip(bench, django_assert_num_queries):
+def test_recv_checks_for_a_message_and_suspends_the_run_in_one_query(bench, django_assert_num_queries):
     future = bench.start(lambda: recv(), writes=2)
     with django_assert_num_queries(1):
         bench.writer.tick()
@@ -230,7 +230,7 @@ def test_starting_a_child_and_suspending_for_its_result_is_one_round_trip(bench,
 
 
 @pytest.mark.parametrize("order", [("w", "sender"), ("sender", "w")], ids=" ".join)
-def test_a_message_is_received_if_the_send_and_the_recipients_suspend_are_written_in_one_batch(bench, order):
+def test_a_message_is_received_if_it_is_written_together_with_the_recipients_suspension(bench, order):
     runs = {"w": bench.claim(lambda: recv()), "sender": bench.claim(lambda: send("w", "hello"), "sender")}
     for run_id in order:
         bench.execute(runs[run_id], writes=2 if run_id == "w" else 1)
@@ -330,7 +330,9 @@ def test_a_run_is_not_suspended_while_a_message_to_it_is_uncommitted(race, bench
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_an_uncommitted_send_with_the_same_idempotency_key_does_not_block_the_writer(race, bench, commits):
+def test_a_send_blocked_by_an_uncommitted_duplicate_does_not_delay_the_writes_of_other_runs(
+    race, bench, commits
+):
     running("receiver")
     with race.holding(send, "receiver", "view", idempotency_key="once", commits=commits):
         bench.start(lambda: send("receiver", "body", idempotency_key="once"))
@@ -351,7 +353,7 @@ def test_an_uncommitted_send_with_the_same_idempotency_key_does_not_block_the_wr
     ],
     ids=["enqueue", "send", "set_event", "write_stream"],
 )
-def test_a_batch_that_is_repeated_after_a_lost_response_takes_effect_once(bench, call, effects):
+def test_writes_that_are_resent_after_a_lost_database_response_take_effect_once(bench, call, effects):
     bench.start(lambda: call())
     bench.write_and_lose_response()
     bench.write_until_ended("w")
@@ -359,7 +361,7 @@ def test_a_batch_that_is_repeated_after_a_lost_response_takes_effect_once(bench,
 
 
 @pytest.mark.parametrize("messages", [["first"], ["first", "second"]], ids=len)
-def test_recv_consumes_one_message_and_does_not_suspend_if_its_batch_is_resent_after_a_lost_response(
+def test_recv_consumes_only_one_message_if_its_query_is_resent_after_a_lost_database_response(
     bench, messages
 ):
     run = bench.claim(lambda: recv())
@@ -380,7 +382,7 @@ def test_a_run_whose_suspension_is_repeated_after_a_lost_response_is_still_woken
     assert continue_run() == Completed('"hello"')
 
 
-def test_many_outcomes_and_the_writes_of_their_receiver_share_one_transaction(bench, listen):
+def test_the_outcomes_of_several_runs_share_one_transaction_with_a_signal_receivers_writes(bench, listen):
     for run_id in "abc":
         bench.start(lambda: None, run_id)
     listen(lambda run, **_: Ledger.objects.create(run_id=run.id, step="settled"))
@@ -394,7 +396,7 @@ def test_many_outcomes_and_the_writes_of_their_receiver_share_one_transaction(be
     assert (len(writers), len(set(writers))) == (6, 1)
 
 
-def test_a_commit_hook_of_a_receiver_that_raises_affects_no_other_run(bench, listen, caplog):
+def test_an_error_in_a_signal_receivers_on_commit_callback_affects_no_other_run(bench, listen, caplog):
     mailed = []
 
     def mail(run_id: str) -> None:

@@ -143,7 +143,7 @@ CHANGES = {
 
 
 @pytest.mark.parametrize(("change", "expected"), CHANGES.values(), ids=CHANGES)
-def test_a_claimer_notices_a_new_pause_limit_or_fairness_on_a_known_queue(claimer, change, expected):
+def test_the_next_claim_notices_that_a_queue_was_paused_limited_or_made_fair(claimer, change, expected):
     QueueFactory(name=HERE)
     assert ids(claimer, slots=1) == ["w1"]
     Queue.objects.filter(name=HERE).update(**change)
@@ -151,7 +151,7 @@ def test_a_claimer_notices_a_new_pause_limit_or_fairness_on_a_known_queue(claime
 
 
 @pytest.mark.parametrize(("change", "expected"), CHANGES.values(), ids=CHANGES)
-def test_a_claimer_notices_a_removed_pause_limit_or_fairness_on_a_known_queue(claimer, change, expected):
+def test_the_next_claim_notices_that_a_queue_is_no_longer_paused_limited_or_fair(claimer, change, expected):
     QueueFactory(name=HERE, **change)
     claimer.claim(HERE, 1)
     Queue.objects.filter(name=HERE).update(**{name: False if name == "fair" else None for name in change})

@@ -145,7 +145,7 @@ def test_a_deleted_queue_is_not_mistaken_for_a_locked_one():
     assert not claimer.claim(HERE, 1).peer_at_work
 
 
-def test_a_queue_without_global_limits_can_be_claimed_from_while_its_row_is_locked():
+def test_locking_a_queues_row_does_not_block_claims_if_it_has_only_per_worker_limits():
     QueueFactory(name=HERE, fair=True, worker_concurrency=2)
     line(None, None, None)
     with held(LOCK_QUEUE, HERE):
@@ -201,7 +201,7 @@ def test_a_locked_run_keeps_its_position_and_counts_toward_limits():
     assert ids(claim(slots=4)) == ["w1"]
 
 
-def test_a_locked_row_keeps_its_partitions_turn_in_a_fair_queue(stage):
+def test_a_fair_queue_treats_a_locked_run_as_taken_when_it_chooses_the_next_partition(stage):
     QueueFactory(name=HERE, fair=True)
     line("a", "a", "b", "b")
     with held(LOCK_ROWS, ["w1"]):

@@ -12,7 +12,7 @@ from tests.support.race import Race
 from tests.testapp.workflows import echo
 
 
-def test_two_concurrent_sets_of_a_new_limit_make_one_row_with_the_values_of_both(race: Race) -> None:
+def test_concurrent_calls_that_create_the_same_limit_merge_their_values_into_one_row(race: Race) -> None:
     with race.holding(Limit.objects.set, "k", max_running=3):
         second = race.blocked(Limit.objects.set, "k", max_starts=5, per=60)
     assert second.result().max_running == 3

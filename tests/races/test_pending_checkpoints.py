@@ -164,7 +164,7 @@ def test_a_run_cancelled_before_its_last_step_and_outcome_are_written_stays_canc
     assert (slot.told, status(), steps()) == ([False], Status.CANCELLED, [])
 
 
-def test_a_workflow_that_catches_superseded_cannot_run_more_steps(slot):
+def test_a_workflow_cannot_run_steps_after_another_worker_takes_over_even_if_it_catches_the_error(slot):
     ran: list[int] = []
     raised: list[BaseException] = []
     called = threading.Event()
@@ -273,7 +273,7 @@ def test_an_async_workflow_continues_once_its_checkpoint_is_committed(served):
     assert seen == [[1]]
 
 
-def test_a_branch_continues_while_the_checkpoint_of_another_is_in_flight(slot):
+def test_an_asyncio_task_continues_while_the_checkpoint_of_another_task_is_being_written(slot):
     began = threading.Event()
 
     @step

@@ -149,7 +149,7 @@ def test_a_later_checkpoint_does_not_overtake_one_that_waits_for_a_lock(race, de
 
 
 @pytest.mark.parametrize("commits", [True, False])
-def test_writes_that_wait_for_a_locked_row_are_refused_if_the_run_is_lost_meanwhile(race, desk, commits):
+def test_writes_waiting_for_a_row_lock_are_refused_if_another_worker_takes_over_the_run(race, desk, commits):
     run, also = running("w"), running("also")
 
     def take_over() -> None:
@@ -175,7 +175,7 @@ def test_the_writer_pauses_when_only_locked_rows_are_left(race, desk):
     desk.tick_until_all_is_written()
 
 
-def test_a_finishing_writer_refuses_the_writes_whose_rows_stay_locked(race, desk):
+def test_a_writer_that_is_shutting_down_gives_up_on_writes_to_rows_that_stay_locked(race, desk):
     held, late, free = running("held"), running("late"), running("free")
     with race.holding(lock, "held"), race.holding(lock, "late"):
         waiting = desk.checkpoint(held)

@@ -40,7 +40,7 @@ def declare(function):
     return workflow(name=function.__name__)(function)
 
 
-def test_a_started_run_is_cancelled_at_its_deadline_without_a_worker():
+def test_a_run_begun_with_start_is_cancelled_at_its_deadline_without_a_worker():
     let_go = threading.Event()
 
     @declare
@@ -89,7 +89,7 @@ def test_start_in_a_transaction_executes_the_run_only_if_and_when_the_transactio
         "INSERT INTO durable_limit (key, max_running) VALUES ('k', 1)",
     ],
 )
-def test_a_started_run_stays_queued_if_its_queue_or_limit_changes_before_the_commit(change):
+def test_start_leaves_the_run_queued_if_its_queue_or_limit_changes_before_the_commit(change):
     peer = connection.copy()
     with transaction.atomic():
         run = echo.using(limit_key="k").start(1)
@@ -203,7 +203,7 @@ def test_start_forgets_its_executor_after_the_run_even_if_the_executor_row_canno
     assert inline._get_executor("default")._heartbeat.executor is None
 
 
-def test_a_started_run_is_suspended_during_a_long_sleep():
+def test_a_run_begun_with_start_is_suspended_during_a_long_sleep():
     @declare
     def sleeps():
         sleep(3600)
@@ -269,7 +269,7 @@ def test_start_is_refused_inside_a_workflow():
         wrong.start().result(timeout=10)
 
 
-def test_a_run_stays_queued_if_a_receiver_refuses_its_claim():
+def test_start_leaves_the_run_queued_if_a_transition_receiver_rejects_the_claim():
     def refuse(verb, **_):
         if verb == "claim":
             raise ValueError("not now")

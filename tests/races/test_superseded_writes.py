@@ -119,7 +119,7 @@ def test_every_kind_of_write_by_the_current_execution_is_accepted(race):
     )
 
 
-def test_a_batch_refuses_only_the_writes_of_superseded_executions(race):
+def test_a_bulk_write_rejects_the_rows_of_a_cancelled_run_and_stores_those_of_other_runs(race):
     runs = [running(name) for name in "abc"]
     cancel("b")
     rows = [Checkpoint(run.id, run.token, 1, "step", "1", None, "json") for run in runs]

@@ -130,7 +130,7 @@ def test_overlapping_duplicate_enqueues_cannot_starve_an_overdue_run(race, age, 
     assert get_arguments(last) == [3]
 
 
-def test_on_duplicate_follow_creates_a_new_run_if_the_first_started_after_the_snapshot(race):
+def test_on_duplicate_follow_adds_a_run_if_the_existing_one_started_during_the_callers_transaction(race):
     run, caller = follow.enqueue(1), race.side()
     caller.begin()
     caller.do(take_snapshot)

@@ -251,7 +251,7 @@ def test_stored_ordered_and_deduplicated_runs_keep_their_order(effects):
 
 
 @since_0_3
-def test_stored_pattern_limits_holds_and_step_limits_are_still_enforced(effects):
+def test_limits_and_blocked_limit_keys_stored_by_an_earlier_release_are_still_enforced(effects):
     held_back = ("customer a 2", "held run", "held step", "over rate")
     work("customer b 1", "customer a 2", "held run")
     assert statuses("customer b 1", "within rate") == ["SUCCESS", "SUCCESS"]
@@ -268,7 +268,7 @@ def test_stored_pattern_limits_holds_and_step_limits_are_still_enforced(effects)
 
 
 @since_0_3
-def test_stored_batches_and_selections_change_each_row_once(effects):
+def test_in_batches_runs_stored_by_an_earlier_release_finish_and_change_each_row_once(effects):
     changed_before_the_dump = Ledger.objects.filter(pk__in=[1, 2, 11, 12])
     changed_before_the_dump.update(amount=1)
     retrieve("batch failed").retry()

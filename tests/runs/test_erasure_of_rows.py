@@ -135,7 +135,7 @@ def test_erasure_calls_a_soft_deleting_models_delete_once_and_reports_the_row_as
     assert about_seat.status == Status.WAITING
 
 
-def test_erasing_by_key_string_does_not_report_the_row_as_deleted(member):
+def test_erase_given_a_label_and_pk_string_does_not_report_the_row_as_deleted(member):
     erasure = erase(f"testapp.member:{member.pk}")
     drain()
     assert erasure.result(timeout=0) == {"erased": 0, "kept": {}, "row_deleted": False}

@@ -39,7 +39,7 @@ def elsewhere(function):
 @pytest.mark.parametrize(
     "options", [{"id": "a"}, {"deduplication_id": "a", "on_duplicate": "return_existing"}]
 )
-def test_a_run_that_is_enqueued_again_does_not_start_until_that_transaction_commits(options):
+def test_a_queued_run_does_not_start_while_a_duplicate_enqueue_of_it_is_uncommitted(options):
     once = language.using(**options)
     run = once.enqueue()
     with transaction.atomic():

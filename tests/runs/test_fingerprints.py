@@ -220,7 +220,7 @@ def test_a_fork_under_encryption_drops_the_old_argument_hashes_and_repeats_no_en
 
 
 @pytest.mark.parametrize("deploy", [add_serializer], indirect=True)
-def test_a_run_imported_under_encryption_gets_a_new_undo_key_and_is_undone_once(deploy, tmp_path):
+def test_importing_a_run_under_encryption_rehashes_its_undo_and_the_undo_still_runs_once(deploy, tmp_path):
     refunds = []
 
     @step

@@ -165,7 +165,7 @@ def test_runs_of_a_paused_workflow_are_shown_as_paused_and_pass_the_health_check
         manage("durable_health")
 
 
-def test_holding_a_limit_key_named_like_a_workflow_suggests_pausing_the_workflow(sync):
+def test_durable_limits_hold_suggests_pausing_the_workflow_if_given_a_workflow_name(sync):
     assert "durable_workflows pause shop.sync" in manage("durable_limits", "hold", "shop.sync", "1h")
     assert "durable_workflows" not in manage("durable_limits", "hold", "customer:7", "1h")
     sync.enqueue(1)

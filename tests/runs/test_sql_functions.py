@@ -109,7 +109,7 @@ def test_sql_rejects_the_same_input_as_python(given):
     assert not WorkflowStatus.objects.exists()
 
 
-def test_a_message_sent_by_sql_wakes_its_receiver(drain):
+def test_a_message_sent_from_sql_wakes_the_run_that_waits_for_it(drain):
     @workflow(name="receives")
     def receives():
         return recv("post")
@@ -153,7 +153,7 @@ def test_durable_send_rejects_an_unreadable_message(given, reason):
 @pytest.mark.parametrize(
     "message", ["[" * 500 + "]" * 500, '{"a$": "$", "b": ",\\"$\\":1"}', "[" + "[{}]," * 5000 + "0]"]
 )
-def test_durable_send_accepts_deeply_nested_large_or_dollar_containing_json_that_python_can_read(message):
+def test_durable_send_accepts_unusual_json_as_long_as_python_can_decode_it(message):
     assert call("durable_send", workflow_id=echo.enqueue().id, message=message) is True
 
 

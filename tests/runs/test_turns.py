@@ -262,7 +262,7 @@ def test_reusing_a_deleted_ordered_runs_id_under_another_limit_key_blocks_neithe
     assert {run.id for run in claim()} == {"same", second.id}
 
 
-def test_a_run_placed_by_durable_turn_after_starts_next_once_the_cancelled_runs_code_stops(execute):
+def test_a_run_ordered_after_a_cancelled_run_in_sql_starts_once_the_cancelled_code_stops(execute):
     ordered.using(id="first").enqueue()
     ordered.using(id="second").enqueue()
     echo.using(id="plain").enqueue()
@@ -376,7 +376,7 @@ def test_on_duplicate_follow_raises_if_the_waiting_run_belongs_to_another_workfl
     assert get_arguments(first) == [1]
 
 
-def test_a_run_enqueued_with_follow_is_unaffected_by_a_replay_or_cancel_of_its_caller():
+def test_replaying_or_cancelling_a_workflow_does_not_affect_a_deduplicated_run_that_it_enqueued():
     @workflow(name="test.caller")
     def caller():
         follow.using(delay=600).enqueue("body")
@@ -441,7 +441,7 @@ def test_on_duplicate_replace_cancels_other_runs_and_waits_for_their_code_to_sto
     claim_only(third)
 
 
-def test_on_duplicate_replace_cancels_a_run_enqueued_without_it_and_waits_for_its_code_to_stop():
+def test_on_duplicate_replace_cancels_an_ordinary_deduplicated_run_and_waits_for_its_code_to_stop():
     plain = echo.using(deduplication_id="d").enqueue()
     running = claim_only(plain)
     new = replace.enqueue()
@@ -459,7 +459,7 @@ def test_on_duplicate_replace_does_not_cancel_a_run_that_is_enqueued_again_with_
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
 @pytest.mark.parametrize("place", ["body", "step"])
-def test_a_run_that_enqueues_its_own_deduplication_id_finishes_before_the_new_run(policy, place):
+def test_a_run_that_enqueues_a_duplicate_of_itself_finishes_before_the_duplicate(policy, place):
     ended = []
 
     def again():

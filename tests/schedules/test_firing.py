@@ -238,7 +238,7 @@ def test_a_schedule_starts_only_workflows_that_are_marked_schedulable():
     assert ids() == []
 
 
-def test_a_time_that_python_could_not_read_is_refused_by_the_table(report):
+def test_a_database_constraint_rejects_a_next_run_time_in_the_year_9999(report):
     schedules.set("nightly", report, cron=HOURLY)
     with pytest.raises(IntegrityError), transaction.atomic():
         Schedule.objects.filter(pk="nightly").update(next_at=datetime(9999, 1, 1, tzinfo=UTC))

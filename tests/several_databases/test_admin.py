@@ -101,7 +101,9 @@ def test_the_admin_refuses_to_add_a_queue_to_a_database_that_it_is_not_routed_to
     assert not Queue.objects.filter(pk="bulk-2").exists()
 
 
-def test_run_again_redirects_to_the_new_database_of_a_queue_that_has_moved(admin_client, settings):
+def test_run_again_redirects_to_the_new_runs_page_even_if_its_queue_moved_to_another_database(
+    admin_client, settings
+):
     double.using(id="old").enqueue(1)
     drain()
     settings.DATABASE_ROUTERS = []

@@ -29,7 +29,7 @@ def test_the_admin_pauses_a_workflow_whichever_database_it_shows(admin_client):
     assert drain() == 2
 
 
-def test_durable_workflows_resume_can_be_limited_to_one_database():
+def test_the_command_that_resumes_a_paused_workflow_can_be_limited_to_one_database():
     assert control.pause_workflows(NAME) == 1
     call_command("durable_workflows", "resume", NAME, "--database=second")
     assert drain() == 1

@@ -55,7 +55,7 @@ def test_a_handle_queries_only_the_database_of_its_run(django_assert_num_queries
         assert run.status == "CANCELLED"
 
 
-def test_with_one_database_control_handle_makes_no_query_to_locate_the_run(
+def test_getting_a_handle_needs_no_lookup_query_if_only_one_database_stores_runs(
     settings, django_assert_num_queries
 ):
     settings.DURABLE = {}

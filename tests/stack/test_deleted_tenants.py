@@ -182,7 +182,7 @@ report(describe([run, retrieve(undo.pk)]))
     assert run(shop, source) == FAILED
 
 
-def test_runs_that_wait_on_a_lock_while_their_tenants_schema_is_dropped_fail(shop):
+def test_runs_fail_if_their_tenants_schema_is_dropped_while_they_wait_for_a_table_lock(shop):
     source = """
 def count_blocked():
     with connection.cursor() as cursor:

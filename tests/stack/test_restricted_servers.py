@@ -19,7 +19,7 @@ def shop(postgres, project):
     return project
 
 
-def test_a_worker_claims_without_cursors_if_a_function_they_need_is_denied(postgres, shop):
+def test_a_worker_still_claims_runs_if_it_may_not_call_pg_control_checkpoint(postgres, shop):
     postgres.query("REVOKE EXECUTE ON FUNCTION pg_control_checkpoint() FROM PUBLIC", dbname="shop")
     postgres.query("SELECT durable_enqueue('app.nothing') FROM generate_series(1, 30)", dbname="shop")
     shop.write("settings.py", "DURABLE = {'CURSORS': 'always'}")

@@ -221,7 +221,7 @@ def test_a_job_sees_the_same_session_state_in_a_worker_as_on_a_new_django_connec
         assert result == json.loads(line), job
 
 
-def test_receivers_set_up_a_pooled_connection_for_a_run_that_wakes_up(project, postgres):
+def test_a_woken_run_gets_its_tenants_search_path_on_a_pooled_connection(project, postgres):
     project.write("settings.py", SETTINGS["pool"])
     project.write("settings.py", "DURABLE.update(CONTEXT=['app.workflows.TenantHook'], SUSPEND_AFTER=0)")
     project.write("app/workflows.py", TENANT_JOBS)

@@ -396,7 +396,7 @@ with schema_context("red"):
     assert run(shop, source, HOOK="shop.context.Tenant") == "red"
 
 
-def test_a_tenants_run_sets_min_format_to_exclude_releases_without_the_tenant_hook(shop):
+def test_a_tenants_run_is_marked_so_that_workers_without_tenant_support_skip_it(shop):
     source = """
 from django.db import transaction
 

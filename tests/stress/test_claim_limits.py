@@ -99,13 +99,13 @@ def count_deadlocks() -> int:
         return int(cursor.fetchone()[0])
 
 
-def test_the_concurrency_helper_counts_overlapping_runs():
+def test_most_at_once_counts_the_runs_that_overlap_in_time():
     at = [datetime(2026, 1, 1, tzinfo=connection.timezone) + timedelta(seconds=n) for n in range(5)]
     runs = [Ran("k", at[0], at[2]), Ran("k", at[1], at[3]), Ran("k", at[3], at[4])]
     assert [level for _, level in most_at_once(runs)["k"]] == [1, 2, 1]
 
 
-def test_the_rate_helper_counts_starts_within_one_window():
+def test_most_starts_returns_the_most_runs_that_started_within_one_period():
     at = [datetime(2026, 1, 1, tzinfo=connection.timezone) + timedelta(seconds=n) for n in (0, 1, 2, 5)]
     assert most_starts(at, timedelta(seconds=2)) == 2
     assert most_starts(at, timedelta(seconds=2, microseconds=1)) == 3

@@ -41,7 +41,7 @@ def test_on_duplicate_follow_treats_positional_and_keyword_arguments_as_equal(jo
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_a_unique_task_is_deduplicated_against_one_enqueued_with_follow_or_replace(jobs, policy):
+def test_a_unique_task_is_deduplicated_against_one_enqueued_with_another_on_duplicate_policy(jobs, policy):
     bill = jobs.bill.using(unique=True)
     running = claim_only(bill.using(on_duplicate=policy).enqueue(7))
     assert bill.enqueue(7, region="eu").id == running.id
@@ -53,7 +53,7 @@ def test_a_unique_task_is_deduplicated_against_one_enqueued_with_follow_or_repla
 
 
 @pytest.mark.parametrize("policy", ["follow", "replace"])
-def test_a_follow_or_replace_enqueue_is_repeated_on_task_retry_but_not_on_wake_up(jobs, policy):
+def test_a_task_repeats_an_enqueue_that_uses_on_duplicate_when_it_retries_but_not_when_it_wakes(jobs, policy):
     jobs.edit_and_reindex.enqueue(policy)
     for _ in range(3):
         drain()

@@ -52,7 +52,7 @@ def test_a_unique_task_is_deduplicated_until_it_finishes(jobs):
     assert jobs.bill.enqueue(7).id != first.id
 
 
-def test_different_tasks_with_the_same_key_are_not_deduplicated(jobs):
+def test_different_tasks_with_the_same_deduplication_key_are_both_enqueued(jobs):
     assert jobs.bill.enqueue(7).id != jobs.remind.enqueue(7).id
 
 

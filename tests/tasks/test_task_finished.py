@@ -47,13 +47,13 @@ CANCELLED = ("FAILED", "FAILED", WorkflowCancelled)
 
 
 @pytest.mark.parametrize("name", ["end", "end_async"])
-def test_a_successful_result_is_stored_before_the_signal_is_sent(jobs, heard, name):
+def test_a_successful_result_is_stored_before_task_finished_is_sent(jobs, heard, name):
     getattr(jobs, name).enqueue("return")
     drain()
     assert heard == [SUCCESS]
 
 
-def test_a_task_that_was_enqueued_by_its_name_sends_the_signal(jobs):
+def test_a_task_enqueued_by_name_sends_task_finished(jobs):
     statuses = []
 
     def receive(task_result, **kwargs):
@@ -66,7 +66,7 @@ def test_a_task_that_was_enqueued_by_its_name_sends_the_signal(jobs):
     assert statuses == ["SUCCESSFUL"]
 
 
-def test_only_the_last_attempt_sends_the_signal_and_receivers_see_its_error(jobs, heard):
+def test_only_the_last_attempt_sends_task_finished_and_receivers_see_its_error(jobs, heard):
     jobs.end.enqueue("raise")
     drain()
     assert (len(done), heard) == (2, [("FAILED", "FAILED", LookupError)])

@@ -25,7 +25,7 @@ def _kind_of_test():
     pass
 
 
-def test_callbacks_are_called_after_their_step_unless_it_is_rolled_back():
+def test_on_commit_callbacks_run_after_their_step_unless_the_step_is_rolled_back():
     seen = []
 
     def register(name, fails=False):

@@ -174,7 +174,7 @@ def test_the_eager_decorator_requires_parentheses():
 
 @eager()
 class DecoratedTests(TestCase):
-    async def test_an_async_enqueue_executes_the_run(self):
+    async def test_aenqueue_executes_the_run_immediately_in_eager_mode(self):
         run = await echo.aenqueue(1)
         assert await run.aresult_now() == 1
 
@@ -192,7 +192,7 @@ def test_drain_with_raise_errors_executes_all_runs_and_then_raises_the_first_err
     assert drain(raise_errors=True) == 0
 
 
-def test_drain_raises_the_error_of_a_run_that_waits_for_a_retry(fails):
+def test_drain_with_raise_errors_raises_even_if_the_run_will_be_retried(fails):
     run = fails.using(max_attempts=2).enqueue("again")
     with pytest.raises(KeyError):
         drain(raise_errors=True)

@@ -58,7 +58,7 @@ def failure(start, check=lambda: True):
     return str(failed.value)
 
 
-def test_each_crash_point_starts_from_the_same_data_and_runs_the_check():
+def test_assert_survives_resets_the_data_and_calls_the_check_function_for_each_crash_point():
     Ledger.objects.create(step="before")
     recoveries = []
 
@@ -93,7 +93,7 @@ def test_assert_survives_fails_if_repeating_a_step_violates_a_database_constrain
     assert "IntegrityError" in message
 
 
-def test_a_failed_check_reports_the_child_workflow_crash_point_and_original_error():
+def test_assert_survives_reports_the_failed_assertion_and_where_the_child_workflow_crashed():
     child = workflow(name="child")(lambda place: insert(place))
 
     def check():
@@ -278,7 +278,7 @@ class BranchTests:
         assert len(await self.survive(aupsert)) == 7
         assert not await Ledger.objects.aexists()
 
-    async def test_a_step_in_a_branch_that_is_not_idempotent_is_caught(self):
+    async def test_assert_survives_fails_for_a_non_idempotent_step_in_an_asyncio_task(self):
         with pytest.raises(AssertionError, match="'ainsert' was started again"):
             await self.survive(ainsert)
 

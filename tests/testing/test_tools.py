@@ -231,7 +231,7 @@ class FaultTests(TestCase):
             with pytest.raises(AssertionError, match=r"'bok'\. Steps that ran: .*'book'"), fault:
                 drain()
 
-    def test_fault_injection_does_not_hide_an_exception_from_the_block(self):
+    def test_fail_step_does_not_hide_an_exception_raised_inside_its_with_statement(self):
         with pytest.raises(KeyError), fail_step("book", ValueError("told")):
             raise KeyError
 

@@ -89,13 +89,13 @@ def _log_everything(caplog: pytest.LogCaptureFixture) -> Iterator[None]:
         yield
 
 
-def test_a_service_logs_each_type_of_error_once_and_logs_when_it_works_again(run, caplog):
+def test_a_background_service_logs_each_error_type_once_and_then_logs_its_recovery(run, caplog):
     run(fail(ValueError()), fail(ValueError()), fail(KeyError()), ask)
     assert told(caplog) == [("failure", "ERROR"), ("failure", "ERROR"), ("recovered", "INFO")]
     assert "after 3 failures" in caplog.text
 
 
-def test_an_error_that_returns_after_a_recovery_is_logged_again(run, caplog):
+def test_an_error_is_logged_again_if_it_recurs_after_the_service_has_recovered(run, caplog):
     run(fail(ValueError()), ask, fail(ValueError()), ask)
     assert [event for event, _ in told(caplog)] == ["failure", "recovered"] * 2
 
@@ -193,7 +193,7 @@ def test_services_that_failed_together_try_again_at_different_times():
         assert max(pauses) - min(pauses) > longest * BACKOFF.jitter / 4
 
 
-def test_cutting_the_connection_frees_a_service_that_is_stuck_in_a_query(caplog):
+def test_cut_connection_interrupts_a_background_service_that_is_stuck_in_a_query(caplog):
     begins = threading.Event()
     before = _sessions()
     with connections["default"].cursor() as cursor:
@@ -264,7 +264,7 @@ def _sessions() -> set[int]:
         return {pid for (pid,) in cursor.fetchall()}
 
 
-def test_cutting_a_connection_that_is_closed_does_nothing():
+def test_cut_connection_does_nothing_if_the_connection_is_already_closed():
     def close_the_socket() -> None:
         connections["default"].ensure_connection()
         connections["default"].connection.close()

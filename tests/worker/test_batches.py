@@ -55,7 +55,7 @@ def amounts():
 
 
 @pytest.mark.parametrize("lost", [2, 3], ids=["middle", "last"])
-def test_a_batch_that_a_failover_lost_is_repeated(worker, monkeypatch, lost):
+def test_in_batches_processes_rows_again_if_a_failover_lost_their_changes(worker, monkeypatch, lost):
     add_write, losses = Witnesses.add_write, []
 
     def add_write_of_old_primary(self, fence, server, xid):
@@ -77,7 +77,7 @@ def test_a_batch_that_a_failover_lost_is_repeated(worker, monkeypatch, lost):
 
 
 @pytest.mark.parametrize("is_committed", [True, False])
-def test_a_batch_whose_commit_gets_no_response_takes_effect_once(worker, is_committed):
+def test_in_batches_changes_each_row_once_if_the_connection_drops_during_a_commit(worker, is_committed):
     def lose_response(call):
         commit, wrapper = connection.commit, transaction.get_connection()
 
@@ -124,7 +124,7 @@ def test_in_batches_yields_its_slot_to_a_queued_run(worker, monkeypatch):
     assert amounts() == [1, 1, 0, 0, 0, 0]
 
 
-def test_a_worker_that_shuts_down_stops_between_batches(worker):
+def test_in_batches_suspends_its_run_after_the_current_batch_when_the_worker_shuts_down(worker):
     has_begun = threading.Event()
 
     def wait_for_shutdown(call):

@@ -73,7 +73,7 @@ def test_one_transaction_writes_an_outcome_and_claims_the_capacity_that_it_frees
         assert cursor.rowcount == 1
 
 
-def test_a_claim_sent_with_a_batch_of_writes_counts_slots_that_were_freed_at_the_last_moment():
+def test_a_claim_counts_slots_that_were_freed_after_the_claim_was_prepared():
     Queue.objects.set("default", fair=True)
     ready(12)
     worker = Worker()
@@ -99,7 +99,7 @@ def test_a_claim_that_keeps_failing_does_not_keep_the_outcome_from_being_written
     assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
 
 
-def test_a_locked_queue_does_not_delay_the_outcome():
+def test_a_lock_on_the_queues_row_does_not_delay_writing_a_runs_outcome():
     LIMITS["concurrency"]()
     worker = Worker()
     worker.end_run()
@@ -108,7 +108,7 @@ def test_a_locked_queue_does_not_delay_the_outcome():
         assert (count(Status.SUCCESS), count(Status.PENDING)) == (1, 0)
 
 
-def test_a_run_whose_outcome_was_rolled_back_with_a_claim_still_counts_toward_the_limit(monkeypatch):
+def test_a_run_still_counts_toward_the_limit_if_a_failed_claim_rolls_back_its_outcome(monkeypatch):
     monkeypatch.setattr(usage, "POLL_INTERVAL", 0.0)
     LIMITS["concurrency"]()
     worker = Worker()

@@ -139,7 +139,7 @@ def test_a_context_variable_set_by_a_workflow_is_visible_to_its_steps_but_not_to
     assert worker.run(sets.enqueue("a"), sets.enqueue("b")) == [["nobody", "a", "a"], ["nobody", "b", "b"]]
 
 
-def test_a_transaction_that_a_call_leaves_open_is_undone_and_reported(worker):
+def test_a_transaction_left_open_by_a_sync_to_async_call_is_rolled_back_with_an_error(worker):
     @workflow
     async def leaves_it_open():
         try:
@@ -150,7 +150,7 @@ def test_a_transaction_that_a_call_leaves_open_is_undone_and_reported(worker):
     assert "rolled back" in worker.run(leaves_it_open.enqueue())[0]
 
 
-def test_session_settings_of_one_call_do_not_reach_the_next_call(worker):
+def test_database_session_settings_do_not_leak_from_one_sync_to_async_call_to_the_next(worker):
     def set_language():
         with connection.cursor() as cursor:
             cursor.execute("SET lc_messages = 'C'")

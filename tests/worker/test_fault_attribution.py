@@ -87,7 +87,9 @@ def test_repeated_connection_losses_fail_a_step_only_if_the_workers_other_connec
 
 
 @pytest.mark.parametrize("patience", [30, 0.02], ids=["quick", "slow"])
-def test_runs_on_their_last_attempt_are_executed_one_at_a_time(worker, settings, monkeypatch, patience):
+def test_runs_on_their_last_crash_recovery_attempt_are_executed_one_at_a_time(
+    worker, settings, monkeypatch, patience
+):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
     monkeypatch.setattr(admission, "PATIENCE", patience)
     alone = threading.Lock()
@@ -127,7 +129,7 @@ def test_of_two_runs_suspected_of_crashing_workers_one_is_requeued_before_the_ot
         transition.disconnect(delay_release)
 
 
-def test_no_other_queue_is_claimed_from_while_a_run_is_on_its_last_attempt(worker, settings):
+def test_a_worker_claims_from_no_other_queue_during_a_runs_last_crash_recovery_attempt(worker, settings):
     settings.DURABLE = {"MAX_RECOVERY_ATTEMPTS": 3}
     released = []
 

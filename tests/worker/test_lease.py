@@ -51,7 +51,7 @@ def test_the_worker_row_stores_the_hostname_version_and_queues(db):
     assert row.started_at <= row.heartbeat_at
 
 
-def test_a_second_worker_with_the_same_app_version_does_not_change_its_promotion_time(db):
+def test_an_app_version_keeps_its_promoted_at_time_when_a_second_worker_registers_with_it(db):
     Heartbeat(registration(app_version="v1")).tick()
     first = AppVersion.objects.get()
     Heartbeat(registration(app_version="v1")).tick()
@@ -89,7 +89,7 @@ def test_a_lapsed_lease_allows_no_claims_and_each_lapse_is_logged_once(caplog):
     assert events == ["registered", "lease_lapsed", "lease_renewed", "lease_lapsed", "lease_renewed"]
 
 
-def test_an_expired_lease_is_renewed_if_the_worker_was_not_yet_recovered(heartbeat):
+def test_a_worker_can_renew_an_expired_lease_if_its_row_still_exists(heartbeat):
     heartbeat.tick()
     executor = heartbeat.executor
     Executor.objects.update(lease_expires_at=Now() - timedelta(seconds=60))
@@ -148,7 +148,7 @@ class TestLeaseLossReason:
         heartbeat.tick()
         assert "starved" in told_when_lost(heartbeat, caplog)
 
-    def test_a_connection_error_after_the_lease_expired_is_not_blamed_for_its_loss(self, caplog):
+    def test_a_lost_lease_is_not_blamed_on_a_connection_error_that_occurred_after_it_expired(self, caplog):
         heartbeat = Heartbeat(registration(lease=1e-9))
         heartbeat.tick()
         miss_a_renewal(heartbeat)

@@ -172,7 +172,7 @@ def test_an_async_run_is_requeued_if_the_event_loop_is_too_blocked_to_start_it(
 
 
 @pytest.mark.slow
-def test_a_background_worker_recycles_at_max_tasks_and_ignores_max_memory(start_worker, caplog):
+def test_a_background_worker_restarts_at_max_tasks_and_ignores_max_memory(start_worker, caplog):
     caplog.set_level("INFO", "django_durable")
     runs = [echo.enqueue(number) for number in range(5)]
     start_worker(max_tasks=2, max_memory=1)

@@ -163,7 +163,7 @@ def test_the_probe_notification_is_sent_from_another_session(monkeypatch):
     assert senders != [own]
 
 
-def test_a_connection_that_went_quiet_is_probed_again(monkeypatch):
+def test_the_listener_tests_its_connection_again_after_a_period_without_notifications(monkeypatch):
     monkeypatch.setattr(listener_module, "MAX_WAIT", 0.01)
     monkeypatch.setattr(listener_module, "PROBE_AFTER", 0.0)
     listener = Listener("default")

@@ -98,7 +98,7 @@ def test_pausing_a_workflow_suspends_its_run_even_at_a_short_wait(worker, kind):
     run.result(timeout=60)
 
 
-def test_priorities_and_limits_apply_behind_a_paused_backlog():
+def test_priorities_and_limits_still_apply_to_runs_queued_behind_many_paused_runs():
     calls = []
     job = workflow(name="shop.other")(lambda value: calls.append(value))
     echo.enqueue_many([((1,), {})] * BACKLOG)

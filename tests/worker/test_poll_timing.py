@@ -83,14 +83,14 @@ def test_an_occasional_enqueue_causes_one_claim_per_worker_and_no_polls(clock, s
     assert (fleet.claims, fleet.polls) == (5 * size, 0)
 
 
-def test_a_run_starts_at_once_when_the_worker_that_took_all_earlier_ones_has_died(clock):
+def test_another_worker_starts_new_runs_without_delay_after_the_busiest_worker_dies(clock):
     fleet = Fleet(clock, 3)
     while fleet.due:
         assert [fleet.pick_up(0.5) for _ in range(5)] == [0.0] * 5
         del fleet.due[next(iter(fleet.due))]
 
 
-def test_runs_whose_notifications_were_dropped_are_found_by_follow_up_polls(clock):
+def test_extra_polls_quickly_find_runs_whose_notifications_were_dropped_during_a_burst(clock):
     fleet = Fleet(clock)
     for worker in fleet.due:
         worker.listener.is_in_burst = True
@@ -99,7 +99,7 @@ def test_runs_whose_notifications_were_dropped_are_found_by_follow_up_polls(cloc
 
 
 @pytest.mark.parametrize("queue", ["default", None])
-def test_notifications_about_the_work_of_others_cause_few_queries_and_a_short_delay(clock, queue):
+def test_notifications_that_yield_no_work_cause_few_queries_and_barely_delay_the_next_run(clock, queue):
     fleet = Fleet(clock)
     for _ in range(200):
         fleet.notify(queue)

@@ -184,7 +184,7 @@ def test_a_freed_slot_does_not_wake_a_poller_that_already_has_free_slots():
     assert watch.wakes == 0
 
 
-def test_a_notification_for_an_unknown_queue_has_the_queues_reread_within_a_second(clock):
+def test_the_poller_reloads_the_queue_list_within_a_second_of_a_notification_for_an_unknown_queue(clock):
     watch, wanted = Watch(slots=1, listens=True, exclude=("excluded",)), []
     watch.served_queues.wake_by = wanted.append
     for queue in ("default", "excluded", "new"):

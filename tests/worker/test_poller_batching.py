@@ -68,7 +68,7 @@ def test_after_the_wait_one_query_writes_the_outcome_and_claims_the_next_run(ful
     assert WorkflowStatus.objects.filter(status=Status.PENDING).count() == SLOTS
 
 
-def test_a_batch_is_written_early_once_it_has_enough_outcomes(full):
+def test_buffered_outcomes_are_written_early_once_enough_runs_have_ended(full):
     full.end(1)
     full.tick()
     full.wakes = 0
@@ -76,7 +76,7 @@ def test_a_batch_is_written_early_once_it_has_enough_outcomes(full):
     assert full.wakes == 1
 
 
-def test_a_checkpoint_causes_the_batch_to_be_written_early(full):
+def test_buffered_outcomes_are_written_early_when_a_step_submits_its_checkpoint(full):
     full.end(1)
     full.tick()
     full.wakes = 0
@@ -153,7 +153,7 @@ def test_runs_that_were_prefetched_are_released_if_no_run_ends(full, given_back,
     assert len(full.taken) == SLOTS
 
 
-def test_after_releasing_stalled_prefetched_runs_the_worker_keeps_the_next_run_that_it_claims(
+def test_a_worker_that_released_stalled_prefetched_runs_does_not_also_release_its_next_run(
     full, given_back, clock
 ):
     """Or the worker would claim and release for ever, each time before a slot could begin the run."""

@@ -131,7 +131,7 @@ def call(job):
     return lambda *args, **options: job.enqueue(*args, **options).result(timeout=LONGEST)
 
 
-def test_a_process_serves_many_calls_and_ends_with_its_worker(call, worker):
+def test_a_reused_process_executes_many_steps_and_exits_with_its_worker(call, worker):
     pid = call("get_pid")
     with pytest.raises(ValueError, match="stock"):
         call("fail")
@@ -176,7 +176,7 @@ def test_a_reused_process_is_ended_after_a_timeout_a_memory_overrun_or_a_crash(c
         assert not is_running(pid)
 
 
-def test_a_memory_limit_applies_only_to_its_own_call(call):
+def test_a_steps_memory_limit_does_not_apply_to_the_next_step_in_the_same_process(call):
     pid = call("get_pid", max_memory=400)
     call("grow", 400, 0.3)
     assert call("get_pid") == pid
@@ -196,7 +196,7 @@ def test_cancelling_a_run_kills_the_reused_process_that_executes_its_step(job, c
     assert call("get_pid") != pid
 
 
-def test_a_stopping_worker_kills_the_process_and_releases_its_run(job, worker, tmp_path):
+def test_a_stopping_worker_kills_a_busy_reused_process_and_requeues_its_run(job, worker, tmp_path):
     run = job.enqueue("report_progress", str(tmp_path / "marks"))
     (pid,) = until(lambda: read_marks(tmp_path / "marks"))
     worker.stop()
@@ -209,7 +209,7 @@ def test_log_records_arrive_before_the_call_returns_and_while_the_process_is_idl
     until(lambda: "after the call" in caplog.messages)
 
 
-def test_a_call_that_waits_for_a_lock_frees_its_slot(job, tmp_path):
+def test_a_step_in_a_reused_process_frees_its_worker_slot_while_its_runs_row_is_locked(job, tmp_path):
     blocked = job.enqueue("report_progress", str(tmp_path / "marks"))
     until(lambda: read_marks(tmp_path / "marks"))
     other = job.enqueue("get_pid")

@@ -118,7 +118,7 @@ def test_each_run_gets_the_session_state_set_by_connection_created_receivers(in_
     assert in_slot(partial(ask, "EXECUTE answer")) == [42]
 
 
-def test_a_reset_keeps_the_prepared_statements_of_the_package(in_slot):
+def test_resetting_the_database_session_keeps_the_packages_prepared_statements(in_slot):
     for _ in range(2):
         in_slot(partial(ask, "SET work_mem = '71MB'"), atomic=True)
     assert in_slot(partial(ask, "SELECT count(*) > 0 FROM pg_prepared_statements")) == [True]
@@ -142,7 +142,7 @@ def test_two_runs_can_prepare_a_statement_of_the_same_name(in_slot):
         ("SET SESSION AUTHORIZATION pg_monitor; SET search_path = acme", False),
     ],
 )
-def test_enqueue_and_progress_work_after_a_step_changes_its_role_or_search_path_and_keep_the_change(
+def test_enqueue_and_progress_work_and_preserve_a_role_or_search_path_that_the_step_has_set(
     in_slot, change, atomic
 ):
     def use_package():

@@ -383,7 +383,7 @@ def test_a_workflow_that_calls_os_fork_records_only_the_parents_result(house):
     assert os.waitstatus_to_exitcode(status) == 0
 
 
-def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
+def test_closing_the_slot_pool_returns_its_unstarted_runs_and_rejects_new_ones(house):
     gate = Gate()
     flow = declare(gate)
     flow.enqueue_many([((), {})] * 3)
@@ -399,7 +399,7 @@ def test_closed_slots_start_nothing_and_return_their_unstarted_runs(house):
     assert house.pool.active.totals == {"claimed": 2, "released": 1, "succeeded": 1}
 
 
-def test_the_capacity_offered_to_one_claim_is_less_than_the_number_of_free_async_slots(house):
+def test_a_single_claim_cannot_fill_all_free_async_slots(house):
     @workflow(name="test.pool.async")
     async def flow(): ...
 

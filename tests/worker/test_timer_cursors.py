@@ -73,7 +73,7 @@ def was_handled(run_id):
 
 
 @pytest.mark.parametrize("kind", KINDS)
-def test_a_run_that_appears_behind_the_cursor_is_found_by_the_next_full_scan(work, clock, kind):
+def test_a_backdated_run_that_incremental_scans_miss_is_found_by_the_next_full_scan(work, clock, kind):
     echo.enqueue_many([((), {})] * 3)
     work()
     run = create_due(kind, is_old=True)

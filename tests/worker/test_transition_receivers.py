@@ -85,7 +85,7 @@ def test_a_receiver_that_raises_blocks_only_the_outcome_it_was_called_for(desk, 
     assert Ledger.objects.count() == 5
 
 
-def test_a_receiver_that_swallows_a_database_error_undoes_the_outcome(desk, listen):
+def test_a_runs_outcome_is_rolled_back_and_retried_if_a_receiver_swallows_a_database_error(desk, listen):
     swallows = True
 
     def swallow(run, **_):
@@ -171,7 +171,7 @@ def test_drain_raises_refused_when_a_receiver_refuses_an_outcome(drain, listen):
 
 
 @pytest.mark.parametrize("rejected", [{0}, {2}, {4}, {1, 3}, {0, 1, 2, 3, 4}], ids=str)
-def test_a_receiver_that_rejects_the_claim_of_a_run_loses_only_its_writes_for_that_run(rejected):
+def test_a_receivers_writes_are_rolled_back_only_for_the_runs_whose_claim_it_rejects(rejected):
     Queue.objects.set("default")
     ids = [echo.enqueue(number).id for number in range(5)]
 

@@ -216,7 +216,7 @@ def test_a_scheduled_run_starts_without_polling(done, job):
     repeat(done, lambda _: Schedule.objects.update(next_at=Now() + timedelta(seconds=MOMENT)))
 
 
-def test_queues_that_share_a_limit_key_both_drain(done, job):
+def test_all_runs_finish_in_two_queues_that_share_a_limit_key(done, job):
     Limit.objects.set("one", max_running=1)
     for queue in ("default", "light"):
         job.using(queue=queue, limit_key="one").enqueue_many([((), {})] * (ROUNDS // 2))

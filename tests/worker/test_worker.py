@@ -223,7 +223,9 @@ def test_a_run_that_outlasts_the_shutdown_timeout_is_released():
     assert run.status == Status.ENQUEUED
 
 
-def test_runs_prefetched_in_a_fair_queue_take_turns_and_are_released_at_shutdown(monkeypatch):
+def test_runs_prefetched_from_a_fair_queue_alternate_between_partitions_and_are_released_at_shutdown(
+    monkeypatch,
+):
     # However slow the machine is, the worker finds its runs quick, and releases none for being stalled.
     monkeypatch.setattr(Throughput, "record", lambda self, ended, now: setattr(self, "per_second", 100))
     monkeypatch.setattr(slots, "STALLED", 10 * LONGEST)
@@ -437,5 +439,5 @@ def test_the_last_run_under_max_tasks_may_outlast_the_shutdown_timeout():
     assert run.status == Status.SUCCESS
 
 
-def test_memory_is_reported_in_megabytes():
+def test_get_resident_megabytes_returns_a_plausible_size():
     assert 10 < get_resident_megabytes() < 10_000

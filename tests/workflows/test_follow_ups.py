@@ -212,7 +212,7 @@ def test_a_failure_handler_uses_its_own_options_and_the_language_of_the_failed_r
     assert shop.log == ["close ERROR"]
 
 
-def test_the_handler_of_a_failed_handler_can_reach_the_original_run():
+def test_if_a_failure_handler_fails_its_own_handler_can_look_up_the_original_run():
     @workflow(on_failure=workflow(name="alert")(lambda run: run.arguments()["failed"].id))
     def broken(failed):
         raise ValueError

@@ -59,7 +59,7 @@ def test_a_row_deleted_before_the_run_started_raises_reference_lost_even_after_a
         control.retry(run)
 
 
-def test_a_fork_from_the_beginning_cannot_read_the_key_of_a_deleted_row():
+def test_a_fork_from_the_beginning_cannot_read_the_primary_key_of_a_deleted_row():
     customer = Customer.objects.create()
     run = workflow(name="read")(lambda row: read(row)).enqueue(customer)
     drain()
@@ -69,7 +69,7 @@ def test_a_fork_from_the_beginning_cannot_read_the_key_of_a_deleted_row():
     assert (run.result(), fork.result()) == (customer.pk, "lost")
 
 
-def test_undos_and_handlers_can_read_the_primary_key_of_a_deleted_row_by_any_alias():
+def test_undos_and_failure_handlers_can_read_a_deleted_rows_pk_id_and_parent_link_id():
     seen = []
 
     def note(row):

@@ -260,7 +260,7 @@ class TestRunRetries:
 
 
 class TestSnoozeFailAndCancel:
-    def test_snooze_delays_the_run_and_spends_no_attempt_or_claim(self, drain):
+    def test_snooze_delays_the_run_without_increasing_its_attempt_or_claim_count(self, drain):
         runs = []
 
         @workflow

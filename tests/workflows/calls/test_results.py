@@ -213,7 +213,7 @@ def test_result_reraises_a_synchronous_only_operation_error_from_the_run_unchang
 
 
 @pytest.mark.django_db
-def test_child_results_larger_than_the_batch_limit_are_still_returned(monkeypatch):
+def test_a_parent_gets_child_results_that_are_too_large_for_its_polling_query(monkeypatch):
     monkeypatch.setattr(results, "BYTES_IN_BATCH", 10)
 
     @workflow

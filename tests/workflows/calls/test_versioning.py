@@ -80,7 +80,7 @@ def test_a_worker_with_old_code_defers_a_run_that_recorded_a_new_patch(deploy, d
     assert len(hits) == len(set(hits))
 
 
-def test_deferring_a_run_to_newer_workers_spends_no_attempt_or_claim(deploy, drain):
+def test_deferring_a_run_to_newer_workers_does_not_increase_its_attempt_or_claim_count(deploy, drain):
     run, change = deploy(new)
     claims = run.record.claims
     send(run, 1, "go")

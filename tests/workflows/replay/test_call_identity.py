@@ -12,7 +12,7 @@ from django_durable.testing import drain, shift
 pytestmark = pytest.mark.django_db
 
 
-def test_a_step_gets_a_new_idempotency_key_after_each_restart():
+def test_a_step_gets_a_new_idempotency_key_after_each_continue_as_new():
     keys = []
 
     @step

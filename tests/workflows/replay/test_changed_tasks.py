@@ -99,7 +99,7 @@ def test_asyncio_tasks_reuse_their_recorded_results_even_if_new_code_starts_othe
     assert hits == ["a", "b"]
 
 
-def test_a_message_received_by_a_task_is_kept_when_new_code_adds_a_task(deployed, drain):
+def test_an_asyncio_task_keeps_its_received_message_when_new_code_adds_another_task(deployed, drain):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: one_task_more(one("a"), one("b")))
     send(run, "early", "a")
     drain()
@@ -113,7 +113,9 @@ async def other(who):
 
 
 @pytest.mark.parametrize("ends", [False, True], ids=["it waits", "it ends"])
-def test_a_recorded_call_that_no_task_replays_fails_the_run_with_a_hint(deployed, drain, ends):
+def test_a_run_fails_with_a_hint_if_new_code_drops_an_asyncio_task_that_has_recorded_calls(
+    deployed, drain, ends
+):
     async def after():
         if not ends:
             await only_these(other("a"))
@@ -238,7 +240,7 @@ def test_a_replay_succeeds_if_an_asyncio_task_awaits_a_timer_or_io_before_its_re
     assert (run.status, hits) == (Status.SUCCESS, ["late"])
 
 
-def test_a_patch_added_before_recorded_tasks_takes_the_old_code_path(deployed, drain):
+def test_a_new_patch_returns_false_if_the_asyncio_tasks_after_it_already_have_recorded_calls(deployed, drain):
     async def patched():
         return await only_these((other if await apatch("renamed") else one)("a"))
 
@@ -326,7 +328,7 @@ def test_a_recorded_keyed_call_that_is_no_longer_made_fails_the_run(drain):
         run.result()
 
 
-def test_the_timeout_of_a_wait_in_a_task_does_not_restart_on_replay(drain):
+def test_the_timeout_of_arecv_in_an_asyncio_task_does_not_restart_on_replay(drain):
     @workflow(name="keys.timers")
     async def body():
         return await asyncio.gather(arecv("a", timeout=timedelta(days=2)), arecv("b"), patient())
@@ -428,7 +430,7 @@ def test_asyncio_tasks_find_checkpoints_recorded_by_older_releases(deployed, dra
     assert hits == ["a", "b"]
 
 
-def test_control_replay_reports_a_task_that_is_no_longer_started(deployed):
+def test_control_replay_reports_an_asyncio_task_that_the_new_code_no_longer_starts(deployed):
     run = deployed(lambda: only_these(one("a"), one("b")), lambda: only_these(other("a"), one("b")))
     replay = control.replay(run)
     assert "'/one.2:1'" in replay.divergence

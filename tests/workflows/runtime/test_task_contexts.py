@@ -61,7 +61,7 @@ def test_asyncio_tasks_started_with_an_explicit_context_get_their_own_results_on
     assert seen == [run.result()] * 2
 
 
-def test_a_task_sets_its_variables_in_the_context_that_it_was_given(drain):
+def test_an_asyncio_task_sets_context_variables_in_the_context_passed_to_create_task(drain):
     @step
     async def work():
         return tenant.get()

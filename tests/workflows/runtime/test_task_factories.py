@@ -64,7 +64,7 @@ def test_a_run_replays_correctly_with_a_task_factory_that_delegates_to_the_previ
     assert run.result() == [["slow1", "slow2"], ["quick1", "quick2"]]
 
 
-def test_a_task_that_bypasses_the_task_factory_is_refused(drain):
+def test_a_step_call_raises_in_an_asyncio_task_that_was_created_without_the_task_factory(drain):
     @workflow
     async def straying():
         async def branch():

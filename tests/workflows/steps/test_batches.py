@@ -248,7 +248,7 @@ def test_reported_progress_counts_only_completed_batches_after_a_batch_fails(fun
     assert (run.status, get_event(run.id, "progress")) == (Status.ERROR, 0.6)
 
 
-def test_the_duration_of_the_batches_leaves_out_their_pauses():
+def test_the_recorded_duration_of_in_batches_excludes_the_pauses_between_batches():
     faults.update(dict.fromkeys([1, 2], partial(time.sleep, 0.05)))
     run = enqueue(size=5, pause=600)
     drain()
@@ -494,7 +494,7 @@ def test_a_fork_or_rewind_keeps_batch_progress_recorded_before_its_starting_step
     assert (finish(run), amounts()) == (10, expected)
 
 
-def test_a_dry_run_changes_no_rows_and_detects_a_changed_batch_step():
+def test_control_replay_changes_no_rows_and_detects_that_in_batches_got_a_different_step():
     function = increment
 
     @workflow(name="test.changed")
@@ -533,7 +533,7 @@ def test_why_waiting_reports_a_sleep_after_a_failed_batch_as_a_sleep_and_not_a_b
     assert control.why_waiting(run.id)[-1].text.startswith("Sleeping")
 
 
-def test_each_batch_counts_against_the_rate_of_its_step():
+def test_in_batches_respects_the_rate_limit_of_its_step():
     Limit.objects.set("mail", max_starts=5, per=60)
     limited = step(name="limited", atomic=True, limit_key="mail", cost=lambda batch: batch.count())(add)
     run = enqueue(function=limited, size=5)

@@ -319,7 +319,7 @@ def test_an_async_step_gets_an_idempotency_key_outside_a_workflow():
     assert second
 
 
-def test_a_generated_idempotency_key_replaces_only_a_default_value_and_only_inside_a_workflow(drain):
+def test_a_step_gets_a_generated_idempotency_key_in_a_workflow_unless_the_caller_passes_one(drain):
     @step
     def charge(amount, idempotency_key="plain"):
         return idempotency_key

@@ -285,7 +285,7 @@ def test_an_invalid_or_excessive_rate_limit_cost_fails_the_step(charge, calls, c
     assert calls == []
 
 
-def test_a_computed_cost_of_zero_counts_as_one_start(charge, calls):
+def test_a_step_whose_cost_function_returns_zero_still_counts_once_toward_the_rate_limit(charge, calls):
     Limit.objects.set("stripe", max_starts=5, per=HOUR)
     charge.enqueue(1, 0)
     drain()
@@ -350,7 +350,9 @@ def test_a_rate_limited_step_outside_a_workflow_blocks_until_it_may_start():
         call()
 
 
-def test_a_rate_limit_wait_appears_in_why_waiting_and_keeps_older_workers_from_the_run(charge, admin_client):
+def test_a_rate_limited_step_is_explained_by_why_waiting_and_requires_an_upgraded_worker(
+    charge, admin_client
+):
     Limit.objects.set("stripe", max_starts=1, per=HOUR)
     first, second = charge.enqueue(1), charge.enqueue(2)
     drain()
@@ -391,7 +393,7 @@ def test_setting_a_limit_on_a_new_key_with_an_asterisk_warns_unless_pattern_is_s
 class TestHold:
     @pytest.mark.parametrize("rate", [None, 100])
     @pytest.mark.parametrize("end", ["time", "lift"])
-    def test_a_hold_on_a_limit_key_blocks_its_steps_and_runs_until_it_expires_or_is_lifted(
+    def test_hold_blocks_a_limit_keys_steps_and_runs_until_the_given_time_or_a_call_to_lift(
         self, charge, calls, rate, end
     ):
         if rate:
@@ -410,7 +412,7 @@ class TestHold:
         assert {run.status for run in runs} == {Status.SUCCESS}
         assert Limit.objects.lift("stripe") is False
 
-    def test_a_hold_can_be_extended_but_not_shortened(self, charge, calls):
+    def test_the_time_for_which_a_limit_key_is_blocked_can_be_extended_but_not_shortened(self, charge, calls):
         Limit.objects.hold("stripe", HOUR)
         charge.enqueue(1)
         drain()
@@ -422,7 +424,7 @@ class TestHold:
             assert calls == expected
 
     @pytest.mark.parametrize("atomic", [False, True])
-    def test_a_hold_survives_the_rollback_of_the_step_that_set_it(self, calls, atomic):
+    def test_a_limit_key_stays_blocked_after_the_step_that_called_hold_is_rolled_back(self, calls, atomic):
         @step(limit_key="stripe", atomic=atomic, max_attempts=2, interval=0.001)
         @transaction.atomic
         def call():
@@ -441,19 +443,19 @@ class TestHold:
     @pytest.mark.parametrize(
         "until", [None, "30", 1_800_000_000, datetime(2030, 1, 1), datetime.max.replace(tzinfo=UTC)]
     )
-    def test_a_hold_with_an_invalid_end_time_is_rejected(self, until):
+    def test_blocking_a_limit_key_until_an_invalid_time_is_rejected(self, until):
         with pytest.raises(InvalidOption, match="until"):
             Limit.objects.hold("stripe", until)
 
     @pytest.mark.parametrize("until", [-1, timedelta(seconds=-1)])
-    def test_a_hold_that_ends_in_the_past_blocks_nothing(self, charge, calls, until):
+    def test_blocking_a_limit_key_until_a_past_time_has_no_effect(self, charge, calls, until):
         Limit.objects.hold("stripe", until)
         charge.enqueue(1)
         drain()
         assert calls == [1]
 
     @pytest.mark.parametrize("limit", ["stripe", "str*"])
-    def test_a_hold_can_be_set_and_lifted_in_the_admin(self, admin_client, charge, calls, limit):
+    def test_a_limit_key_can_be_blocked_and_unblocked_in_the_admin(self, admin_client, charge, calls, limit):
         Limit.objects.set(limit, max_running=10, pattern=limit != "stripe")
         admin_client.post("/admin/durable/limit/hold/", {"key": "stripe", "duration": "1h"})
         charge.enqueue(1), charge.enqueue(2), echo.using(limit_key="stripe").enqueue(1)
@@ -491,12 +493,12 @@ class TestHold:
             form = {"key": "stripe", "duration": "2h"}
             assert client.post(f"/admin/durable/limit/{change}/", form).status_code == 403
 
-    def test_the_admin_lists_a_hold_on_a_key_without_a_limit(self, admin_client):
+    def test_the_admin_lists_a_blocked_limit_key_even_if_it_has_no_limit(self, admin_client):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("ended", 0)
         page = admin_client.get("/admin/durable/limit/").content.decode()
         assert ("stripe" in page, page.count("On hold until")) == (True, 1)
 
-    def test_pruning_deletes_expired_holds_and_the_rate_limit_waiting_rows_of_cancelled_runs(self, charge):
+    def test_pruning_deletes_expired_limit_holds_and_takes_cancelled_runs_off_the_waiting_list(self, charge):
         Limit.objects.hold("stripe", HOUR), Limit.objects.hold("other", 100 * HOUR)
         run = charge.enqueue(1)
         drain()
