@@ -105,8 +105,10 @@ def find_existing(
 ) -> str | None:
     """Return the id of the existing run whose id or deduplication id kept a new run from being inserted.
 
-    Raise an error if the options reject duplicates. Return None if that run has ended since the insert.
-    `call_hash` is the hash of the arguments by which a unique task recognizes an equal call.
+    Return None if that run has ended in the meantime. Raise an error if the options reject duplicates.
+
+    `given` is the new run's serialized arguments. For a task with `unique=True`, `call_hash` is their hash,
+    and a run with the same hash also counts as a duplicate.
     """
     runs = WorkflowStatus.objects.using(using)
     taken = runs.filter(pk=workflow_id).values_list("name", "input", "serialization").first()
@@ -132,9 +134,10 @@ def find_existing(
 
 
 def list_runs_in_turn(key: str, using: str) -> list[str]:
-    """Return the ids of the unfinished runs that share this ordering key, and so execute one at a time.
+    """Return the ids of the unfinished runs in one sequence of runs that execute one at a time.
 
-    Runs that undo another run's steps or handle its failure are left out.
+    `key` names the sequence, and is built from the limit key or deduplication id that its runs share. Runs
+    that undo another run's steps or handle its failure are left out.
     """
     places = Turn.objects.using(using).filter(key=key).exclude(state="left")
     ids = list(places.values_list("workflow_id", flat=True))
@@ -159,10 +162,10 @@ def build_turn_headers(options: Options) -> dict[str, Any]:
 
 
 def copy_turn_headers(headers: Mapping[str, Any]) -> dict[str, Any]:
-    """Given an existing run's headers, return the headers that put a new run in the same ordered sequence.
+    """Return the headers that make a new run wait in the same line as the run that has `headers`.
 
-    Such a sequence consists of runs that share a limit key or deduplication id and execute one at a time.
-    Return an empty dict if the existing run isn't in one, or is itself an undo or a failure handler.
+    Runs wait in line if they must execute one at a time, for example with `ordered=True`. Return an empty
+    dict if the given run has no such ordering, or if it undoes another run or handles its failure.
     """
     key = headers.get(TURN_HEADER, "")
     if AFTER_HEADER in headers or not key.startswith((f"{BY_LIMIT_KEY} ", "deduplication ")):
@@ -184,8 +187,7 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
     """Lock a queued run, so that it can't start until the caller's transaction ends.
 
     This is used when an enqueue returns an existing run, which must see the caller's writes just as a new run
-    would. A series of overlapping transactions could delay the run forever, so an overdue run is locked only
-    if no other transaction has locked it.
+    would.
     """
 
     def hold(*, even_if_overdue: bool) -> Rows:
@@ -200,6 +202,8 @@ def hold_until_commit(workflow_id: str, using: str) -> None:
         return
     ((is_held,),) = rows
     if not is_held:
+        # A series of overlapping transactions could delay the run forever, so lock an overdue run only if no
+        # other transaction has locked it.
         is_unlocked = _is_unlocked(workflow_id, using)
         if is_unlocked:
             is_held = bool(hold(even_if_overdue=True))
@@ -379,7 +383,9 @@ def build_children(
 ) -> list[dict[str, Any]]:
     """Return a dict of column values for each child run that a workflow starts, without inserting any.
 
-    Each child's id is built from `parent`, which is (parent's id, step number), plus an index if `is_many`.
+    The children's ids are built from `parent`, which is (parent id, step number), and `restarts`, the number
+    of times that the parent has called continue_as_new(). In a bulk enqueue (`is_many`), each id also ends
+    with the child's position.
     """
     routing.for_enqueue(options.queue, from_body=True)
     _warn_about_early_expiry(name, options)
@@ -516,7 +522,7 @@ def _announce(ids: list[str], params: dict[str, Any], using: str, *, queue_exist
 
 
 def warn_about_missing_queue(queue: str, existing: Iterable[str] = ()) -> None:
-    """Warn that the queue doesn't exist, and suggest a similar name from `existing` or the settings."""
+    """Log a warning that the queue does not exist, and suggest a known queue with a similar name."""
     known = {DEFAULT_QUEUE, *existing, *settings().queues}
     similar = None if queue in known else closest(queue, known)
     logger.warning(NO_QUEUE, queue, did_you_mean(similar) or ".")
@@ -576,7 +582,7 @@ def _json(values: Mapping[str, Any]) -> str:
 
 
 def attributes_text(options: Options) -> str:
-    """Serialize the attributes, or raise PayloadTooLarge."""
+    """Serialize the `attributes` option of a new run as JSON. Raise PayloadTooLarge if it is too long."""
     text = _json(options.attributes)
     limit = settings().max_payload
     if len(text) > limit:
@@ -599,7 +605,7 @@ def _warn_about_early_expiry(name: str, options: Options) -> None:
 
 
 def _warn_about_other_transaction(using: str) -> None:
-    """Warn if the caller's transaction is on another database, where a rollback wouldn't remove the run."""
+    """Log a warning if the caller's transaction is on another database and can't roll back the enqueue."""
     if len(list(connections)) == 1 or connections[using].in_atomic_block:
         return
     for other in connections.all(initialized_only=True):

@@ -163,7 +163,7 @@ class PersonalRuns:
             if (parent := parents.get(run.parent_id)) and self._remembers(parent, run):
                 uses[parent.pk].add(run.pk)
             if follows := run.headers.get(FOLLOWS_HEADER):
-                # A follow-up reads its run, and only the undo shows what has become of that run's steps.
+                # An undo or failure handler reads the original run. Only the undo records what was undone.
                 self.needs[run.pk].add(follows)
                 if run.name == UNDO_WORKFLOW:
                     self.needs[follows].add(run.pk)
@@ -198,17 +198,17 @@ class PersonalRuns:
                 yield from ((payload.run, ids[each]) for each, _ in SCALAR.findall(text) if each in ids)
 
     def find_key_holders(self, pks: Mapping[Any, object]) -> set[str]:
-        """Return the ids of the person's runs that may still look up a row in `pks` by its primary key.
+        """Return the ids of the person's runs that may still load a row that is about to be deleted.
 
-        `pks` describes the rows to be deleted, as in {"shop.order:7": 7}. A run matches if its `about=` names
-        the row and its stored data contains the primary key. If the erasure cancels the run, only the data
-        that is needed to undo its steps is searched.
+        `pks` gives the primary key of each such row, as in {"shop.order:7": 7}. A run matches if its `about=`
+        names the row and its stored data contains the primary key.
         """
         live = [run for run in self.runs.values() if run.status in (*ACTIVE, PARKED) or _owes_undo(run)]
         # An undo or a handler reads the payloads of the run that it follows.
         in_use = {each for run in live for each in (run.pk, run.headers.get(FOLLOWS_HEADER))}
         holders = set()
         for payload in _iter_payloads(list(self.runs.keys() & in_use), self.using):
+            # If the erasure cancels the run, only the data that is needed to undo its steps matters.
             if not (payload.run in self.spared or payload.is_for_undo):
                 continue
             about = expand_row_keys(read_row_keys(self.runs[payload.run].headers))
@@ -242,9 +242,10 @@ class PersonalRuns:
             self._keep(run_ids, Kept.NEEDED)
 
     def erase(self) -> int:
-        """Delete the person's runs that aren't in `kept`, and other runs' copies of their results and events.
+        """Delete the person's runs, except those that must be kept, and return how many were deleted.
 
-        Return the number of deleted runs. Call this in a transaction.
+        Copies of their results and events in other runs' histories are erased too. Call this in a
+        transaction.
         """
         wanted = sorted(self.runs.keys() - self.kept.keys())
         ids = commands.lock_allowed("delete", wanted, self.using)
@@ -301,12 +302,12 @@ def _iter_required_rows(row: Any) -> Iterator[Model]:
 
 
 def find_holders(keys: set[str], using: str) -> tuple[set[str], set[str]]:
-    """Find the runs whose stored data refers to a model instance in `keys`, and which may still load it.
+    """Find the runs that may still load one of the model instances named in `keys`, as in "shop.order:7".
 
-    Return two sets of run ids: all such runs, and those that need the instance to undo a step. The data of
-    every unfinished run is searched, because a run can refer to an instance without naming it in `about=`.
+    Return two sets of run ids: all such runs, and those that need the instance to undo a step.
     """
     runs = WorkflowStatus.objects.using(using)
+    # Search every unfinished run, because a run can refer to an instance without naming it in `about=`.
     unfinished = runs.filter(status__in=[*ACTIVE, PARKED])
     undoing = runs.filter(name=UNDO_WORKFLOW).exclude(status=Status.SUCCESS)
     # An undo or a handler reads the payloads of the run that it follows.

@@ -1,8 +1,10 @@
-"""Implements on_duplicate="follow" and "replace".
+"""Implements on_duplicate="follow" and "replace", which enqueue a run whose deduplication id is in use.
 
-With these options, runs that share a deduplication id execute one at a time, as with `ordered=True`. A run's
-`deduplication_id` column is cleared when it starts, so the unique index allows one waiting run in addition to
-the one that is executing. See docs/adr/0011-turns.md.
+With these options, runs that share a deduplication id execute one at a time, as with `ordered=True`. A
+retried or forked run waits behind the others, and a schedule skips an occurrence while the id is in use.
+
+A run's `deduplication_id` column is cleared when it starts, so the unique index allows one waiting run in
+addition to the one that is executing. See docs/adr/0011-turns.md.
 """
 
 from __future__ import annotations
@@ -39,19 +41,15 @@ def resolve_duplicate(
 ) -> EnqueueResult:
     """Enqueue a run with `insert()`, handling a duplicate as on_duplicate="follow" or "replace" requires.
 
-    With "follow", if a run with the same deduplication id is still waiting, it gets the new arguments and
-    options. If that run has started, a new run is queued behind it. With "replace", the other runs with that
-    id are cancelled. The exception is the run that makes this call (`caller`): the new run waits for it.
+    A duplicate is an unfinished run with the same deduplication id.
 
-    Raise Deduplicated if the id belongs to a run with `ordered=True`, or if "follow" finds a waiting run of a
-    different workflow.
+    * "follow" updates a duplicate that hasn't started with the new options and serialized arguments
+      (`given`). If the duplicate has started, a new run is queued behind it.
+    * "replace" cancels the duplicates. If one of them is making this call (its id is `caller`), the new run
+      waits for it instead.
 
-    A "follow" run serves several callers, so it has no parent, and updates don't change its start time.
-    Constant updates could keep it locked forever. So if it is ready to start, over five seconds old and
-    callers are still waiting for its lock, later calls go to a new run behind it.
-
-    A retried or forked run waits behind the other runs with its deduplication id. A schedule skips an
-    occurrence while the id is in use.
+    Raise Deduplicated if the duplicate has `ordered=True`, or if "follow" would update a run of a different
+    workflow.
     """
     if not options.follows_or_replaces:
         return insert()
@@ -86,6 +84,10 @@ def resolve_duplicate(
                         raise
                     params = enqueue.run_params(name, options, enqueue.NO_PARENT, headers)
                     params |= {"id": holder.pk, "input": given, "was_locked": was_locked}
+                    # This run serves several callers, so it has no parent, and its start time doesn't change.
+                    # Constant updates could keep it locked forever. So if it is ready to start, over five
+                    # seconds old and callers are still waiting for its lock, later calls go to a new run
+                    # behind it.
                     statements.change("update_follower", params, using)
                     notify_workers(using)
                     return EnqueueResult(holder.pk, None)
@@ -98,11 +100,11 @@ def resolve_duplicate(
 
 
 def find_call_in_use(queue: str, ids: Sequence[str], hashes: Sequence[str]) -> tuple[str | None, str | None]:
-    """Choose the (deduplication id, argument hash) to store when a unique task is enqueued.
+    """Choose the (deduplication id, argument hash) to store when a task with `unique` is enqueued.
 
-    `ids` and `hashes` each list the current value first, and then those that an equal call may have had under
-    older settings or releases. Prefer a value that an unfinished run in `queue` has, so that the duplicate is
-    detected. Otherwise take the first, or None if the list is empty.
+    `ids` and `hashes` are the candidates: the current value first, then those from older settings or
+    releases. Prefer a candidate that an unfinished run in `queue` already has, so that the duplicate is
+    detected. Otherwise take the first, or None if there are no candidates.
     """
     used: set[str] = set()
     if len(ids) > 1:
