@@ -31,7 +31,7 @@ _lock = threading.Lock()  # Runs that go to sleep at the same time share one que
 def now(using: str) -> float:
     """Estimate the database's current Unix time from a cached reading of its clock.
 
-    The estimate may be slightly ahead of that clock, so that a wake-up time based on it is never too early.
+    The estimate errs on the late side, so a sleep whose end is calculated from it never ends too early.
     """
     reading = _readings.get(using, NEVER)
     if reading.is_stale:

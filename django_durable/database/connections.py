@@ -1,4 +1,4 @@
-"""Opens and closes database connections. Outside `database`, no module of the package closes one."""
+"""Opens and closes database connections. Only modules in `django_durable.database` may close one."""
 
 from __future__ import annotations
 

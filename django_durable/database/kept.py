@@ -216,7 +216,7 @@ class _KeptConnection:
         ensure_connection()
 
     def _repeat_set_up(self, session: Session) -> None:
-        """Initialize the kept connection like a new one, and send `connection_created` again."""
+        """Initialize this reused connection like a new one, and send `connection_created` again."""
         connection = self.connection
         self.is_repeating_set_up = True
         session.begin_set_up()
@@ -331,8 +331,10 @@ def _is_ended_by_server(connection: BaseDatabaseWrapper) -> bool:
 def keep_connections(guard: WaitGuard) -> None:
     """Make this thread reuse its database connections from one run to the next.
 
-    From now on, its queries also wait instead of failing if the database has no free connection. Each wait
-    happens inside the context manager `guard()`, which can abort it.
+    From now on, its queries also wait instead of failing if the database has no free connection.
+
+    `guard()` returns a context manager that is entered for each such wait. It yields a function that raises
+    an exception if the wait should be abandoned.
     """
     _here.guard = guard
     for alias in connections:
@@ -428,8 +430,8 @@ def reset_connections() -> None:
 def close_idle_connections(*, expects_run: bool) -> None:
     """Close this idle thread's connections if another thread needs one, or if CONN_MAX_AGE is 0.
 
-    Pass `expects_run=True` if this thread is next in line for a run. CONN_MAX_AGE = 0 then closes its
-    connections only after they have been idle for MAX_IDLE seconds.
+    Pass `expects_run=True` if this thread will execute the worker's next run. Its connections may then stay
+    open for MAX_IDLE seconds even though CONN_MAX_AGE is 0.
     """
     refresh_connections()
     for kept in _list_open():
@@ -439,7 +441,10 @@ def close_idle_connections(*, expects_run: bool) -> None:
 
 
 def lend_connections() -> None:
-    """While a run waits, close its idle connections if they are pooled or another thread needs one."""
+    """Close the idle database connections of a waiting run, so that other threads can connect.
+
+    A pooled connection always goes back to its pool. Any other is closed only if a thread is waiting for one.
+    """
     for kept in _list_open():
         if (is_connection_wanted() or kept.is_pooled) and kept.is_spare:
             kept.close()

@@ -77,11 +77,9 @@ def get_slot_pool() -> Pool | None:
 
 
 def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
-    """Return a context manager that frees this thread's worker slot for another run during the block.
+    """Return a context manager that frees this thread's worker slot for another run during a long wait.
 
-    Use it around a long wait. It does nothing if the thread has no slot.
-
-    Pass `keeps_process=True` if the run holds on to a child process while it waits. To bound the number of
+    Pass `keeps_process=True` if the run keeps a child process alive while it waits. To limit the number of
     such processes, the slot is then freed only if fewer runs are waiting than the worker has slots.
     """
     pool = get_slot_pool()
@@ -94,8 +92,9 @@ def step_aside(*, keeps_process: bool = False) -> AbstractContextManager[None]:
 def short_lock_waits(using: str | None) -> Iterator[None]:
     """Within the block, make the package's SQL give up waiting for a lock after PATIENCE seconds.
 
-    This applies inside transactions on the database `using`, and never to the project's own queries. Pass
-    `using=None` to restore the usual timeouts for code that would not retry, such as a signal receiver.
+    This applies inside transactions on the database `using`, and never to the project's own queries.
+
+    Pass `using=None` to restore the usual timeouts, for example around a signal receiver.
     """
     token = statements.impatient_on.set(using)
     try:
@@ -107,7 +106,8 @@ def short_lock_waits(using: str | None) -> Iterator[None]:
 def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], bool]) -> None:
     """Wait for a database write to finish, freeing this thread's worker slot if a lock blocks the write.
 
-    `wait(seconds)` returns true once the write has finished.
+    `wait(seconds)` waits at most that long, and returns whether the write has finished. `is_blocked()`
+    returns whether a lock is blocking it.
     """
     is_done = wait(PATIENCE)
     while not is_done and not is_blocked():
@@ -122,10 +122,10 @@ def wait_for_write(wait: Callable[[float], object], is_blocked: Callable[[], boo
 def retry_while_locked(
     attempt: Callable[[], R], using: str, run_id: str | None, check: Callable[[], None] = lambda: None
 ) -> R:
-    """Call `attempt`, which must be a whole transaction, and retry it while it times out on a lock.
+    """Call `attempt()` until it no longer times out on a database lock, and return its result.
 
-    The thread gives up its slot between attempts. `check` is called before each retry, and may raise an
-    exception to end the wait.
+    `attempt` must execute a whole transaction. Between attempts, this thread frees its worker slot for other
+    runs. It calls `check()` before each retry, which may raise an exception to give up.
     """
     if connections[using].in_atomic_block:
         with short_lock_waits(None):
@@ -169,7 +169,10 @@ def describe_holders(holders: list[Holder] | None) -> str:
 
 
 def report_lock(kind: str, name: str | None, using: str, *, is_certain: bool = True) -> None:
-    """Log which transaction is blocking some work, once for each `kind` of work and transaction.
+    """Log a warning that names the transaction whose locks are blocking the worker.
+
+    `kind` and `name` say what is blocked, such as "Run" and the run's id. Each transaction is logged once for
+    each `kind`.
 
     With `is_certain=False`, log only if PostgreSQL confirms that a session is waiting for the transaction.
     """

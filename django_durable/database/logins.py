@@ -21,7 +21,10 @@ from django_durable.exceptions.messages import first_line
 
 
 class LockedOut(WorkerStopping):
-    """Raised in a run when the database keeps rejecting its worker's login. Another worker gets the run."""
+    """Raised inside a run when the database keeps rejecting the worker's credentials.
+
+    The worker then leaves the run to another worker.
+    """
 
     def __init__(self, using: str, rejection: Rejection) -> None:
         super().__init__()
@@ -30,7 +33,7 @@ class LockedOut(WorkerStopping):
 
 
 class Rejection(NamedTuple):
-    """A series of rejected logins. Times are monotonic."""
+    """The record of consecutive logins that a database has rejected. Times come from `time.monotonic()`."""
 
     first_at: float
     last_at: float
@@ -46,7 +49,10 @@ def is_rejected(using: str) -> bool:
 
 
 def get_lockout(using: str) -> Rejection | None:
-    """Return the series of rejected logins if it has lasted for a lease period, or else None."""
+    """Return a `Rejection` if the database has rejected every login for at least DURABLE["LEASE"] seconds.
+
+    Otherwise return None.
+    """
     rejection = _rejections.get(using)
     if rejection is None or rejection.last_at - rejection.first_at < settings().lease:
         return None
@@ -54,7 +60,10 @@ def get_lockout(using: str) -> Rejection | None:
 
 
 def adopt_lockout(error: LockedOut) -> None:
-    """Record a task process's rejected logins as the worker's own, since both use the same credentials."""
+    """Record that the database rejects this worker's login, because it rejected that of a child process.
+
+    The worker and the processes that execute its tasks use the same credentials.
+    """
     _rejections[error.using] = error.rejection
 
 

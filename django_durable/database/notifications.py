@@ -29,7 +29,7 @@ from django_durable.conf import settings
 
 READY = "ready "  # This is followed by the name of a queue, which has new runs to claim.
 RUNS = "runs"  # Runs of any queue may be able to start, or may have woken.
-TIMERS = "timers"  # A delay, a deadline or a turn may be due earlier than planned.
+TIMERS = "timers"  # A delay, a deadline or the next ordered run may be due earlier than planned.
 RUNS_AND_TIMERS = "runs and timers"
 ANYTHING = "anything"  # This includes the settings of queues.
 
@@ -41,7 +41,7 @@ logger = logging.getLogger("django_durable")
 
 
 class Throttle:
-    """A token bucket that gains `rate` permits a second, and holds at most one second's worth."""
+    """Limits notifications to `rate` a second, with bursts of up to one second's worth (a token bucket)."""
 
     def __init__(self, rate: float) -> None:
         self.rate = rate
@@ -53,7 +53,7 @@ class Throttle:
         return self.rate * (1 - max(0.0, self._full_at - time.monotonic()))
 
     def take(self, count: int = 1) -> None:
-        """Take `count` permits from the bucket, or empty it if it has fewer."""
+        """Count `count` notifications against the rate limit. Any that exceed the limit aren't counted."""
         with self._lock:
             now = time.monotonic()
             self._full_at = min(max(self._full_at, now) + count / self.rate, now + 1)
@@ -64,16 +64,19 @@ _throttles: defaultdict[str, Throttle] = defaultdict(lambda: Throttle(PER_SECOND
 
 
 def notify_workers(using: str, subject: str = RUNS_AND_TIMERS) -> None:
-    """Notify the workers when the caller's transaction commits, or now if there is none."""
+    """Send the workers a PostgreSQL notification once the caller's transaction, if any, has committed.
+
+    `subject` tells them what to check for, such as new runs or due timers.
+    """
     if settings().notify:
         _call_on_commit(_AfterCommit(using, subject))
 
 
 def parse_subjects(payloads: Sequence[str]) -> set[str]:
-    """Return what these notification payloads ask a worker to check, as a set of subjects such as TIMERS.
+    """Return the set of subjects, such as RUNS or TIMERS, that these notifications ask a worker to check.
 
-    Senders follow each subject with an empty payload. An empty payload on its own comes from a release before
-    0.4, and counts as ANYTHING. Unknown payloads are ignored.
+    Unknown payloads are ignored. An empty payload that doesn't follow a subject counts as ANYTHING, because
+    that is all that releases before 0.4 send.
     """
     subjects = set()
     follows_subject = False
@@ -114,6 +117,7 @@ def _call_on_commit(hook: _AfterCommit) -> None:
 
 
 def _send(using: str, subject: str) -> None:
-    """Send the notification now. It reads no table, so it skips the settings that `statements.send` adds."""
+    """Send the workers a PostgreSQL notification now, with `subject` as its payload."""
+    # This reads no table, so it doesn't need the planner settings that statements.send() adds.
     with connections[using].cursor() as cursor:
         cursor.execute(sql.load("notify_workers"), {"notify": subject})

@@ -64,7 +64,10 @@ class PreparedStatements:
     """Tracks the prepared statements of one connection."""
 
     def __init__(self, raw: Connection[Any], *, may_keep: bool = True) -> None:
-        """Track the connection `raw`. `may_keep` is False if a connection pool resets its session."""
+        """Track the prepared statements of the psycopg connection `raw`.
+
+        Pass `may_keep=False` to prepare nothing, because a connection pool would discard the statements.
+        """
         # With a strong reference, `_by_connection` would keep every connection alive.
         self._raw: Connection[Any] = proxy(raw)
         self._since: dict[str, float] = {}  # when each statement was first sent, or its plan last expired

@@ -88,9 +88,10 @@ def transaction(using: str, *, durable: bool = False) -> Iterator[None]:
 
 @contextmanager
 def bounded_transaction(using: str) -> Iterator[None]:
-    """Open a transaction with a statement timeout, and an idle timeout that releases its locks.
+    """Open a transaction that times out if a statement takes too long, or if the client leaves it idle.
 
-    Inside the caller's transaction, which may stay idle, only the statement timeout applies.
+    The idle timeout keeps a frozen process from holding locks. It isn't set if the caller already has a
+    transaction open, because that one may be idle for a good reason.
     """
     idle = None if is_in_transaction(using) else str(IDLE_TIMEOUT)
     with transaction(using):
@@ -155,13 +156,12 @@ class RetryState:
 class UserCodeRetryState(RetryState):
     """Decides whether and when to retry a step or a workflow function that a database outage interrupted.
 
-    If the database is down, the code is retried when it comes back, however long that takes. If the database
-    is up, the code may have caused the error, for example by killing its own connection or exhausting the
-    server's memory. Such failures are limited to MAX_LOSSES. That count starts over whenever the worker's own
-    queries fail too, as when a connection pooler restarts.
+    If the database is down, the code is retried when it comes back, however long that takes.
 
-    `subject` names the step or workflow in log messages. The caller uses `workflows.faults` to decide whether
-    an error is an outage or a transaction conflict.
+    If the database is up, the code may have caused the error, for example by killing its own connection or
+    exhausting the server's memory. It may fail in this way only MAX_LOSSES times.
+
+    `subject` names the step or workflow in log messages. The errors are classified by `workflows.faults`.
     """
 
     def __init__(self, using: str, subject: str) -> None:
@@ -174,6 +174,7 @@ class UserCodeRetryState(RetryState):
         if was_down:
             return 0.0
         is_server_full = is_own_error(error, ErrorKind.SERVER_FULL)
+        # Start counting again if the worker's own queries have failed too, as when a pooler restarts.
         is_widespread = is_server_full or is_disrupted_since(self._lost_at, self.using)
         self.outages = 1 if is_widespread else self.outages + 1
         self._lost_at = time.monotonic()
@@ -315,9 +316,12 @@ def wait_out_shortage(error: BaseException, using: str) -> None:
 
 
 def wait_for_database(using: str) -> bool:
-    """Reconnect until the database accepts writes. Return whether it had to wait.
+    """Block until this thread can connect to the database and write to it.
 
-    In a worker's run, raise LockedOut if the database keeps rejecting the login.
+    Return True if the database was unavailable, or False if the first attempt succeeded.
+
+    If the database keeps rejecting the credentials while a worker is executing a run on this thread, raise
+    LockedOut, so that another worker can take the run.
     """
     discard_connection(using)
     failures = 0
@@ -334,9 +338,10 @@ def wait_for_database(using: str) -> bool:
 
 
 def check_login(error: BaseException, using: str) -> None:
-    """After a connection error in a worker's run, raise LockedOut if the login keeps being rejected.
+    """Test the database credentials if they may be the cause of this connection error.
 
-    This is for callers that retry without `wait_for_database()`, which does the same.
+    If they keep being rejected while a worker is executing a run on this thread, raise LockedOut. Retry loops
+    that call `wait_for_database()` don't need this check.
     """
     if is_login_rejected(error.__cause__) or is_pool_error(error.__cause__):
         logins.try_login(using)

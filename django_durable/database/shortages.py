@@ -112,7 +112,8 @@ class ConnectionWait(ExitStack):
     def check(self, reason: str) -> None:
         """Note that this thread still has no connection, and ask the other threads to close their idle ones.
 
-        Log `reason` once if the wait is long. Raise an exception if the waiting run has to stop.
+        If the wait is long, log a warning with the `reason` why connecting failed. Raise an exception if the
+        waiting run has to stop.
         """
         if self._check is None:
             self.enter_context(requesting_connection(self.began))

@@ -124,17 +124,17 @@ def require_postgresql(connection: BaseDatabaseWrapper) -> None:
 
 
 def fetch(name: str, params: Mapping[str, Any], using: str) -> Rows:
-    """Run the statement `name` and return its rows."""
+    """Execute the SQL statement with this `name` from the sql/ folder, and return its rows."""
     return send([(name, params)], using)[0].rows
 
 
 def fetch_all(statements: Sequence[Statement], using: str) -> list[Rows]:
-    """Run statements as `send` does, and return the rows of each."""
+    """Execute the named SQL statements in one transaction, and return the rows of each."""
     return [result.rows for result in send(statements, using)]
 
 
 def change(name: str, params: Mapping[str, Any], using: str) -> int:
-    """Run the statement `name` and return how many rows it changed."""
+    """Execute the SQL statement with this `name` from the sql/ folder. Return how many rows it changed."""
     return send([(name, params)], using)[0].rowcount
 
 
@@ -190,8 +190,8 @@ def _has_begun(connection: BaseDatabaseWrapper) -> bool:
 def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatient: bool) -> Script:
     """Return the statements, together with the commands that set their planner options and timeouts.
 
-    `is_open` means that the caller has a transaction open, so commands that restore its settings are added at
-    the end. In that case, `is_impatient` also sets a short lock timeout.
+    Pass `is_open=True` if the caller has a transaction open, to restore its settings afterwards. Pass
+    `is_impatient=True` as well to give the statements a short lock timeout.
     """
     script: list[tuple[str, Mapping[str, Any] | None]] = [] if is_open else [("set_read_committed", None)]
     is_impatient &= is_open
@@ -213,7 +213,10 @@ def _add_settings(statements: Sequence[Statement], *, is_open: bool, is_impatien
 
 
 def _choose_plan_settings(statements: Sequence[Statement]) -> tuple[str, bool]:
-    """Choose the planner settings to start with. Return their statement, and whether they allow sorts."""
+    """Choose the PostgreSQL planner settings for the first of these statements.
+
+    Return (name of the SQL statement that applies the settings, whether they allow a plan to sort).
+    """
     if statements and PlannerSetting.NO_SORTS in sql.load_planner(statements[0][0]):
         return "set_plans_without_sorts", False
     return "set_plans_and_timeouts", True

@@ -29,7 +29,7 @@ R = TypeVar("R")
 
 
 class ActiveTenant(NamedTuple):
-    """The arguments of a connection's `set_tenant()`."""
+    """The tenant that django-tenants has activated on a connection, as arguments for `set_tenant()`."""
 
     tenant: Any
     include_public: bool

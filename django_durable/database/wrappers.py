@@ -1,4 +1,7 @@
-"""Hides the package's queries from the Django execute wrappers that hooks in DURABLE["CONTEXT"] install."""
+"""Hides the package's queries from the project's `connection.execute_wrapper()` functions.
+
+This applies to the wrappers that are installed by the hooks in DURABLE["CONTEXT"].
+"""
 
 from __future__ import annotations
 

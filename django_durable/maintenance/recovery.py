@@ -49,7 +49,7 @@ logger = logging.getLogger("django_durable.worker")
 
 @dataclass(slots=True)
 class Recovered:
-    """The lost workers that one recovery pass handled, and the runs that it requeued or quarantined.
+    """The dead workers that one recovery pass handled, and the runs that it requeued or quarantined.
 
     `left` has the ids of the workers that must wait for the next pass, because their runs were locked.
     """
@@ -160,7 +160,10 @@ class Recovery:
         return done
 
     def _end_frozen_sessions(self, executors: set[UUID]) -> None:
-        """Terminate the sessions that these executors left idle in a transaction, to unlock their runs."""
+        """Terminate the database sessions that these workers left idle in a transaction.
+
+        This releases the locks on their runs, which can then be requeued.
+        """
         params = {"executors": uuid_array(executors), "seconds": self.lease}
         try:
             sessions = statements.fetch("delete_frozen_sessions", params, self.using)
@@ -174,7 +177,10 @@ class Recovery:
                 logger.warning(ENDED, pid, extra={"event": "frozen_session"})
 
     def _recover_one(self, done: Recovered) -> bool:
-        """Lock one lost executor and recover a batch of its runs; return False if none is available."""
+        """Requeue a batch of one dead worker's runs, and add them to the totals in `done`.
+
+        Return False if there is no dead worker whose row can be locked.
+        """
         return skipping_refused_runs(partial(self._recover_first, done), self.using)
 
     def _recover_first(self, done: Recovered, refused: list[str]) -> bool:
@@ -199,7 +205,10 @@ class Recovery:
         return skipping_refused_runs(partial(self._requeue, orphan, done), self.using)
 
     def _requeue(self, executor: UUID, done: Recovered, refused: list[str]) -> bool:
-        """Requeue or quarantine one batch of the executor's runs; return whether more may be left."""
+        """Requeue or quarantine a batch of a dead worker's runs, and add them to the totals in `done`.
+
+        Return whether the worker may have more runs.
+        """
         rows = requeue_runs(executor, self.batch, self.using, refused=refused)
         parked = sum(status == PARKED for _, status in rows)
         done.run_ids += [workflow_id for workflow_id, _ in rows]
@@ -221,9 +230,11 @@ class Recovery:
 def requeue_runs(
     executor: UUID, batch: int, using: str, *, refused: Sequence[str] = ()
 ) -> list[tuple[str, str]]:
-    """Requeue a batch of an executor's runs in the open transaction, and return their ids and new statuses.
+    """Requeue up to `batch` runs of the process with the id `executor`. Return (run id, new status) pairs.
 
-    A run that has lost its worker too often is quarantined instead. The ids in `refused` are skipped.
+    A run that has lost its worker too often is quarantined instead. Call this inside a transaction.
+
+    `refused` has the ids of runs to skip, because a signal receiver has rejected their change of status.
     """
     params = {
         "executor": executor,
@@ -239,10 +250,13 @@ def requeue_runs(
     send_finished_on_commit(parked, using)
     announce("recover", returned, using)
     if rows:
-        notify_workers(using)  # A parked run may have a failure handler.
+        notify_workers(using)  # A quarantined run may have a failure handler.
     return rows
 
 
 def delete_executor(executor: UUID, using: str) -> bool:
-    """Delete an executor's row. Return False, and keep the row, if it still owns a run."""
+    """Delete the `Executor` row that registers a worker, unless the worker still owns a run.
+
+    Return whether the row was deleted.
+    """
     return bool(statements.fetch("delete_worker", {"executor": executor}, using))

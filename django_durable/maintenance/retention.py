@@ -22,7 +22,7 @@ from django_durable.database.retry import bounded_transaction
 from django_durable.models import WorkflowStatus
 
 BATCH = 500
-BUCKETS = 1000  # rate buckets that one batch checks
+BUCKETS = 1000  # rate limits that one batch checks for expired timestamps
 FULL_PASS_INTERVAL = 3600.0  # seconds between rechecks of the old runs that couldn't be deleted
 REFERENCED = (
     "Old runs are kept because the foreign key %s refers to them. To let them be deleted, give that field "
@@ -34,7 +34,11 @@ logger = logging.getLogger("django_durable.maintenance")
 
 @dataclass(slots=True)
 class Pruned:
-    """Counts what `Pruner.run_once()` deleted: runs by status, and expired rate-limit records (`starts`)."""
+    """The numbers of rows that `Pruner.run_once()` deleted.
+
+    `runs` counts the deleted runs by status. `starts` counts the deleted timestamps that rate limits had
+    stored and no longer need.
+    """
 
     runs: Counter[str] = field(default_factory=Counter)
     starts: int = 0
@@ -54,11 +58,13 @@ class Rule(NamedTuple):
 
 
 class Pruner:
-    """Deletes old finished runs, and the expired records of rate limits, in batches.
+    """Deletes old finished runs, and the timestamps that rate limits no longer need, in batches.
 
     `retention` maps a final status to the number of seconds for which to keep such runs. Runs with any other
-    status are kept forever. A run's `keep` option overrides the period if the run succeeded. With
-    `applies_keep=False`, those runs aren't deleted at all.
+    status are kept forever.
+
+    A successful run that has the option `keep` is kept for that long instead. Pass `applies_keep=False` to
+    leave those runs alone.
     """
 
     def __init__(
@@ -80,7 +86,7 @@ class Pruner:
         self._reached: dict[Rule, datetime] = {}  # where each unfinished pass continues
         self._cutoffs: dict[Rule, datetime] = {}  # where each rule's latest pass ends
         self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
-        self._bucket = ""  # cursor: the last rate bucket that was pruned
+        self._bucket = ""  # the last rate limit whose old timestamps were deleted
         self._reported: set[str] = set()  # foreign keys
 
     def list_rules(self) -> list[Rule]:
@@ -96,9 +102,9 @@ class Pruner:
         ]
 
     def run_once(self) -> Pruned:
-        """Delete one batch of old runs for each retention rule, and one batch of expired rate-limit records.
+        """Delete a batch of old runs for each retention rule, and a batch of expired rate-limit timestamps.
 
-        The result has `is_cut_short` set if more may be left.
+        Return the counts as a `Pruned`, whose `is_cut_short` is true if more rows may be left.
         """
         if time.monotonic() >= self._full_pass_at:
             self._full_pass_at = time.monotonic() + FULL_PASS_INTERVAL
@@ -155,10 +161,10 @@ class Pruner:
         return referenced
 
     def _prune_starts(self) -> int:
-        """Delete a batch of the recorded start times that rate limits no longer count, and return how many.
+        """Delete a batch of the timestamps that have left their rate limit's window, and return how many.
 
-        Successive calls work through the rate limits in groups, and stay on a group until nothing is left to
-        delete in it.
+        Each call checks up to BUCKETS rate limits. Once those have nothing left to delete, the next call
+        moves on to the following ones.
         """
         params = {"after": self._bucket, "buckets": BUCKETS, "batch": self.batch}
         with bounded_transaction(self.using):

@@ -55,14 +55,18 @@ def cancel_overdue(
 def _cancel(
     verb: str, statement: str, reason: str, using: str, batch: int, lookback: float | None
 ) -> dict[str, str]:
-    """Cancel up to `batch` overdue runs with the named SQL statement. Return {run id: workflow name}."""
+    """Cancel up to `batch` overdue runs with the named SQL statement. Return {run id: workflow name}.
+
+    `verb` names the change for the `transition` signal, and `reason` is stored in each run's error.
+    """
     params = {"batch": batch, "lookback": lookback, "error": describe(WorkflowCancelled("", reason))}
 
     def cancel(refused: list[str]) -> dict[str, str]:
         cancelled: dict[str, str] = dict(statements.fetch(statement, params | {"refused": refused}, using))
         wake_waiters(list(cancelled), using)
         if cancelled:
-            notify_workers(using)  # A run may have follow-ups, or have counted toward a concurrency limit.
+            # A run may have an undo or a failure handler, or have counted toward a concurrency limit.
+            notify_workers(using)
         announce(verb, list(cancelled), using)
         return cancelled
 
@@ -86,6 +90,8 @@ def enqueue_woken(using: str, batch: int = BATCH, *, lookback: float | None = No
 
 def _enqueue(verb: str, statement: str, using: str, batch: int, lookback: float | None) -> Counter[str]:
     """Queue up to `batch` due runs with the named SQL statement, and return the count for each queue.
+
+    `verb` names the change for the `transition` signal.
 
     The earliest runs go first. Several workers can call this at once without moving the same run twice.
     """

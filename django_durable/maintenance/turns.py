@@ -1,6 +1,6 @@
-"""Makes runs that share a key take turns, as with `ordered=True`: when one stops, the next may start.
+"""Lets the next run start when the previous one stops, for runs that must execute one at a time.
 
-See ADR 0011.
+An example is runs with `ordered=True` and the same limit key. See ADR 0011.
 """
 
 from __future__ import annotations
@@ -13,21 +13,23 @@ from django_durable.maintenance.timers import BATCH
 
 
 class OldestTurns:
-    """Remembers where each key's line of `ordered=True` runs begins, so that queries can skip dead rows.
+    """Remembers where to start searching for the next `ordered=True` run of each limit key.
 
-    A line begins at its lowest `Turn.position`. That number never decreases, because an ordered run takes a
-    new position from a sequence whenever it joins the line (`claims.usage` has the same proof for claim
-    numbers). Other kinds of keys aren't tracked, because their runs can join with an old position.
+    Such runs execute in the order of their `Turn.position`. Starting at the lowest position that is still in
+    use lets a query skip the dead rows of finished runs.
     """
 
     def __init__(self, using: str) -> None:
+        # A key's lowest position never decreases, because an ordered run takes a new one from this sequence
+        # whenever it joins the line (claims.usage has the same proof for claim numbers). Other kinds of keys
+        # aren't tracked, because their runs can join with an old position.
         self._numbers = ClaimNumbers(using, "durable_line_seq")
         self.server: int | None = None  # where the positions were read; another server may have lost commits
 
     def read(self) -> dict[str, int]:
-        """Return the lowest possible place in line (`Turn.position`) for each key of ordered runs.
+        """Return, for each limit key, the lowest position that its next `ordered=True` run can have.
 
-        `pass_turns()` searches for a key's next run from there, which skips the dead rows of earlier runs.
+        `pass_turns()` starts its search at that `Turn.position`, to skip the dead rows of finished runs.
         """
         numbers = self._numbers
         numbers.forget_if_unreliable()
@@ -36,10 +38,12 @@ class OldestTurns:
         return {key: numbers.oldest.get(key) for key in numbers.oldest.buckets}
 
     def record(self, firsts: dict[str, int | None], server: int) -> None:
-        """Remember the position of each key's first ordered run, so that the next search can start there.
+        """Remember the position of each limit key's first `ordered=True` run, for the next search.
 
-        `firsts` maps keys to the lowest `Turn.position` that `pass_turns()` found. If `server` isn't the same
-        database server as last time, as after a failover, all previously stored positions are discarded.
+        `firsts` maps each key to the lowest `Turn.position` that `pass_turns()` found.
+
+        `server` identifies the database server. If it has changed, as after a failover, the positions that
+        were remembered earlier are discarded.
         """
         if self.server not in (None, server) or len(self._numbers.oldest.buckets) > BATCH:
             self._numbers.forget()  # Every query includes all the positions, so keep their number small.
@@ -51,11 +55,12 @@ class OldestTurns:
 def pass_turns(
     using: str, batch: int = BATCH, *, first_change: int = 0, oldest: OldestTurns | None = None
 ) -> int:
-    """Let the next run start for each key whose previous run has stopped, as with `ordered=True`.
+    """Where runs must execute one at a time, as with `ordered=True`, mark the next one as due.
 
-    Runs that share such a key execute one at a time. Only keys whose `Turn` rows have changed are checked, up
-    to `batch` changes. Return the number of changes handled. If it isn't zero, call `enqueue_delayed()` next
-    to queue the runs, because this only marks them as due.
+    Each such run has a `Turn` row, which changes when the run is enqueued or stops. This function handles up
+    to `batch` of those changes, and returns how many it handled.
+
+    If there were any, call `enqueue_delayed()` next, to queue the runs that are now due.
     """
     params = {
         "batch": batch,

@@ -2,7 +2,7 @@ from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
 class Migration(OnlineMigration):
-    """Repeat the script of 0001 for databases that were created before the first release."""
+    """Recreate the SQL functions of migration 0001, which are outdated in pre-release databases."""
 
     dependencies = [
         ("durable", "0005_delays_in_seconds"),

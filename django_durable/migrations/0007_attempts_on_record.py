@@ -6,7 +6,7 @@ from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
-    """Which worker ran a run last, and what its failed attempts ended with."""
+    """Add columns for the worker that last executed a run, and for the errors of its failed attempts."""
 
     dependencies = [
         ("durable", "0006_names_that_show"),

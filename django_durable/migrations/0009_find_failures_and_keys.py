@@ -8,7 +8,7 @@ from django_durable.migrations._schema import AddIndexBesideWrites
 
 
 class Migration(migrations.Migration):
-    """Indexes of rare rows: what failed, and what has a key or attributes."""
+    """Add partial indexes to find failed runs, and to find runs by partition key, limit key or attributes."""
 
     atomic = False
 

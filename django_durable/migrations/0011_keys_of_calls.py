@@ -4,7 +4,10 @@ from django_durable.migrations._schema import OnlineMigration
 
 
 class Migration(OnlineMigration):
-    """Which task made a durable call, or under which key: a replay finds its record by that."""
+    """Add `StepOutput.key`, which matches a replayed call with its recorded result.
+
+    The column identifies the asyncio task that made the call, or stores the key that was given to `keyed()`.
+    """
 
     dependencies = [
         ("durable", "0010_schedules_that_fire"),

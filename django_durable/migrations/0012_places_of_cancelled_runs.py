@@ -8,9 +8,9 @@ PENDING = django_durable.statuses.Status["PENDING"]
 
 
 class Migration(OnlineMigration):
-    """A run that is cancelled keeps its place in limits until its body has ended.
+    """Let a cancelled run count toward concurrency limits until its code has stopped.
 
-    The constraint is weaker than the one before it, so all rows keep to it: the table is not read for that.
+    The new check constraint is weaker than the one that it replaces, so existing rows needn't be validated.
     """
 
     dependencies = [

@@ -7,9 +7,9 @@ MARKS = ("line", "group_line", "enqueued_xid")
 
 
 class Migration(OnlineMigration):
-    """Rows in line need no number of their arrival; its column and index go with a later release.
+    """Stop numbering queued runs in order of arrival. A later release can drop that column and its index.
 
-    The constraint is weaker than the one before it, so all rows keep to it: the table is not read for that.
+    The new check constraint is weaker than the one that it replaces, so existing rows needn't be validated.
     """
 
     dependencies = [

@@ -6,7 +6,7 @@ from django_durable.migrations._schema import AddIndexBesideWrites
 
 
 class Migration(migrations.Migration):
-    """Names and permissions that the admin shows, and an index of the runs of a schedule."""
+    """Set the models' verbose names and permissions for the admin, and index runs by their schedule."""
 
     atomic = False
 

@@ -2,7 +2,7 @@ from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
 class Migration(OnlineMigration):
-    """Repeat the script of 0013 for databases that were migrated between two releases."""
+    """Recreate the SQL functions of migration 0013, in case a database got an unreleased version of them."""
 
     dependencies = [
         ("durable", "0014_rights_of_commands"),

@@ -6,7 +6,10 @@ from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
 def warn_about_old_workers(apps, schema_editor):
-    """Warn now, while there is still time to stop them before new workers start."""
+    """Warn about each live worker whose release is too old to run beside this one.
+
+    Warning during `migrate` gives the operator time to stop those workers before the new ones start.
+    """
     connection = schema_editor.connection
     if connection.vendor == "postgresql":
         executors = apps.get_model("durable", "Executor").objects.using(connection.alias)

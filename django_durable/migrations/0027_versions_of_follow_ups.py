@@ -4,7 +4,10 @@ from django_durable.migrations._schema import OnlineMigration, RunStatements
 
 
 class Migration(OnlineMigration):
-    """Keep follow-ups on their run's version, and make the triggers work while a dump is restored."""
+    """Make a run's undo and failure handler use the same app version as the run.
+
+    Also make the triggers work while a database dump is being restored.
+    """
 
     dependencies = [
         ("durable", "0026_limit_patterns"),

@@ -4,7 +4,11 @@ from django_durable.migrations._schema import AddIndexBesideWrites, RemoveIndexB
 
 
 class Migration(migrations.Migration):
-    """Replace a descending index, whose pages stay half empty, drop an unused one, and analyze less often."""
+    """Make the table of runs cheaper to maintain.
+
+    Replace the descending index on `created_at`, whose pages stay half empty, with an ascending one. Also
+    drop an unused index, and make autovacuum analyze the table less often.
+    """
 
     atomic = False
 

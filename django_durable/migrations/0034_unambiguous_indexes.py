@@ -5,7 +5,11 @@ from django_durable.models.fields import ElementsIndex
 
 
 class Migration(migrations.Migration):
-    """Leave each lookup only one index, and let reads skip the rows of earlier rounds and schedules."""
+    """Replace overlapping indexes, so that PostgreSQL can't choose the wrong one for a query.
+
+    Also add indexes that let queries skip schedules that aren't due, and the events and stream entries that a
+    run wrote before `continue_as_new()`.
+    """
 
     atomic = False
 

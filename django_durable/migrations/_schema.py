@@ -36,8 +36,10 @@ BLOCKED = (
 class OnlineMigration(migrations.Migration):
     """A migration that can be applied while the application is running.
 
-    While a migration waits for a table's lock, every query on that table waits behind it. So this one makes
-    several short attempts instead of one long one. The tables that it creates get the grants of the others.
+    While a migration waits for a table's lock, every query on that table waits behind it. This class
+    therefore uses a short lock timeout, and retries several times.
+
+    It also grants the same privileges on each new table as the package's existing tables have.
     """
 
     def apply(self, project_state: Any, schema_editor: Any, collect_sql: bool = False) -> Any:
@@ -70,10 +72,9 @@ class OnlineMigration(migrations.Migration):
 
 
 class AddIndexBesideWrites(AddIndexConcurrently):
-    """Build an index without blocking writes; the migration has `atomic = False`.
+    """Builds an index without blocking writes. The migration must set `atomic = False`.
 
-    Such a migration is not rolled back if it is interrupted. When it is repeated, an index that was finished
-    is kept, and one that was left invalid is built again.
+    It is safe to run again after an interruption: a finished index is kept, and an invalid one is rebuilt.
     """
 
     def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
@@ -95,7 +96,7 @@ class AddIndexBesideWrites(AddIndexConcurrently):
 
 
 class RemoveIndexBesideWrites(RemoveIndexConcurrently):
-    """The reverse of `AddIndexBesideWrites`. It can also be repeated after an interruption."""
+    """Drops an index without blocking writes. It is safe to run again after an interruption."""
 
     def database_forwards(self, app_label: str, schema_editor: Any, from_state: Any, to_state: Any) -> None:
         self._invert(app_label, from_state).database_backwards(app_label, schema_editor, from_state, to_state)
@@ -109,7 +110,10 @@ class RemoveIndexBesideWrites(RemoveIndexConcurrently):
 
 
 class RunStatements(Operation):
-    """Run a script of migrations/sql/. None means that there is nothing to do in that direction."""
+    """A migration operation that executes an SQL script from migrations/sql/.
+
+    `forwards` and `backwards` name the script for each direction, or are None to do nothing.
+    """
 
     reversible = True
     reduces_to_sql = True

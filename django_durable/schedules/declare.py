@@ -157,10 +157,10 @@ class ScheduleTarget:
 
 
 def resolve_target(given: Any, call: Call) -> ScheduleTarget:
-    """Resolve a workflow, a task or the name of either to a ScheduleTarget.
+    """Return the `ScheduleTarget` for `given`, which is a workflow, a task or the name of either.
 
-    Raise UnknownWorkflow for an unknown name, and TypeError for any other object or for arguments that do not
-    match.
+    Raise UnknownWorkflow for an unknown name. Raise TypeError for any other kind of object, or if the
+    function doesn't accept the (args, kwargs) in `call`.
     """
     found = workflows.get(given) if isinstance(given, str) else given
     if hasattr(found, "as_scheduled"):  # The keys of a task depend on its arguments.

@@ -79,7 +79,10 @@ class Fired(NamedTuple):
 
 
 class Scheduler:
-    """Fires due schedules. It can run in all workers at once, because only one can lock each schedule."""
+    """Enqueues the runs of schedules that are due.
+
+    All workers can do this at once, because only one of them can lock each schedule.
+    """
 
     def __init__(self, using: str, batch: int = BATCH) -> None:
         self.using = using
@@ -91,8 +94,9 @@ class Scheduler:
     def may_fire(self) -> dict[str, list[str]]:
         """The SQL parameters that restrict this worker to the schedules for which it may start runs.
 
-        "declared" lists the schedules in its code, "opened" the workflows with `schedulable=True`, and
-        "put_off" the schedules to skip because they await a retry or belong to another database.
+        * "declared": the schedules that its code declares.
+        * "opened": the workflows that have `schedulable=True`.
+        * "put_off": the schedules to skip, because they await a retry or belong to another database.
         """
         now = time.monotonic()
         self._retry_at = {name: until for name, until in self._retry_at.items() if until > now}
@@ -100,9 +104,9 @@ class Scheduler:
         return {"declared": list(declared), "opened": schedulable_names(), "put_off": skipped}
 
     def run_once(self, lookback: float | None = None) -> int:
-        """Fire one batch of due schedules, and return how many there were.
+        """Enqueue the runs of one batch of due schedules, and return the number of schedules.
 
-        An error in one schedule, or a locked row that it needs, does not stop the others.
+        A schedule that raises an error, or is blocked by a lock, doesn't stop the others.
         """
         try:
             return self._fire_batch(self.batch, lookback)
@@ -185,10 +189,11 @@ def _find_due(row: DueSchedule, times: Times, first: datetime) -> list[datetime]
 
 
 def enqueue_runs(fired: Iterable[Fired], using: str, **overrides: Any) -> list[str]:
-    """Enqueue a run for each occurrence, using one statement per set of options. Return the new ids.
+    """Enqueue a run for each time at which these schedules are due, and return the ids of the new runs.
 
-    `overrides` take precedence over the options of the schedules.
+    `overrides` are run options that take precedence over those of the schedules.
     """
+    # Runs with the same workflow and options are inserted by one statement.
     groups: dict[tuple[Any, ...], list[ScheduledRun]] = defaultdict(list)
     for each in fired:
         row = each.row
@@ -253,8 +258,10 @@ def _merge_options(
 ) -> Options:
     """Return the options for a scheduled run: the workflow's own, overridden by the schedule's.
 
-    `given` is the schedule's options as JSON. `call` is its serialized arguments, which fill in any option
-    that depends on them, such as a limit key template. Pass None to skip that.
+    `given` is the schedule's options as JSON.
+
+    `call` is the run's serialized arguments. Unless it is None, they fill in the placeholders of options such
+    as `limit_key`.
     """
     own = workflows.get(workflow).options if workflow in workflows else Options()
     changes = json.loads(given) | ({} if queue is None else {"queue": queue})

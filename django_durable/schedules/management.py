@@ -152,12 +152,12 @@ def run_now(name: str) -> Handle:
 
 
 def next_times(name: str, count: int = 5) -> list[datetime]:
-    """Return the next occurrences in the schedule's time zone, even if it is paused."""
+    """Return the next `count` times at which a schedule is due, in its time zone, even if it is paused."""
     return list(islice(upcoming(get_schedule(name), datetime.now(UTC)), max(count, 0)))
 
 
 def upcoming(row: Schedule, start: datetime) -> Iterator[datetime]:
-    """Yield the occurrences after `start` indefinitely."""
+    """Yield the times after `start` at which the schedule is due, indefinitely."""
     zone = time_zone(row.zone)
     while True:
         start = row.times.after(start)
@@ -174,7 +174,10 @@ def backfill(name: str, start: datetime, end: datetime) -> int:
 
 
 def backfill_in_parts(row: Schedule, start: datetime, end: datetime) -> Iterator[list[str]]:
-    """Backfill in batches, and yield the ids of the new runs after each transaction."""
+    """Enqueue the schedule's missing runs from `start` to `end`, one batch per transaction.
+
+    Yield the ids of the new runs after each batch.
+    """
     using = _find_database(row.name)
     occurrences = missed(row, start, end)
     while part := list(islice(occurrences, BACKFILL)):
@@ -280,9 +283,9 @@ def get_schedule(name: str) -> Schedule:
 
 
 def _mark_due(row: Schedule, occurrences: Sequence[datetime]) -> Fired:
-    """Build the input for `enqueue_runs()` that starts a run at once for each of these scheduled times.
+    """Return a `Fired` object that tells `enqueue_runs()` to start a run for each of these scheduled times.
 
-    The schedule's random start delay (`jitter`) is not applied.
+    The runs start without the schedule's random delay (`jitter`).
     """
     due = DueSchedule(
         **{field: getattr(row, field) for field in DueSchedule._fields if hasattr(row, field)}

@@ -163,7 +163,7 @@ def get_columns(schedule: DeclaredSchedule) -> dict[str, Any]:
 
 
 def encode_arguments(target: Schedulable, args: Iterable[Any], kwargs: dict[str, Any]) -> str:
-    """Serialize the arguments for the runs. Raise TypeError if the function does not accept them."""
+    """Serialize a schedule's arguments. Raise TypeError if its workflow or task doesn't accept them."""
     given = tuple(args)
     target.declaration.check_call(given, kwargs)
     return serializer.encode_call(given, kwargs, names=target.declaration.parameters)

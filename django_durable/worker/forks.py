@@ -61,7 +61,7 @@ def start_fork_server(options: WorkerOptions, requests: StopRequests) -> None:
 
 
 class ForkedProcess:
-    """Calls a function in a new process. It is used like `Popen`."""
+    """Calls a function in a forked process, and controls that process as `subprocess.Popen` would."""
 
     def __init__(self, function: Callable[[], object], stdin: int) -> None:
         self.returncode: int | None = None
@@ -88,7 +88,7 @@ class ForkedProcess:
 
 
 def _run_child(function: Callable[[], object], stdin: int) -> NoReturn:
-    """Call the function and exit. An exception must not return to the parent's code."""
+    """In a forked process, call `function` and exit, so that no exception reaches the parent's code."""
     code = 1
     try:
         os.dup2(stdin, 0)

@@ -177,10 +177,10 @@ class LocalExecutor(Service):
 
     @contextmanager
     def _lease(self, workflow_id: str) -> Iterator[UUID]:
-        """Keep this process registered as an executor during the block, and yield the executor's id.
+        """Hold a lease during the block, so that workers don't take over this process's runs.
 
-        Concurrent runs share one `Executor` row and lease. The first creates the row, and the last deletes
-        it.
+        Yield the id of the `Executor` row that stores the lease. Concurrent runs share that row: the first
+        creates it, and the last deletes it.
         """
         with self._lock:
             if not self._running:
@@ -210,7 +210,9 @@ class LocalExecutor(Service):
     def _requeue_strays(self, refused: list[str]) -> None:
         """Requeue the runs that the database assigns to this process but that no thread is executing.
 
-        A database failover can leave such runs behind. Runs whose ids are in `refused` are skipped.
+        A database failover can leave such runs behind.
+
+        `refused` has the ids of runs to skip, because a signal receiver has rejected their change of status.
         """
         if (executor := self._heartbeat.executor) is not None:
             requeue_runs(executor, BATCH, self.using, refused=[*refused, *self._running])
@@ -220,7 +222,10 @@ _executors: dict[tuple[int, str], LocalExecutor] = {}  # by process id and datab
 
 
 def _get_executor(using: str) -> LocalExecutor:
-    """Return this process's executor for a database. A forked process creates its own."""
+    """Return the `LocalExecutor` that executes this process's `start()` calls for a database.
+
+    A forked process creates its own.
+    """
     key = (os.getpid(), using)
     executor = _executors.get(key)
     if executor is None:

@@ -178,7 +178,7 @@ def add_arguments(parser: ArgumentParser) -> None:
 
 
 def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> WorkerOptions:
-    """Build the options from parsed arguments, with defaults from the settings."""
+    """Build a worker's options from its parsed command-line arguments, with defaults from the settings."""
     queues = tuple(dict.fromkeys(given["queues"]))
     exclude = tuple(dict.fromkeys(given["exclude"]))
     if queues and set(queues) <= set(exclude):
@@ -201,7 +201,7 @@ def build_options(given: Mapping[str, Any], prefork: Prefork | None = None) -> W
 
 
 def parse_keywords(keywords: Mapping[str, Any]) -> WorkerOptions:
-    """Build the options from keywords named after the command's options, with the same validation."""
+    """Build a worker's options from keywords such as `slots=2`, validating them as `run_queues` does."""
     known = {"queue", *OPTIONS} - COMMAND_ONLY
     for name in keywords:
         if name in COMMAND_ONLY:

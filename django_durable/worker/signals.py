@@ -147,7 +147,7 @@ def log_stacks() -> None:
 
 
 class ExitStatus(NamedTuple):
-    """The exit code, and whether hung threads would block a normal exit."""
+    """A worker's exit code, and whether it has hung threads that would block a normal exit."""
 
     code: int
     is_hung: bool

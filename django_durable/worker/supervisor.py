@@ -178,7 +178,7 @@ class ChildProcess:
         return self.process is None
 
     def send(self, request: bytes) -> None:
-        """Send STOP or FORCE. Do nothing if the process has exited."""
+        """Ask the child to stop gracefully (STOP) or at once (FORCE). Do nothing if it has exited."""
         if self.process is not None:
             with suppress(OSError):
                 os.write(self._pipe, request)
@@ -336,7 +336,10 @@ class ProcessSupervisor:
                 child.has_old_code = True
 
     def _beat(self) -> None:
-        """Give the shared heartbeat file the modification time of the children's oldest heartbeat file."""
+        """Update the heartbeat file that liveness probes check, so that it goes stale if any child hangs.
+
+        The file gets the modification time of the oldest of the children's own heartbeat files.
+        """
         if self.heartbeat_file is None or not self.children:
             return
         own = [get_child_file(self.heartbeat_file, self._numbers[child]) for child in self.children]

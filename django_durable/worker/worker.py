@@ -171,7 +171,7 @@ class WorkerThreads:
             thread.start()
 
     def stop_claiming(self) -> None:
-        """Stop claiming, and release the runs that no slot has started."""
+        """Stop claiming runs, and requeue those that were claimed but haven't started."""
         self._is_closing = True
         self.poller.close()
         # Maintenance keeps running, because it enforces the deadlines of the remaining runs.
@@ -186,7 +186,7 @@ class WorkerThreads:
 
     @property
     def is_drained(self) -> bool:
-        """Whether all runs have ended, and everything is written."""
+        """Whether all of the worker's runs have ended, and all their database writes are committed."""
         return self.slots.is_idle and not self.writer.backlog
 
     @property
@@ -198,7 +198,7 @@ class WorkerThreads:
         return self.options.maintains and (self.pruning.is_busy or self.future_times.is_busy)
 
     def finish(self, deadline: float) -> bool:
-        """Release the remaining runs and stop all threads by the monotonic `deadline`.
+        """Requeue the unfinished runs, and stop all threads by the monotonic `deadline`.
 
         Return False if a thread is still running.
         """
@@ -480,7 +480,10 @@ class Worker:
             slots.accept_no_more()
 
     def _is_ready_for_recycling(self) -> bool:
-        """Return whether all runs have ended, so that the worker can exit. Log those that haven't."""
+        """Return whether all runs have ended, so that the worker can exit and be replaced.
+
+        Log the runs that it is still waiting for.
+        """
         runs = self.threads.slots.owned
         if not runs:
             logger.info("Exiting %s", self._recycling_reason, extra=RECYCLED)
@@ -500,7 +503,7 @@ class Worker:
         return len(active - self.threads.ownership.stuck if self.is_stuck else active)
 
     def _find_awaited_tasks(self) -> set[Execution]:
-        """Return the executions of Celery tasks that a shutdown waits for even after its timeout."""
+        """Return the running Celery tasks that the worker lets finish even after its shutdown timeout."""
         prefork = self.options.prefork
         if prefork is None or not self.options.waits_for_tasks:
             return set()

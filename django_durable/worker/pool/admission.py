@@ -22,8 +22,8 @@ ENOUGH = 100  # While the rate is unknown, a sample ends early after this many r
 
 SUSPECT_AFTER = 2  # crashes; a single one is more likely a deploy or a failed host
 ALONE_AFTER = 6
-SHRINK = 4  # Each crash divides the size of a suspect's group by this factor.
-PATIENCE = 30.0  # seconds for which a full group of suspects may hold up other work
+SHRINK = 4  # Each crash divides the number of suspects that may execute together by this factor.
+PATIENCE = 30.0  # seconds for which running suspects may keep the worker from claiming other runs
 
 
 class Throughput:
@@ -68,7 +68,7 @@ class Suspects:
         self.writer = writer
         self.flush = flush  # commits what has been submitted to the writer
         self.running = running
-        self._full_at = 0  # how many suspects were running when the group became full
+        self._full_at = 0  # how many suspects were running when their limit was reached
         self._patient_until = -math.inf
 
     @property

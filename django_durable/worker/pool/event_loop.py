@@ -96,9 +96,9 @@ class EventLoop:
         return have_ended and not self._thread.is_alive()
 
     async def _serve(self, work: Awaitable[Any]) -> Any:
-        """Await `work`, running its thread-sensitive `sync_to_async` calls on the database threads.
+        """Await `work`, running its thread-sensitive `sync_to_async()` calls on this loop's thread pool.
 
-        That includes the calls of any task that it starts.
+        The same goes for the calls of any asyncio task that `work` starts.
         """
         compat.set_sync_executor(SerialExecutor(self._threads, self.using))
         return await work

@@ -93,7 +93,7 @@ class ActiveRuns:
             self.totals["claimed"] += len(executions)
 
     def move(self, execution: Execution, state: ExecutionState) -> None:
-        """Change the state of an execution, unless it has already been removed."""
+        """Record a claimed run's new state in this worker. Do nothing if the run is no longer tracked."""
         with self._lock:
             if execution in self._states:
                 self.in_state[state] += 1
@@ -101,7 +101,7 @@ class ActiveRuns:
                 self._states[execution] = state
 
     def remove(self, execution: Execution, label: str) -> bool:
-        """Remove an execution, and add it to the total for `label`, such as "failed".
+        """Stop tracking a run, and count it in the worker's totals under `label`, such as "failed".
 
         Return False if it has already been removed.
         """
@@ -224,8 +224,9 @@ class Slots:
     def capacity(self, queue: str, written: int = 0) -> int:
         """Return how many runs the worker has free slots for, if it claims them from this queue.
 
-        Sync slots, async slots or both set the limit, depending on the kinds of runs that the queue has had
-        recently. `written` is the number of finished runs whose results will be committed with the claim.
+        Whether sync slots, async slots or both are counted depends on the queue's recent runs.
+
+        `written` is the number of finished runs whose results will be committed with the claim.
         """
         kinds = self._predict_kinds(queue)
         if all(kinds):
@@ -238,7 +239,7 @@ class Slots:
         return all(self._predict_kinds(queue))
 
     def has_few_slots(self, enough: int) -> bool:
-        """Return whether the worker is nearly full, with fewer than one in `enough` of its slots free.
+        """Return whether the worker is nearly full: the share of free slots is below 1 / `enough`.
 
         If it is executing both sync and async runs, both kinds of slots must be nearly full. Return False if
         it is executing nothing.
@@ -275,7 +276,8 @@ class Slots:
     def submit(self, *runs: Run) -> bool:
         """Execute runs that are all sync or all async.
 
-        Return False if the slots are closed or no thread can be started. The caller must then release them.
+        Return False if the slots are closed or no thread can be started. The caller must then return the runs
+        to their queues.
         """
         histories = self._read_histories([run.id for run in runs if run.has_history])
         has_spare = self.free_slots > len(runs)
@@ -314,7 +316,7 @@ class Slots:
         return len(runs)
 
     def release_unstarted_async(self) -> int:
-        """Release the async runs that the event loop hasn't started, and return their number.
+        """Requeue the async runs that the event loop hasn't started, and return how many there were.
 
         The worker takes no more async runs until the loop responds.
         """
@@ -341,10 +343,10 @@ class Slots:
             execution.stop()
 
     def release_all(self, deadline: float) -> None:
-        """Stop all executions and return their runs to their queues, because the worker is exiting.
+        """Stop all active runs and return them to their queues, because the worker is exiting.
 
-        First wait until their task processes are killed, at most until the monotonic `deadline`, so that
-        another worker doesn't start a run whose old process is still working.
+        If a run has a child process, first wait for that process to be killed, so that the run doesn't
+        execute in two places at once. The wait ends at the monotonic `deadline`.
         """
         executions = list(self.active.copy())
         calls = {each: context.process_calls for each in executions if (context := each.context) is not None}
@@ -497,7 +499,7 @@ class Slots:
         self.on_superseded()
 
     def _forget(self, executions: list[Execution]) -> list[Run]:
-        """Stop these executions and stop tracking them. Return their runs, for the caller to release."""
+        """Tell these runs' code to stop, and stop tracking them. Return them for the caller to requeue."""
         for execution in executions:
             execution.stop()
             self._remove(execution, "released")

@@ -169,8 +169,8 @@ class ThreadPool(Generic[T]):
     def _fill_place(self) -> None:
         """Let another thread work, now that one has exited or has stopped counting toward the pool's size.
 
-        A thread that is waiting in `take_place()` has priority. If items are queued, also try to wake or
-        start a thread for them.
+        Resume a thread that is waiting to rejoin the pool, if there is one. Then, if items are queued, try to
+        wake or start a thread for them.
         """
         with self._lock:
             if self._returning and self._count_free_places() > 0:
@@ -241,7 +241,7 @@ class ThreadPool(Generic[T]):
     def _handle_items(self, woken: threading.Event) -> None:
         """On a pool thread, call `handle` with each queued item, and sleep while there are none.
 
-        Return when the pool is closed, or when this thread must make room for one that called `take_place()`.
+        Return when the pool is closed, or to make room for a thread that is rejoining the pool after a wait.
         """
         while True:
             self._is_one_waking = False

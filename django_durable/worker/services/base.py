@@ -144,13 +144,15 @@ class ServiceTimer:
 class ServiceThread:
     """A background thread, with its own database connection, that calls each service's `tick()` when due.
 
-    `start()` and `stop()` may be called in any order, any number of times. If `tick()` raises an exception,
-    it is retried after a back-off, on a new connection if the old one was lost. Each kind of error is logged
-    once.
+    `start()` and `stop()` may be called in any order, any number of times.
 
-    Two options apply when the database has no free connections. With `shares_connection`, this thread closes
-    its connection while it sleeps, so that a waiting run can connect. With `needs_connection`, it asks the
-    other threads to close theirs when it can't connect.
+    If `tick()` raises an exception, it is retried after a back-off, on a new connection if the old one was
+    lost. Each kind of error is logged once.
+
+    Two options apply when the database has no free connections:
+
+    * `shares_connection`: close this thread's connection while it sleeps, so that a run can connect.
+    * `needs_connection`: ask the other threads to close theirs when this one can't connect.
     """
 
     def __init__(
@@ -204,14 +206,14 @@ class ServiceThread:
             thread.join()
 
     def stop(self, timeout: float | None = None) -> bool:
-        """Stop after the current tick. Return False if that takes longer than `timeout` seconds."""
+        """Stop the thread after the current `tick()`. Return False if that exceeds `timeout` seconds."""
         thread = self.ask_to_stop()
         if thread is not None:
             thread.join(timeout)
         return thread is None or not thread.is_alive()
 
     def ask_to_stop(self) -> threading.Thread | None:
-        """Ask the background thread to stop, without waiting. Return it, or None if it was never started."""
+        """Ask the thread to stop, without waiting. Return the thread, or None if it never started."""
         with self._lock:
             self.is_stopping = True
             thread = self._thread
@@ -247,7 +249,7 @@ class ServiceThread:
         return raw is None or compat.is_busy(raw)
 
     def cut_connection(self) -> None:
-        """Shut down the database socket, so that a query that hangs in a tick fails."""
+        """Shut down this thread's database socket, so that a service's hanging query fails."""
         raw = getattr(self._connection, "connection", None)
         if raw is not None:
             cut(raw)

@@ -1,9 +1,9 @@
-"""Registers this process as an executor, and renews its lease.
+"""Registers this process in the `Executor` table, and renews the lease that shows that it is alive.
 
-The lease in the executor's row expires by the database's clock. This process times the lease on its own
-monotonic clock, starting before the renewal is sent, so it never claims runs on a lease that may have
-expired. The lease is renewed by a thread, so it is lost if native code holds the GIL for longer than a lease
-period.
+The lease expires by the database's clock. This process also times it on its own monotonic clock, starting
+before the renewal is sent, so it never claims runs on a lease that may have expired.
+
+A thread renews the lease, so it expires if native code holds the GIL for longer than a lease period.
 """
 
 from __future__ import annotations
@@ -136,8 +136,8 @@ class Heartbeat(Service):
     def renew_if_disconnected(self) -> None:
         """Renew the lease from the calling thread if the heartbeat thread has lost its database connection.
 
-        This lets the worker keep its current runs, but doesn't extend the time in which it may claim new
-        ones. Without the heartbeat thread, the worker would not notice that a run has been cancelled.
+        This renewal lets the worker keep its current runs, but not go on claiming new ones. That is because
+        only the heartbeat thread would notice if a run were cancelled.
         """
         executor = self._executor
         if self._met_outage and executor is not None and self.can_write():
@@ -215,7 +215,7 @@ class Registration:
     is_worker: bool = True  # Only a worker makes its app version the newest.
 
     def register(self, executor_id: UUID) -> None:
-        """Insert the executor's row. A worker also registers its app version if that is new."""
+        """Insert this process's `Executor` row. A worker also registers its app version if it is new."""
         if self.is_worker:  # The database may have been down at startup, or have been replaced since.
             repair_worker_databases(self.using)
         with transaction.atomic(using=self.using):

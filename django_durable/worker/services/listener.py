@@ -266,9 +266,9 @@ class CapacityNotifier(Service):
             self.wake()
 
     def record_claimed(self, runs: Sequence[Run]) -> None:
-        """Note that this worker has claimed these runs, using up capacity that `queue_freed()` had reported.
+        """Note that this worker has claimed these runs, so other workers needn't be notified about them.
 
-        Other workers are notified only if some of that capacity is left.
+        Each run cancels one pending `queue_freed()` notification for its queue.
         """
         if self._unfilled:
             self._unfilled.subtract(run.queue for run in runs)

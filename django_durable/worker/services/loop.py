@@ -88,10 +88,9 @@ class WorkerLoop(Service):
         return self.slots.has_few_slots(ENOUGH) and self.poller.has_backlog
 
     def request_tick(self) -> None:
-        """Ask for the next round to begin now.
+        """Wake the worker's loop, so that it writes results and claims runs now.
 
-        Do nothing if that is already requested, or if the loop is waiting to collect a larger batch of
-        results.
+        Do nothing if it has already been woken, or if it is waiting to collect a larger batch of results.
         """
         if self._is_tick_requested or (self._is_gathering and self._may_gather):
             return

@@ -47,7 +47,7 @@ class DueTimes(NamedTuple):
 class TurnCursor:
     """Remembers where to resume the search for changed `Turn` rows, so that it doesn't rescan old changes.
 
-    A `Turn` row coordinates runs that share a key and must execute one at a time. When the row changes, the
+    `Turn` rows track runs that must execute one at a time, as with `ordered=True`. When a row changes, the
     next of those runs may be able to start.
 
     The changes are numbered by a sequence. The cursor stays COMMIT_MARGIN seconds behind that sequence, so
@@ -71,8 +71,9 @@ class TurnCursor:
 class MaintenanceTimer(Service):
     """Enqueues delayed, suspended and scheduled runs when they are due, and cancels overdue runs.
 
-    Where runs take turns, as with `ordered=True`, it also lets the next one start. The service sleeps until
-    the next of these jobs is due, and is woken if an earlier one may have appeared.
+    Where runs execute one at a time, as with `ordered=True`, it also lets the next one start.
+
+    The service sleeps until its next job is due, and is woken if an earlier one may have appeared.
     """
 
     name = "maintenance timer"

@@ -131,7 +131,7 @@ class CheckOwnership(Service):
             logger.warning(SLOT_STUCK, run.name, run.id, seconds, len(stuck), slots, extra=extra)
         self.stuck = stuck
         # A worker that has reached --max-tasks uses no other slots, and would wait for these forever.
-        # A run that has stepped aside may only be waiting for a slot in which to end.
+        # A run that gave up its slot during a wait may just need a free slot in order to end.
         needed = len(self._slots.active) if self._slots.is_spent else slots + self._slots.absent
         if not stuck or len(stuck) < needed:
             self.stuck_since = None
@@ -141,7 +141,7 @@ class CheckOwnership(Service):
 
 
 class ReleaseUnstarted(Service):
-    """Releases claimed runs that don't start, because no thread is available or the event loop is blocked."""
+    """Requeues claimed runs that can't start, because no thread is available or the event loop is blocked."""
 
     name = "unstarted runs"
 
@@ -180,7 +180,7 @@ class DisconnectIdleProcesses(Service):
 
 
 class ReportUnservedQueues(Service):
-    """Logs a warning when a queue has runs waiting but no worker serves it, once per occurrence."""
+    """Logs a warning each time a queue is left with waiting runs and no worker to serve it."""
 
     name = "unserved queues"
 

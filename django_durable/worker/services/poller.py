@@ -165,13 +165,12 @@ class Poller:
         return 0.0 if self.has_backlog else self.until_next_poll
 
     def choose_claim(self, ahead: int, *, is_alone: bool = False) -> NextClaim | None:
-        """Plan the claim to send with the next batch of writes: which queue, and how many runs.
+        """Choose which queue to claim runs from, and how many. Return a `NextClaim`, or None for no claim.
 
-        Return None if nothing should be claimed. `ahead` is the number of runs to prefetch beyond the free
-        slots.
+        `ahead` is the number of runs to prefetch beyond the free slots.
 
-        Pass `is_alone=True` if there is no batch for the claim to share a transaction with. A claim is then
-        returned only if it can prefetch runs.
+        The claim normally shares a transaction with the next batch of writes. Pass `is_alone=True` if there
+        is no such batch. A claim is then returned only if it can prefetch runs.
         """
         executor = self.executor
         states = self._queues.values()
@@ -332,7 +331,7 @@ class Poller:
 
     @property
     def is_limited(self) -> bool:
-        """Whether a limit holds back the runs of any queue."""
+        """Whether a concurrency or rate limit is keeping the runs of any queue from starting."""
         return any(state.is_limited for state in self._queues.values())
 
     @property
@@ -394,7 +393,9 @@ class Poller:
         """Schedule a claim or a poll for each pending notification of new work.
 
         A notification that names a queue normally leads straight to a claim. Any other leads to a poll of all
-        queues. If the worker has just looked for work and found none, it waits for the `Cooldown` to end, and
+        queues.
+
+        If the worker has just looked for work and found none, it backs off first (see `Cooldown`). It then
         polls an idle queue before claiming from it.
         """
         while self._notified:
@@ -446,7 +447,7 @@ class Poller:
         """Divide the free slots among these queues and claim runs. Return whether there was work."""
         found = False
         for index, state in enumerate(states):
-            # The claim from an earlier queue may have taken the last slot, or filled the group of suspects.
+            # The claim from an earlier queue may have taken the last slot, or too many crash-prone runs.
             if self.slots.capacity(state.queue.name) <= 0 or not self._suspects.allows_claims:
                 state.has_backlog = True
                 continue
@@ -470,9 +471,9 @@ class Poller:
         return Counter(each.run.queue for each, phase in executions.items() if "ended" in phase)
 
     def _count_slots(self, state: QueueState, sharers: int, ended: int = 0) -> int:
-        """Return how many free slots a queue gets if they are divided among `sharers` queues.
+        """Return this queue's share of the free slots. `sharers` is the number of queues that share them.
 
-        `ended` is the number of its runs whose outcomes are committed together with the claim.
+        `ended` is the number of this queue's finished runs whose outcomes will be committed with the claim.
         """
         share = math.ceil(self.slots.capacity(state.queue.name, ended) / sharers)
         if (limit := state.queue.worker_concurrency) is not None:

@@ -81,9 +81,10 @@ class ExtraPolls:
         self._pause_after_end = pause if runs == 1 else None
 
     def record_end(self) -> bool:
-        """Note that a run has ended, and return whether that starts a new series of extra polls.
+        """Note that a run has ended, and return whether the worker should poll more often for a while.
 
-        It does if the last claim took only one run, as the application may now enqueue the next.
+        It should if its last claim found only one run, because the application may be waiting for each result
+        before it enqueues the next run.
         """
         pause = self._pause_after_end
         self._pause_after_end = None
@@ -276,7 +277,7 @@ class QueueState:
     def stop_claiming(self, limit: str = "", stopped_by: StoppedBy | None = None) -> None:
         """Stop claiming from the queue until the next poll.
 
-        `limit` describes what holds the queue back, if anything. It is logged when it changes.
+        If a limit is the reason, `limit` describes it for the log, and `stopped_by` identifies it.
         """
         self.has_backlog = False
         self.stopped_by = stopped_by

@@ -53,11 +53,10 @@ class Postponed:
 class ResultWriter(Writer, Service):
     """Collects the database writes of all of a worker's runs, and commits them in batches.
 
-    It calls `wake` when there is something to write.
+    It reports to the worker through two callbacks:
 
-    A batch may enqueue or wake other runs. The writer then calls `expect_work(queue, 0)` before sending it,
-    so that the poller can claim those runs in the same transaction. After the commit, it calls
-    `expect_work(queue, ready)` with the number of runs that became ready.
+    * `wake()`: there is something to write.
+    * `expect_work(queue, ready)`: a batch enqueues or wakes runs in this queue. See `Poller.expect_work()`.
     """
 
     name = "writer"
@@ -124,9 +123,10 @@ class ResultWriter(Writer, Service):
     def write(self, send: Send | None = None, *, is_busy: bool = False) -> None:
         """Commit the pending writes in batches, except those that are waiting for a later retry.
 
-        If `send` is given, it is called to execute the last batch, and may claim runs in the same
-        transaction. Pass `is_busy=True` if the worker has more runs than slots. The outcomes of successful
-        runs may then be held for a later batch.
+        `send` is an optional function that executes the last batch, and may claim runs in its transaction.
+
+        Pass `is_busy=True` if the worker has more runs than slots. The outcomes of successful runs may then
+        be left for a later batch.
         """
         # Outcomes make a batch much slower, so keep them out of most batches that runs are waiting for.
         holds_outcomes = is_busy and self.is_waited_for and time.monotonic() < self._outcomes_due
@@ -165,7 +165,10 @@ class ResultWriter(Writer, Service):
             self._finish(receipt, error=Superseded(receipt.fence))
 
     def _flush(self, send: Send | None = None, *, holds_outcomes: bool = False) -> None:
-        """Send the writes that are due now. If the database fails, keep the unsent ones and raise."""
+        """Send the writes that are due. After a database error, queue the unsent ones again and re-raise it.
+
+        With `holds_outcomes=True`, leave the outcomes of successful runs for a later batch.
+        """
         now = time.monotonic()
         recipients = _list_recipients(self._queue.copy()) if self._postponed else ()
         if not holds_outcomes:
@@ -250,7 +253,10 @@ class ResultWriter(Writer, Service):
                 self._send([receipt])
 
     def _admit_all(self, receipts: Sequence[Receipt]) -> list[Receipt]:
-        """Return the writes that may be sent now, and postpone or fail the others."""
+        """Return the writes that may be sent now.
+
+        A write is postponed or fails instead if that has happened to an earlier write of the same run.
+        """
         admitted = []
         for receipt in receipts:
             may_send = self._admit(receipt)
@@ -261,7 +267,7 @@ class ResultWriter(Writer, Service):
     def _admit(self, receipt: Receipt) -> bool:
         """Return whether a write may be sent now.
 
-        If an earlier write of its execution was postponed or has failed, postpone or fail this one too.
+        If an earlier write of the same run was postponed or has failed, postpone or fail this one too.
         """
         postponed = self._postponed.get(receipt.fence)
         if postponed is not None and postponed.receipts:
@@ -360,10 +366,10 @@ def _guess_queues(receipts: Sequence[Receipt]) -> set[str]:
 
 
 def _can_replace(outcome: Outcome | Released) -> bool:
-    """Return whether a run's `outcome`, if it can't be stored, may be replaced with a failure or a delay.
+    """Return whether the worker may fail or delay a run instead, if it can't store this `outcome`.
 
-    Return False if the worker is releasing the run or no longer owns it. Also return False for LAST_RESORT,
-    which is itself the final fallback.
+    It may not if it is requeuing the run, no longer owns it, or is already storing the final fallback
+    outcome, LAST_RESORT.
     """
     return outcome is not LAST_RESORT and not isinstance(outcome, Released | NoLongerOwned)
 
